@@ -246,7 +246,7 @@ class Outcome(Enum):
     SKIPPED = "skipped"
 
 
-Cut: TypeAlias = Literal["", "time", "memory", "states", "interrupted"]
+Cut: TypeAlias = Literal["", "time", "memory", "disk", "states", "interrupted"]
 
 
 @dataclass(frozen=True)

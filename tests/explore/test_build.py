@@ -83,13 +83,13 @@ def test_switching_to_optimised_code_does_not_change_the_result(
     assert (unoptimised.end, unoptimised.states) == (End.COMPLETE, 8**6)
 
     adopted: list[bool] = []
-    adopt, look = Search.adopt, engine._Watch.look
+    adopt, look = Search.adopt, engine.SearchWatch.look
 
     def record_adoption(search: Search, library: object) -> bool:
         adopted.append(adopt(search, library))  # type: ignore[arg-type]
         return adopted[-1]
 
-    def wait_for_compiler(watch: engine._Watch, search: Search) -> None:
+    def wait_for_compiler(watch: engine.SearchWatch, search: Search) -> None:
         look(watch, search)
         if watch.compilation is not None:
             watch.compilation._process.wait()
@@ -99,7 +99,7 @@ def test_switching_to_optimised_code_does_not_change_the_result(
     monkeypatch.setattr(engine, "PATIENCE", 0.0)
     monkeypatch.setattr(engine, "_EVERY", 0.001)
     monkeypatch.setattr(Search, "adopt", record_adoption)
-    monkeypatch.setattr(engine._Watch, "look", wait_for_compiler)
+    monkeypatch.setattr(engine.SearchWatch, "look", wait_for_compiler)
     optimised = engine.explore(question, options)
     assert adopted == [True]
     assert summarise(question, replace(optimised, seconds=0.0)) == summarise(

@@ -33,7 +33,8 @@ def run(arguments: Sequence[str]) -> int:
 
     debug = "--debug" in arguments
     try:
-        return int(quorate.main(list(arguments), prog_name="quorate", standalone_mode=False) or Exit.OK)
+        code = quorate.main(list(arguments), prog_name="quorate", standalone_mode=False, obj=tuple(arguments))
+        return int(code or Exit.OK)
     except KeyboardInterrupt:
         return Exit.INTERRUPTED
     except Exception as error:

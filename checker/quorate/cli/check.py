@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 import click
 
+from quorate.cli.disk import advise, disk_options
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.graphs import Graphs
@@ -14,6 +15,7 @@ from quorate.cli.report_files import output_file
 
 if TYPE_CHECKING:
     from quorate.cli.exploration import Exploration
+    from quorate.explore.problem import Storage
     from quorate.language.ir import InstanceDecl, Spec
     from quorate.verdict import Verdict
 
@@ -46,6 +48,7 @@ def _threads(_: click.Context, __: click.Parameter, value: str) -> int | None:
     help="Store hashes instead of states. The report shows how many may be missed.",
 )
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation, to find one for each property.")
+@disk_options
 @click.option("--dot", callback=output_file, metavar="FILE", help="Write the state graph for Graphviz.")
 @click.option("--graph", callback=output_file, metavar="FILE", help="Write the state graph as an HTML page.")
 @click.option("--by", metavar="VAR,VAR", help="In the graph, merge states with equal values of these variables.")
@@ -53,6 +56,7 @@ def command(
     run: Exploration,
     engine: Literal["auto", "interpreter", "native", "bmc"],
     go_on: bool,
+    storage: Storage | None,
     dot: str | None,
     graph: str | None,
     by: str | None,
@@ -63,13 +67,18 @@ def command(
     Prints a verdict for each instance, with a shortest counterexample if a property is violated.
     """
     from quorate.explore.check import check
+    from quorate.explore.engines import disk_engine
     from quorate.explore.engines import engine as by_name
     from quorate.explore.problem import Options
 
     if by is not None and not (dot or graph):
         raise usage("Q0713", "`--by` needs `--dot` or `--graph`", "add one of them, to write a state graph")
     wanted = Graphs(dot, graph, by)
-    if engine == "bmc":
+    if storage is not None:
+        if engine == "bmc" or engine == "interpreter":
+            raise usage("Q0713", f"`--disk` does not work with `--engine {engine}`", "remove `--engine`")
+        chosen = Options(disk_engine(engine, storage), stop_at_first=not go_on, deadlock=run.deadlock, **options)
+    elif engine == "bmc":
         from quorate.prove.instance.bounded_check import ENGINE
 
         # bounded model checking does not find deadlocks
@@ -83,7 +92,11 @@ def command(
         return verdict
 
     explored: list[tuple[Spec, InstanceDecl, Verdict]] = []
-    code = run.each(explore, single=wanted.option, timeout=options["timeout"], memory=options["memory"])
+    single = wanted.option or ("--disk" if storage else "")
+    code = run.each(explore, single=single, timeout=options["timeout"], memory=options["memory"])
+    if storage is not None:
+        for _, _, verdict in explored:
+            advise(run.console, verdict, storage)
     if wanted.option and code is not Exit.INTERRUPTED:
         for spec, decl, verdict in explored:
             wanted.write(spec, decl, verdict, options["depth"], run.console)

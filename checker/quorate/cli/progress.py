@@ -13,7 +13,7 @@ from quorate.report.text_style import printable, seconds
 
 if TYPE_CHECKING:
     from quorate.cli.console import Console
-    from quorate.explore.search import Progress
+    from quorate.explore.search import DiskProgress, Progress
 
 FIRST_PLAIN, EVERY_PLAIN = 2.0, 5.0
 """Seconds before the first plain line, and between plain lines."""
@@ -24,7 +24,8 @@ FIRST_LIVE = 0.7
 
 def sentence(progress: Progress, memory: int) -> str:
     """The statistics of a running search on one line. `memory` is in bytes, or 0 if unknown."""
-    rate = progress.states / progress.seconds if progress.seconds > 0 else 0.0
+    new = progress.states - (progress.disk.inherited if progress.disk else 0)
+    rate = new / progress.seconds if progress.seconds > 0 else 0.0
     parts = [
         seconds(progress.seconds),
         f"{progress.states:,} states",
@@ -32,7 +33,17 @@ def sentence(progress: Progress, memory: int) -> str:
         f"depth {progress.depth:,}",
         f"{rate:,.0f} states/s",
     ]
-    return ", ".join(parts + ([f"{memory / (1 << 20):,.0f} MiB"] if memory else []))
+    parts += [f"{memory / (1 << 20):,.0f} MiB"] if memory else []
+    return ", ".join(parts + ([_on_disk(progress.disk)] if progress.disk else []))
+
+
+def _on_disk(disk: DiskProgress) -> str:
+    used = f"{disk.bytes / (1 << 20):,.0f} MiB on disk"
+    if not disk.left:
+        return used
+    if disk.total is None:
+        return f"{used}; estimate: {seconds(disk.left)} left in this level"
+    return f"{used}; estimate: {round(disk.total, 2 - len(str(disk.total))):,} states, {seconds(disk.left)} left"
 
 
 class ProgressLine:

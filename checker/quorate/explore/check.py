@@ -100,6 +100,8 @@ def extent(answer: Answer, options: Options) -> Extent:
         case End.MEMORY:
             limit = "" if options.memory is None else f" of {options.memory / (1 << 20):,.0f} MiB"
             return Extent(Assurance.INCONCLUSIVE, f"out of memory: the limit{limit} is reached", cut="memory")
+        case End.DISK:
+            return Extent(Assurance.INCONCLUSIVE, "out of disk space", cut="disk")
         case End.INTERRUPTED:
             return Extent(Assurance.INCONCLUSIVE, "interrupted", cut="interrupted")
 

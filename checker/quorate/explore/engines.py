@@ -9,7 +9,7 @@ from typing import Literal
 
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns
-from quorate.explore.problem import INTERPRETER, Engine, Options, Problem, reference_runs
+from quorate.explore.problem import INTERPRETER, Engine, Options, Problem, Storage, reference_runs
 from quorate.explore.problem import explore as interpret
 from quorate.explore.search import Answer, End, Progress
 from quorate.language import ir
@@ -39,6 +39,27 @@ def engine(name: Literal["auto", "interpreter", "native"]) -> Engine:
             return Engine("auto", _auto, _auto_runs)
 
 
+def disk_engine(name: Literal["auto", "native"], storage: Storage) -> Engine:
+    """An engine with the same answers as `engine(name)`, which moves its states to disk if necessary."""
+
+    def on_disk(problem: Problem, options: Options, progress: Callable[[Progress], None] | None) -> Answer:
+        from quorate.explore.native.disk.engine import explore
+
+        def if_small() -> Answer | None:
+            first = _first_states(problem, options) if name == "auto" else None
+            return None if first is None or first.end in (End.STATES, End.MEMORY) else first
+
+        return explore(problem, options, progress, storage, if_small)
+
+    return Engine("native", on_disk, _auto_runs)
+
+
+def _first_states(problem: Problem, options: Options) -> Answer:
+    """The answer of the interpreter, which stops after as many states as are not worth compiling for."""
+    answer = interpret(problem, options, states=max(1, min(SMALL, PATIENCE // work(problem))))
+    return replace(answer, engine="interpreter")
+
+
 def _native(problem: Problem, options: Options, progress: Callable[[Progress], None] | None = None) -> Answer:
     from quorate.explore.native.engine import Unavailable, explore
 
@@ -54,9 +75,9 @@ def _auto(problem: Problem, options: Options, progress: Callable[[Progress], Non
 
     The number depends only on the problem, not on time, so the choice is reproducible.
     """
-    first = interpret(problem, options, states=max(1, min(SMALL, PATIENCE // work(problem))))
+    first = _first_states(problem, options)
     if first.end is not End.STATES:
-        return replace(first, engine="interpreter")
+        return first
     from quorate.explore.native.engine import Unavailable, explore
 
     rest = options if options.timeout is None else replace(options, timeout=max(0.01, options.timeout - first.seconds))

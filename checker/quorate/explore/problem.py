@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Literal
 
 from quorate.explore.interpreter import Interpreter, State
@@ -141,6 +142,19 @@ class Options:
     threads: int | None = None
     symmetry: bool = True
     hash_compact: bool = False
+
+
+@dataclass(frozen=True)
+class Storage:
+    """The options of a search on disk. `space`: the most bytes on each machine. `interval`: the seconds between two
+    checkpoints. `cluster`: the address of a Ray cluster, with a number of `shards` (None: one on each machine)."""
+
+    directory: Path
+    space: int | None = None
+    resume: bool = False
+    interval: float = 600.0
+    cluster: str | None = None
+    shards: int | None = None
 
 
 def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) -> Problem:

@@ -77,8 +77,22 @@ class End(Enum):
     DEPTH = "depth"
     STATES = "states"
     MEMORY = "memory"
+    DISK = "disk"
     TIME = "time"
     INTERRUPTED = "interrupted"
+
+
+@dataclass(frozen=True)
+class DiskProgress:
+    """The `bytes` of a search on disk, the states that it has `inherited` from a checkpoint, and two estimates.
+
+    `total`: the number of all states. `left`: the seconds until the end or, without `total`, until the next level.
+    """
+
+    bytes: int
+    inherited: int
+    total: int | None
+    left: float | None
 
 
 @dataclass(frozen=True)
@@ -90,6 +104,7 @@ class Progress:
     depth: int
     frontier: int
     seconds: float
+    disk: DiskProgress | None = None
 
 
 # Subjects other than watches, whose subject is their position.

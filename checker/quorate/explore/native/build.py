@@ -82,11 +82,15 @@ def _version(command: tuple[str, ...]) -> str | None:
 
 @dataclass(frozen=True)
 class Work:
-    """A program to compile: its C text, the macros to define, and the optimisation level, such as `-O2`."""
+    """A program to compile: its C text, the macros to define, and the optimisation level, such as `-O2`.
+
+    Only a model is linked with the search.
+    """
 
     source: str
     defines: tuple[str, ...]
     level: str
+    is_model: bool = True
 
 
 def kept(work: Work) -> ctypes.CDLL | None:
@@ -161,7 +165,8 @@ def _command(work: Work, tuning: Sequence[str], scratch: Path) -> tuple[list[str
     """The command that compiles a program in a scratch directory, and the path of the library that it creates."""
     compiler, model, library = _compiler(), scratch / "model.c", scratch / "model.so"
     model.write_text(work.source, encoding="ascii")
-    files = [str(model), str(_runtime_object(compiler, scratch).absolute()), "-shared", "-o", str(library)]
+    search = [str(_runtime_object(compiler, scratch).absolute())] if work.is_model else []
+    files = [str(model), *search, "-shared", "-o", str(library)]
     return [*compiler.command, *_options(work), *tuning, f"-I{HERE}", *files], library
 
 

@@ -11,10 +11,11 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from typing import Protocol
 
 from quorate.explore.interpreter import State
 from quorate.explore.native.build import BuildError, Compilation, Work, build, kept
-from quorate.explore.native.library import Library, OutOfMemory, Search, SearchEnd, Settings, Stop
+from quorate.explore.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
 from quorate.explore.native.program import Program, generate
 from quorate.explore.native.shapes import Unsupported
 from quorate.explore.native.symmetric_runs import unfold
@@ -37,9 +38,9 @@ The compiler needs about the same time. So if the search ends before the compile
 the search.
 """
 
-_EVERY = 0.1  # seconds between two calls of `_Watch.look`
+EVERY = 0.1  # seconds between two calls of `SearchWatch.look`
 
-_ENDS = {
+ENDS = {
     SearchEnd.COMPLETE: End.COMPLETE,
     SearchEnd.FOUND: End.FOUND,
     SearchEnd.DEPTH: End.DEPTH,
@@ -53,33 +54,58 @@ class Unavailable(Exception):
     """The native engine cannot solve the problem. The message gives the reason in one clause."""
 
 
-def explore(problem: Problem, options: Options, progress: Callable[[Progress], None] | None = None) -> Answer:
-    """Solve a problem with compiled code on all cores.
+class SearchResults(Protocol):
+    """The results of a search that has ended; see `Search`."""
+
+    @property
+    def expected_loss(self) -> float: ...
+
+    def counts(self) -> Counts: ...
+
+    def by_action(self) -> tuple[list[int], list[int], list[int]]: ...
+
+    def finding(self, number: int) -> tuple[int, bool] | None: ...
+
+    def run_to(self, number: int, room: int) -> list[bytes]: ...
+
+
+Searcher = Callable[[Problem, Options, Program, Library, "SearchWatch"], Answer | None]
+"""Runs a search with one program. Returns None if the lists of the program are too short."""
+
+
+def explore(
+    problem: Problem,
+    options: Options,
+    progress: Callable[[Progress], None] | None = None,
+    searcher: Searcher | None = None,
+    start: float | None = None,
+) -> Answer:
+    """Solve a problem with compiled code on all cores, by default in memory. The time limit counts from `start`.
 
     Raises Unavailable if there is no compiler or the engine does not support something, and SpecError if an initial
     value is undefined.
     """
-    start = time.monotonic()
+    start = start or time.monotonic()
     room = FIRST_ROOM
     while room <= MOST_ROOM:
         try:
             program = generate(problem, room, options.symmetry and not problem.exact)
             work = Work(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
-            library, better = _libraries(work)
+            library, better = libraries(work)
         except (Unsupported, BuildError) as reason:
             raise Unavailable(str(reason)) from None
         except RecursionError:
             raise Unavailable("a step or expression is nested too deeply to be compiled") from None
         except KeyboardInterrupt:
-            return _nothing(problem, End.INTERRUPTED)
-        answer = _search(problem, options, program, library, _Watch(progress, start, better))
+            return nothing(problem, End.INTERRUPTED)
+        answer = (searcher or _search)(problem, options, program, library, SearchWatch(progress, start, better))
         if answer is not None:
             return replace(answer, seconds=time.monotonic() - start)
         room *= 2
     raise Unavailable(f"a collection may have more than {MOST_ROOM} items")
 
 
-def _libraries(work: Work) -> tuple[Library, Work | None]:
+def libraries(work: Work) -> tuple[Library, Work | None]:
     """The library to start with, and the work to compile an optimised one, unless it is cached already."""
     found = kept(work)
     if found is not None:
@@ -88,7 +114,7 @@ def _libraries(work: Work) -> tuple[Library, Work | None]:
 
 
 @dataclass
-class _Watch:
+class SearchWatch:
     """Periodic work during a search: reports progress, and replaces the code of a long search by optimised code.
 
     The compiler runs while the search continues. `start`: when the engine started.
@@ -120,15 +146,17 @@ class _Watch:
         self.compilation = None
 
 
-def _search(problem: Problem, options: Options, program: Program, library: Library, watch: _Watch) -> Answer | None:
-    """Run one search with one program. Returns None if the lists of the program are too short."""
+def _search(
+    problem: Problem, options: Options, program: Program, library: Library, watch: SearchWatch
+) -> Answer | None:
+    """The `Searcher` that keeps all states in memory."""
     try:
         search = library.search(settings(problem, options, watch.start))
     except OutOfMemory:
-        return _nothing(problem, End.MEMORY)
+        return nothing(problem, End.MEMORY)
     try:
-        outcome = search.run(lambda: watch.look(search), _EVERY)
-        return None if outcome is SearchEnd.CAPACITY else _answer(problem, program, library, search, outcome)
+        outcome = search.run(lambda: watch.look(search), EVERY)
+        return None if outcome is SearchEnd.CAPACITY else answer_of(problem, program, library, search, ENDS[outcome])
     finally:
         watch.close()
         search.close()
@@ -147,19 +175,20 @@ def _stop(problem: Problem, subject: int) -> Stop:
     return Stop.TOGETHER if subject in problem.enough else Stop.NEVER
 
 
-def _nothing(problem: Problem, end: End) -> Answer:
+def nothing(problem: Problem, end: End) -> Answer:
     """The answer if the search was stopped before it started."""
     none = (0,) * len(problem.interpreter.spec.actions)
     return Answer(end, 0, 0, 0, 0, none, none, (), ())
 
 
-def _answer(problem: Problem, program: Program, library: Library, search: Search, outcome: SearchEnd) -> Answer:
+def answer_of(problem: Problem, program: Program, library: Library, search: SearchResults, end: End) -> Answer:
+    """The results of a search as Python values."""
     counts = search.counts()
     taken, discovered, bounds = search.by_action()
     actions = len(problem.interpreter.spec.actions)
     named = zip(program.bounds, bounds, strict=True)
     return Answer(
-        _ENDS[outcome],
+        end,
         counts.states,
         counts.transitions,
         counts.depth,
@@ -173,13 +202,13 @@ def _answer(problem: Problem, program: Program, library: Library, search: Search
     )
 
 
-def _notes(search: Search) -> Iterator[str]:
+def _notes(search: SearchResults) -> Iterator[str]:
     """Warnings about the counts."""
     if (loss := search.expected_loss) > 0:
         yield f"states were compared by 64-bit hashes; the expected number of missed states is {loss:.1g}"
 
 
-def _found(problem: Problem, program: Program, library: Library, search: Search) -> tuple[Found, ...]:
+def _found(problem: Problem, program: Program, library: Library, search: SearchResults) -> tuple[Found, ...]:
     """All findings, with their runs as Python values. Probes have no run."""
     subjects = [DEADLOCK, FAULT, *range(len(problem.goals))]
     found = []

@@ -459,7 +459,6 @@ static void expand_one(Worker *w, const uint64_t *state)
     State s;
     memcpy(&s, state, sizeof(State));
     expand_state(w, &s);
-    flush(w);
 }
 
 /* --- the descriptor ---------------------------------------------------------------------------------------------------- */

@@ -91,6 +91,7 @@ class Settings:
     depth: int | None = None
     memory: int | None = None
     seconds: float | None = None
+    slots: int = 0
 
 
 @dataclass(frozen=True)
@@ -107,6 +108,31 @@ class Counts:
 
 class OutOfMemory(Exception):
     """The system does not provide the memory that a search needs to start."""
+
+
+def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: float, stop: Callable[[], None]) -> _T:
+    """The result of a function, which runs in its own thread. Calls `watch` every `every` seconds, `stop` on Ctrl-C."""
+    result: list[_T] = []
+    errors: list[BaseException] = []
+    done = threading.Event()  # not `join`: if interrupted, Python 3.11 considers the thread ended
+
+    def run() -> None:
+        try:
+            result.append(function())
+        except BaseException as error:
+            errors.append(error)
+        done.set()
+
+    threading.Thread(target=run, daemon=True).start()
+    while not done.is_set():
+        try:
+            if not done.wait(every):
+                watch()
+        except KeyboardInterrupt:
+            stop()
+    if errors:
+        raise errors[0]
+    return result[0]
 
 
 class Library:
@@ -155,6 +181,7 @@ class Search:
             max_depth=0xFFFFFFFF if settings.depth is None else min(settings.depth, 0xFFFFFFFF),
             max_bytes=settings.memory or 0,
             max_seconds=settings.seconds or 0.0,
+            initial_slots=settings.slots,
             stop_on=ctypes.cast(stop_on, ctypes.POINTER(ctypes.c_uint8)),
         )
         self._kept = (stop_on, options)  # the search reads them while it runs
@@ -168,21 +195,12 @@ class Search:
 
     def call(self, function: Callable[[], _T], watch: Callable[[], None] = lambda: None, every: float = 0.1) -> _T:
         """The result of a function of the library, which runs in its own thread. Ctrl-C stops the search."""
-        result: list[_T] = []
-        done = threading.Event()  # not `join`: if interrupted, Python 3.11 considers the thread ended
+        return in_thread(function, watch, every, lambda: self._c.search_stop(self._search))
 
-        def run() -> None:
-            result.append(function())
-            done.set()
-
-        threading.Thread(target=run, daemon=True).start()
-        while not done.is_set():
-            try:
-                if not done.wait(every):
-                    watch()
-            except KeyboardInterrupt:
-                self._c.search_stop(self._search)
-        return result[0]
+    @property
+    def handle(self) -> ctypes.c_void_p:
+        """The pointer to the search, for other libraries."""
+        return self._search
 
     def counts(self) -> Counts:
         """The current counts. Can be called at any time."""

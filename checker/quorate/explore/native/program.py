@@ -39,12 +39,14 @@ TOUCHED = c.Name("touched", c.WORD)
 
 @dataclass(frozen=True)
 class Program:
-    """C source text, with the layout of its states, the names of its bounds, and the sorts that it permutes."""
+    """C source text, with the layout of its states, the names of its bounds, the sorts that it permutes, and the
+    capacity of its lists."""
 
     text: str
     layout: Layout
     bounds: tuple[str, ...]
     sorts: tuple[Permuted, ...]
+    room: int
 
     @property
     def has_world(self) -> bool:
@@ -84,7 +86,7 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     text, bounds = program_text([title, *fields], macros, functions, sorts)
     if len(bounds) > MOST_BOUNDS:
         raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
-    return Program(text, encoding.layout, bounds, sorts)
+    return Program(text, encoding.layout, bounds, sorts, room)
 
 
 def _functions(

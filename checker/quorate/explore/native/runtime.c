@@ -56,7 +56,7 @@ static bool merge_findings(Search *search)
         }
         if (search->stop_on[f] == STOP_TOGETHER) *(best->found ? &together : &missing) = true;
         if (before || !best->found) continue;
-        if (f >= FIRST_GOAL && f - FIRST_GOAL < GOAL_BITS - 1) search->sought &= ~(UINT64_C(1) << (f - FIRST_GOAL));
+        stop_seeking(search, f);
         best->depth = best->where == IN_EXPANDED ? search->depth : search->depth + 1;
         stop |= search->stop_on[f] == STOP_ALONE;
     }
@@ -200,7 +200,10 @@ Outcome search_run(Search *search)
     search->active = 1;
     model.begin(&search->workers[0]);
     model.flush(&search->workers[0]);
-    while (advance(search)) expand_level(search);
+    while (advance(search)) {
+        if (search->before_level) search->before_level();
+        expand_level(search);
+    }
     stop_helpers(search);
     double seconds = now() - search->start;
     __atomic_store(&search->seconds, &seconds, __ATOMIC_RELAXED);

@@ -62,7 +62,7 @@ struct Model {
     void (*begin)(Worker *w); /* puts the initial states into the batch */
     void (*expand_range)(Worker *w, uint64_t first, uint64_t end);
     void (*flush)(Worker *w); /* looks up and stores the states in the batch */
-    void (*expand_one)(Worker *w, const uint64_t *state);       /* for traces */
+    void (*expand_one)(Worker *w, const uint64_t *state);       /* leaves successors in the batch */
     uint64_t (*hash_entry)(const Search *search, const char *entry);
     uint64_t (*hash_state)(const uint64_t *state);
     bool (*holds)(const Search *search, const char *entry, const uint64_t *state); /* whether the entry contains it */
@@ -152,6 +152,7 @@ struct Search {
     uint64_t *levels;      /* first entry of each level, and of the one after the last */
     uint32_t level_count, level_room;
     uint8_t *stop_on;
+    void (*before_level)(void); /* NULL, or called before each level is expanded; for disk/ */
     Range arena_range, table_range, frontier_ranges[2], segment_range, segment_table_range;
     double start, seconds;
     uint32_t running;
@@ -159,6 +160,12 @@ struct Search {
 };
 
 extern const Model model;
+
+static inline void stop_seeking(Search *search, uint32_t finding)
+{
+    uint32_t bit = finding - FIRST_GOAL;
+    if (finding >= FIRST_GOAL && bit < GOAL_BITS - 1) search->sought &= ~(UINT64_C(1) << bit);
+}
 
 static inline uint64_t tag_of(uint64_t hash)
 {

@@ -49,6 +49,7 @@ static bool step_back(Search *search, Worker *w, uint32_t depth, const uint64_t 
         model.load_entry(search, entry_at(search, at), other);
         pursuit.hit = false;
         model.expand_one(w, other);
+        model.flush(w);
         if (!pursuit.hit || (any && !less(other, before))) continue;
         memcpy(before, other, sizeof other);
         any = true;
@@ -85,12 +86,9 @@ static bool walk_hashes(Search *search, Worker *w, uint32_t depth, uint64_t *sta
         uint64_t *state = states + (size_t)k * model.state_words;
         Pursuit pursuit = {.hash = hashes[k], .best = state};
         w->pursuit = &pursuit;
-        if (k) {
-            model.expand_one(w, state - model.state_words);
-        } else {
-            model.begin(w);
-            model.flush(w);
-        }
+        if (k) model.expand_one(w, state - model.state_words);
+        else model.begin(w);
+        model.flush(w);
         whole = pursuit.hit;
     }
     w->pursuit = NULL;

@@ -1,0 +1,91 @@
+"""The options of `quorate check` for a search on disk, and the command that resumes such a search."""
+
+from __future__ import annotations
+
+import functools
+import shlex
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from quorate.cli.errors import usage
+from quorate.cli.options import duration, memory
+
+if TYPE_CHECKING:
+    from quorate.cli.console import Console
+    from quorate.cli.exit_codes import Exit
+    from quorate.explore.problem import Storage
+    from quorate.verdict import Verdict
+
+_FLAGS = {
+    "space": "--disk-space",
+    "resume": "--resume",
+    "interval": "--checkpoint",
+    "cluster": "--cluster",
+    "shards": "--shards",
+}
+
+
+def disk_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
+    """Adds `--disk` and the options that need it, which are passed as one argument `storage`."""
+
+    @click.option("--disk", metavar="DIR", help="Move the states to this directory when memory runs out.")
+    @click.option("--disk-space", "space", callback=memory, metavar="SIZE", help="Limit for DIR, such as 500G.")
+    @click.option("--resume", is_flag=True, default=None, help="Continue the search in DIR.")
+    @click.option(
+        "--checkpoint", "interval", callback=duration, metavar="SECONDS", help="Time between checkpoints; default: 10m."
+    )
+    @click.option("--cluster", metavar="ADDRESS", help="Search on a Ray cluster: HOST:PORT, auto or local.")
+    @click.option(
+        "--shards", type=click.IntRange(1, 1024), metavar="N", help="Processes on the cluster; default: one a machine."
+    )
+    @functools.wraps(body)
+    def command(disk: str | None, **given: Any) -> Exit:
+        own = {name: value for name in _FLAGS if (value := given.pop(name)) is not None}
+        return body(storage=_storage(disk, own), **given)
+
+    return command
+
+
+def _storage(directory: str | None, given: dict[str, Any]) -> Storage | None:
+    from quorate.explore.problem import Storage
+
+    if directory is None:
+        for name in given:
+            raise usage("Q0713", f"`{_FLAGS[name]}` needs `--disk`", "add `--disk DIR`, the directory for the states")
+        return None
+    if not directory:
+        raise usage("Q0714", "`--disk`: the name of the directory is empty", "name a new or empty directory")
+    if sys.platform == "win32":
+        raise usage("Q0714", "`--disk` is not available on Windows", "use the Windows Subsystem for Linux")
+    if "shards" in given and "cluster" not in given:
+        raise usage("Q0713", "`--shards` needs `--cluster`", "add `--cluster local`, or remove `--shards`")
+    return Storage(Path(directory), **given)
+
+
+def advise(console: Console, verdict: Verdict, storage: Storage) -> None:
+    """Prints how to continue a search that ended early, also with `--quiet`."""
+    if not verdict.cut:
+        return
+    say = replace(console, quiet=False).note
+    if "is not decided" in verdict.reason:
+        say("All states were explored, but liveness properties are checked in memory only: `--disk` does not help.")
+        return
+    words: Sequence[str] = click.get_current_context().obj
+    need = {"disk": " with more free space", "memory": " with more memory"}.get(verdict.cut, "")
+    limit = {"disk": "--disk-space", "memory": "--memory"}.get(verdict.cut)
+    words = list(_without(limit, words) if limit else words)
+    if not storage.resume:
+        words.insert(words.index("--") if "--" in words else len(words), "--resume")
+    say(f"To continue{need}: quorate {shlex.join(words)}")
+
+
+def _without(option: str, words: Sequence[str]) -> Iterator[str]:
+    """A command line without an option and its value."""
+    for before, word in zip(["", *words], words, strict=False):
+        if option not in (before, word.partition("=")[0]):
+            yield word
