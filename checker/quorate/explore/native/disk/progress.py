@@ -9,13 +9,13 @@ from quorate.explore.native.disk.shards import Shards
 from quorate.explore.search import DiskProgress, Progress
 
 _HORIZON = 200  # levels
-_STEADY = 2.0  # if a level grows by more than this factor, an estimate is too uncertain
+_TRUSTED = 12  # an estimate of more than this many times the last level is too uncertain
 
 
 def states_to_come(sizes: Sequence[int]) -> int | None:
     """An estimate of the states after three levels of these sizes, if the growth keeps slowing down in the same way."""
     first, second, third = sizes
-    if not all(sizes) or third > _STEADY * second:
+    if not all(sizes):
         return None
     growth, size, total = third / second, float(third), 0.0
     slowing = min(1.0, growth / (second / first))
@@ -23,7 +23,7 @@ def states_to_come(sizes: Sequence[int]) -> int | None:
         growth *= slowing
         size *= growth
         total += size
-    return round(total) if size < 1 else None
+    return round(total) if total < _TRUSTED * third else None
 
 
 class Estimator:
