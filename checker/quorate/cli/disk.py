@@ -28,6 +28,7 @@ _FLAGS = {
     "cluster": "--cluster",
     "shards": "--shards",
 }
+_SHORTAGES = {"disk": ("--disk-space", " when the disk has more space"), "memory": ("--memory", " with more memory")}
 
 
 def disk_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
@@ -71,14 +72,15 @@ def advise(console: Console, verdict: Verdict, storage: Storage) -> None:
     """Prints how to continue a search that ended early, also with `--quiet`."""
     if not verdict.cut:
         return
-    say = replace(console, quiet=False).note
-    if "is not decided" in verdict.reason:
-        say("All states were explored, but liveness properties are checked in memory only: `--disk` does not help.")
+    say, census = replace(console, quiet=False).note, verdict.census
+    if verdict.cut == "memory" and census is not None and census.states and not census.frontier:
+        say("Liveness properties are checked in memory, also with `--disk`. Use more memory or a smaller instance.")
         return
-    words: Sequence[str] = click.get_current_context().obj
-    need = {"disk": " with more free space", "memory": " with more memory"}.get(verdict.cut, "")
-    limit = {"disk": "--disk-space", "memory": "--memory"}.get(verdict.cut)
-    words = list(_without(limit, words) if limit else words)
+    given: Sequence[str] = click.get_current_context().obj
+    limit, need = _SHORTAGES.get(verdict.cut, ("", ""))
+    words = list(_without(limit, given) if limit else given)
+    if len(words) < len(given):
+        need = f" without the limit of `{limit}`"
     if not storage.resume:
         words.insert(words.index("--") if "--" in words else len(words), "--resume")
     say(f"To continue{need}: quorate {shlex.join(words)}")

@@ -145,7 +145,7 @@ class Shard:
         self.operations.claim(len(content))
         self._directory.write(name, offset, content)
 
-    def _table(self, memory: int | None, slots: int = 0) -> closing[Search]:
+    def _table(self, memory: int | None, slots: int = 1) -> closing[Search]:
         try:
             return closing(self.operations.library.search(Settings(1, (), memory=memory, slots=min(slots, 1 << 31))))
         except OutOfMemory:
