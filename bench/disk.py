@@ -101,7 +101,9 @@ def row(label: str, found: Measured, base: Measured, states: int) -> str:
 
 @click.command(help=__doc__)
 @click.argument("directory", type=click.Path(exists=True, file_okay=False, path_type=Path))
-@click.option("--case", "names", multiple=True, default=("raft", "10"), help="`raft`, or a number of resource managers.")
+@click.option(
+    "--case", "names", multiple=True, default=("raft", "10"), help="`raft`, or a number of resource managers."
+)
 @click.option("--memory", help="Search only on disk, with this limit.")
 def main(directory: Path, names: Sequence[str], memory: str | None) -> None:
     click.echo("| search | states | memory MiB | ratio | CPU s | ratio | disk MiB | read MiB |\n|---|" + "--:|" * 7)

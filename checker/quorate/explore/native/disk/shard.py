@@ -79,8 +79,8 @@ class Shard:
     # --- tasks ---
 
     def begin(self) -> OpenLevel:
-        """Write the initial states."""
-        with self._table(self._table_bytes) as table:
+        """Write the initial states, which must fit into memory. No other task may be running."""
+        with self._table(self._table_bytes * self._settings.threads) as table:
             self.operations.begin(table)
             return self._spilled(table, -1, 0)
 
