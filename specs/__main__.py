@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 import tomllib
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 from quorate.explore.instance import instantiate
@@ -127,13 +128,18 @@ def _expected(expected: ir.Expected) -> str:
 def _mutants(path: Path) -> list[str]:
     """A list item for each mutant of the spec: its change, and the property that it violates."""
     found = []
-    for mutant in sorted(MUTANTS.glob("*.mutant")):
-        text = mutant.read_text(encoding="ascii")
-        if f"\nbase {_name(path)}.spec\n" in text:
+    base = f"\nbase {_name(path)}.spec\n"
+    for mutant, text in _mutant_texts().items():
+        if base in text:
             what = " ".join(_comment(text)[0].split())
             violated = ", ".join(re.findall(r"expect violated (.*)", text))
             found.append(f"* `{mutant.stem}`: {what} *Violated: {violated}.*")
     return found
+
+
+@cache
+def _mutant_texts() -> dict[Path, str]:
+    return {path: path.read_text(encoding="ascii") for path in sorted(MUTANTS.glob("*.mutant"))}
 
 
 if __name__ == "__main__":

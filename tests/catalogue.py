@@ -7,7 +7,7 @@ use only the names of instances.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Set
 from functools import cache
 from pathlib import Path
 
@@ -43,14 +43,14 @@ def one_in(number: int, values: Iterable[object]) -> list[object]:
     return [pytest.param(*value, marks=pytest.mark.slow if i % number else ()) for i, value in enumerate(many)]
 
 
-def by_spec(paths: Iterable[Path]) -> list[object]:
-    """Return a test parameter for each spec or mutant, marked `slow` unless it belongs to a quick spec."""
-    return [pytest.param(path, id=path.stem, marks=() if is_quick(path) else pytest.mark.slow) for path in paths]
+def by_spec(paths: Iterable[Path], quick: Set[str] = QUICK) -> list[object]:
+    """Return a test parameter for each file, marked `slow` unless it is quick or a mutant of a quick spec."""
+    return [pytest.param(path, id=path.stem, marks=() if is_quick(path, quick) else pytest.mark.slow) for path in paths]
 
 
-def is_quick(path: Path) -> bool:
+def is_quick(path: Path, quick: Set[str] = QUICK) -> bool:
     """Whether a path is a quick spec or one of its mutants, whose names begin with the name of the spec."""
-    return path.stem in QUICK or (path.suffix == ".mutant" and path.stem.startswith(tuple(f"{q}_" for q in QUICK)))
+    return path.stem in quick or (path.suffix == ".mutant" and path.stem.startswith(tuple(f"{q}_" for q in quick)))
 
 
 @cache

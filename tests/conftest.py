@@ -29,6 +29,14 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
 
 
+def pytest_collection_finish() -> None:
+    gc.freeze()  # modules and tests are never garbage
+
+
+def pytest_sessionfinish() -> None:
+    gc.freeze()  # pytest would search all cached specs for garbage five times
+
+
 def pytest_runtest_setup(item: pytest.Item) -> None:
     until = item.config.getoption("--until")
     if until is not None and time.time() > until:

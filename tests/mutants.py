@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 
 from quorate.source import Source
@@ -30,6 +31,7 @@ class Mutant:
     source: Source
 
 
+@cache
 def load_mutant(path: Path) -> Mutant:
     """Return the mutant that the file describes. Raises ValueError if it does not fit its base."""
     text = path.read_text(encoding="ascii")

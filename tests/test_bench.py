@@ -12,6 +12,7 @@ from bench import cases
 from bench.__main__ import liveness_configurations
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("tool", ["SPIN", "Quorate"])
 def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: Path) -> None:
     if not find_compiler() or (tool == "SPIN" and not (shutil.which("spin") and shutil.which("gcc"))):

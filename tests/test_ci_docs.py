@@ -87,6 +87,7 @@ def test_the_gitlab_job_keeps_the_cache_where_no_merge_request_can_add_files(pro
     assert list((project / kept / "verdicts").iterdir()) and Path(kept).parts[0] == ".git"
 
 
+@pytest.mark.slow
 def test_the_pre_commit_hook_keeps_a_broken_spec_out(project: Path) -> None:
     (project / ".pre-commit-config.yaml").write_text(FILES[".pre-commit-config.yaml"])
     identity = ["-c", "user.name=t", "-c", "user.email=t@example.org", "-c", "commit.gpgsign=false"]

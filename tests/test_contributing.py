@@ -59,6 +59,7 @@ def changed(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return copy
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command",
     [("check", "--engine", "interpreter"), ("check", "--engine", "native"), ("prove",), ("export", "--tla")],

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from catalogue import loaded
 from mutants import MUTANTS
 from quorate.formatting.formatter import arranged
 from quorate.language.syntax.parser import read_source
@@ -14,7 +15,8 @@ from specs.__main__ import gallery
 SPECS = Path(__file__).parent.parent / "specs"
 
 
-def test_gallery_is_up_to_date(request: pytest.FixtureRequest) -> None:
+def test_gallery_is_up_to_date(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("specs.__main__.load", loaded)
     page = SPECS / "README.md"
     text = gallery()
     if request.config.getoption("--update-golden"):

@@ -10,7 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from catalogue import PROTOCOLS, by_spec, one_in
+from catalogue import PROTOCOLS, by_spec, loaded
 from mutants import MUTANTS, load_mutant
 from quorate.explore.check import check
 from quorate.explore.engines import engine
@@ -18,7 +18,7 @@ from quorate.explore.liveness.check import check_liveness
 from quorate.explore.native.fair_runs import native_runs
 from quorate.explore.problem import Options
 from quorate.language import ir
-from quorate.language.load import load, load_source
+from quorate.language.load import load_source
 from quorate.verdict import Status
 
 
@@ -118,10 +118,10 @@ GUARDS_WITHOUT_MUTANT = {
 # --- fairness
 
 
-@pytest.mark.parametrize("path", one_in(4, LIVE), ids=[path.stem for path in LIVE])
+@pytest.mark.parametrize("path", by_spec(LIVE, quick={"spin_lock", "ticket_lock_liveness"}))
 def test_every_fair_step_is_needed(path: Path) -> None:
     """Each one prevents a violation in some instance, and each strongly fair one would not if it were weakly fair."""
-    spec = load(path).spec
+    spec = loaded(path).spec
     good = [i for i in spec.instances if not any(isinstance(e, ir.ExpectViolated) for e in i.expected)]
     unnecessary = [name for name, mutant in less_fair(spec) if good and not any(is_violated(mutant, i) for i in good)]
     assert unnecessary == []

@@ -26,9 +26,9 @@ MUTANTS = (
     "lock_epochs_epoch_not_kept_on_disk",
     "two_phase_commit_decides_early",
     "peterson_does_not_wait",
-    "zab_skips_synchronisation",
+    pytest.param("zab_skips_synchronisation", marks=pytest.mark.slow),
     "reliable_broadcast_one_of_three_is_faulty",
-    "isr_replication_truncates_to_high_watermark",
+    pytest.param("isr_replication_truncates_to_high_watermark", marks=pytest.mark.slow),
 )
 EXPECTED_VIOLATIONS = (
     ("cap", "consistent_one"),

@@ -82,11 +82,14 @@ def project(tmp_path: Path) -> Path:
     return tmp_path
 
 
+UNUSED_PLUGINS = ("cacheprovider", "hypothesispytest", "unraisableexception")
+
+
 def run(project: Path, *arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:
-    """Run pytest in a project, without the plugin of Hypothesis, whose import takes most of a second."""
+    """Run pytest in a project, without the plugins that only cost time."""
     mine = {key: value for key, value in os.environ.items() if not key.startswith(("PYTEST_", "COV_"))}
     return subprocess.run(
-        [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "-p", "no:hypothesispytest", *arguments],
+        [sys.executable, "-m", "pytest", *(f"-pno:{name}" for name in UNUSED_PLUGINS), *arguments],
         cwd=project,
         env={**mine, "QUORATE_CACHE": str(project / ".cache"), "COLUMNS": "120", **variables},
         capture_output=True,
@@ -144,6 +147,7 @@ def test_tests_can_be_chosen_and_the_first_failure_ends_the_run(project: Path) -
     assert re.search(r"^1 failed(, \d passed)? in", run(project, "-q", "-x").stdout, re.MULTILINE)
 
 
+@pytest.mark.slow
 def test_an_instance_is_explored_once_for_all_its_tests(project: Path) -> None:
     (project / "conftest.py").write_text(
         "import quorate.ci.run_job as work\n"

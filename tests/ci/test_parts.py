@@ -238,6 +238,7 @@ def test_reading_a_spec_has_the_limits_of_its_checks(here: Path, monkeypatch: py
 # --- this repository --------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_ci_checks_all_specs_of_this_repository(monkeypatch: pytest.MonkeyPatch) -> None:
     """The tests do not explore the instances and proofs in `specs/` again, since `.ci/run` does so once."""
     monkeypatch.chdir(ROOT)

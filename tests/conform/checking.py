@@ -10,10 +10,11 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
+from catalogue import loaded
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.map_file import Renaming
 from quorate.language.ir import Spec
-from quorate.language.load import load, load_source
+from quorate.language.load import load_source
 from quorate.source import Source
 from quorate.verdict import Conformance
 
@@ -66,7 +67,7 @@ def journal(more: str = "", network: str = "lossy, duplicating, reordering") -> 
 
 @cache
 def raft() -> Spec:
-    return load(ROOT / "specs" / "raft.spec").spec
+    return loaded(ROOT / "specs" / "raft.spec").spec
 
 
 def write(i: int) -> Json:

@@ -10,17 +10,16 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import one_in
+from catalogue import loaded, one_in
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.events import TraceFiles
 from quorate.conform.map_file import read_map
-from quorate.language.load import load
 from quorate.source import SpecError
 from quorate.verdict import Conformance, Conforms
 from walks import walk, writer_for
 
 ROOT = Path(__file__).parent.parent.parent
-RAFT, PAXOS = (load(ROOT / "specs" / f"{name}.spec").spec for name in ("raft", "paxos"))
+RAFT, PAXOS = (loaded(ROOT / "specs" / f"{name}.spec").spec for name in ("raft", "paxos"))
 SPECS = sorted((ROOT / "specs").glob("*.spec"))
 
 HEAD = '{"trace": 1, "nodes": {"Server": ["s0", "s1"]}}\n'

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import one_in
+from catalogue import loaded
 from click.testing import CliRunner
 from quorate.cli.app import quorate
 from quorate.cli.exit_codes import Exit
@@ -20,7 +20,7 @@ from quorate.conform.map_file import read_map
 from quorate.conform.messages import Hypothesis, MessageMatcher
 from quorate.conform.single_step import Blocked, Done, Driver
 from quorate.language.ir import Spec
-from quorate.language.load import load, load_source
+from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 from quorate.verdict import Conformance, Conforms, SetValue
 
@@ -31,7 +31,7 @@ from models.simulator import simulate
 ROOT = Path(__file__).parent.parent.parent
 TRACES = ROOT / "tests" / "models" / "traces"
 RAFT, SNAPSHOTS, PAXOS, MULTI, ZAB = (
-    load(ROOT / "specs" / f"{name}.spec").spec
+    loaded(ROOT / "specs" / f"{name}.spec").spec
     for name in ("raft", "raft_snapshots", "paxos", "multi_paxos", "zab_election")
 )
 
@@ -137,7 +137,7 @@ WRITE = {"node": "a", "action": "write", "sent": [{"id": "w", "type": "Copy"}]}
 def test_conditions_without_source_text_are_described(
     follow: Callable[..., Conformance], name: str, events: list[Json], reason: str
 ) -> None:
-    answer = follow(load(ROOT / "specs" / f"{name}.spec").spec, events)
+    answer = follow(loaded(ROOT / "specs" / f"{name}.spec").spec, events)
     assert answer.answer is Conforms.NO and answer.fault is not None and answer.accepted == len(events) - 2
     assert any(reason in difference for obstacle in answer.fault.obstacles for difference in obstacle.differences)
 
@@ -145,13 +145,13 @@ def test_conditions_without_source_text_are_described(
 def test_actions_are_counted_once_in_all_possible_states(follow: Callable[..., Conformance]) -> None:
     events = [{"node": n, "action": "flood"} for n in "ab"] + [{"node": "a", "action": "on Flood"}]
     head = {**TWO, "nodes": {"Node": ["a", "b"], "Value": [0, 1]}, "constants": {"rounds": 2}}
-    answer = follow(load(ROOT / "specs" / "floodset.spec").spec, [head, *events])
+    answer = follow(loaded(ROOT / "specs" / "floodset.spec").spec, [head, *events])
     assert answer.actions == (("Node.flood", 2), ("Node.on Flood", 1)) and answer.steps == 3
 
 
 def test_a_global_step_does_not_excuse_a_wrong_receipt(follow: Callable[..., Conformance]) -> None:
     """A resource manager handles a Commit as Abort. The earlier messages to the transaction manager do not matter."""
-    spec = load(ROOT / "specs" / "two_phase_commit.spec").spec
+    spec = loaded(ROOT / "specs" / "two_phase_commit.spec").spec
     votes = [{"node": n, "action": "prepare", "sent": [{"id": n, "type": "Prepared"}]} for n in ("r1", "r2")]
     heard = [{"node": "tm", "action": "hear", "args": {"r": n}, "heard": [n]} for n in ("r1", "r2")]
     commit = {"node": "tm", "action": "decide_commit", "sent": [{"id": "c", "type": "Commit"}]}
@@ -268,7 +268,7 @@ def test_the_size_of_an_order_covers_unnamed_choices(follow: Callable[..., Confo
 
 def test_nodes_of_an_order_are_those_in_the_trace(follow: Callable[..., Conformance]) -> None:
     """With a fourth server, which never fails, server 0 could not be the tail. The header must list all nodes."""
-    spec = load(ROOT / "specs" / "chain_replication.spec").spec
+    spec = loaded(ROOT / "specs" / "chain_replication.spec").spec
     fails = [{"node": n, "action": "fail"} for n in (1, 2)]
     downs = [{"node": 0, "action": "on Down", "received": {"type": "Down", "from": n}} for n in (1, 2)]
     update = [{"node": 0, "action": "update"}, {"node": 0, "action": "reply"}]
@@ -281,7 +281,7 @@ def test_nodes_of_an_order_are_those_in_the_trace(follow: Callable[..., Conforma
 
 def test_a_constant_over_many_elements(follow: Callable[..., Conformance]) -> None:
     """If the trace gives the value of a constant, the other values are not enumerated."""
-    spec = load(ROOT / "specs" / "viewstamped_replication.spec").spec
+    spec = loaded(ROOT / "specs" / "viewstamped_replication.spec").spec
     nodes = ["a", "b", "c"]
     primary = {str(view): nodes[view % 3] for view in range(40)}
     head = {
@@ -403,7 +403,8 @@ LONG = {
 """The spec, and the protocol, features and number of operations of the run, by name."""
 
 
-@pytest.mark.parametrize(("name", "apart"), one_in(3, [("raft", True), *((name, False) for name in LONG)]))
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "apart"), [("raft", True), *((name, False) for name in LONG)])
 def test_each_of_ten_thousand_events_is_tried_once(
     name: str, apart: bool, follow: Callable[..., Conformance], monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -6,13 +6,12 @@ from itertools import islice
 from pathlib import Path
 
 import pytest
-from catalogue import by_spec
+from catalogue import by_spec, loaded
 from quorate.conform.single_step import Done, Driver
 from quorate.explore.evaluation_errors import Fault
 from quorate.explore.instance import instantiate
 from quorate.explore.interpreter import Interpreter, State
 from quorate.language.ir import Expr
-from quorate.language.load import load
 from quorate.language.specialise import for_instance
 
 ROOT = Path(__file__).parent.parent.parent
@@ -39,7 +38,7 @@ def answer(interpreter: Interpreter, clause: Expr, state: State) -> bool | str:
 
 @pytest.mark.parametrize("path", by_spec(SPECS))
 def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
-    spec = load(path).spec
+    spec = loaded(path).spec
     decl = spec.instances[0]
     instance = instantiate(for_instance(spec, decl), decl)
     reference, driver = Interpreter(instance), Driver(instance)
@@ -57,7 +56,7 @@ def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
 
 @pytest.mark.parametrize("path", by_spec(SPECS))
 def test_values_equal_those_of_the_interpreter(path: Path) -> None:
-    spec = load(path).spec
+    spec = loaded(path).spec
     decl = spec.instances[0]
     instance = instantiate(for_instance(spec, decl), decl)
     reference, driver = Interpreter(instance), Driver(instance)

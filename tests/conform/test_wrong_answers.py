@@ -7,9 +7,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from catalogue import loaded
 from quorate.conform.conformance import conform
 from quorate.conform.map_file import read_map
-from quorate.language.load import load, load_source
+from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 from quorate.verdict import Conformance, Conforms
 
@@ -423,4 +424,4 @@ def test_contradictory_values_of_one_place_are_refused(fields: Json, map_text: s
 def test_generated_runs_conform_as_separate_logs(spec: str, trace: str) -> None:
     """Runs of `quorate generate`, one log after the other: clocks are global actions, and a crash is one line."""
     path = Path(__file__).parent / "traces" / f"{trace}.ndjson"
-    assert conform(load(ROOT / "specs" / f"{spec}.spec").spec, [str(path)]).answer is YES
+    assert conform(loaded(ROOT / "specs" / f"{spec}.spec").spec, [str(path)]).answer is YES

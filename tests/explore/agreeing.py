@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from quorate.explore.instance import instantiate
@@ -63,12 +62,10 @@ def both(spec: Spec, decl: InstanceDecl, **options: Any) -> tuple[Summary, Summa
     return summarise(question, interpreted(question, chosen)), summarise(question, compiled(question, chosen))
 
 
-def verdicts(spec: Spec, decl: InstanceDecl, **options: Any) -> Iterator[tuple[End, int, Any]]:
-    """The results of compiled code with and without symmetry reduction, which must be equal."""
-    for symmetry in (True, False):
-        chosen = Options(symmetry=symmetry, **options)
-        question = question_of(spec, decl, chosen)
-        yield verdict(question, compiled(question, chosen))
+def assert_symmetry_changes_nothing(question: Problem, options: Options, whole: Answer) -> None:
+    """Compare compiled code with symmetry reduction with its answer without it."""
+    assert not question.exact, "an instance with `expect states` is never reduced"
+    assert verdict(question, compiled(question, replace(options, symmetry=True))) == verdict(question, whole)
 
 
 def verdict(question: Problem, answer: Answer) -> tuple[End, int, Any]:

@@ -7,14 +7,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import replace
+from functools import cache
 from pathlib import Path
 
 import pytest
-from agreeing import both, question_of, summarise, verdicts
-from catalogue import SPECS, instance, is_quick, names, spec_of
+from agreeing import assert_symmetry_changes_nothing, question_of, summarise
+from catalogue import SPECS, instance, names, spec_of
 from pages import BLOCKS, read
 from quorate.explore.native.build import find_compiler
 from quorate.explore.native.engine import explore
+from quorate.explore.native.program import generate
 from quorate.explore.problem import Options
 from quorate.explore.problem import explore as interpreted
 from quorate.explore.search import End
@@ -43,6 +45,12 @@ ENDLESS = {"sets"}
 pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
 
 
+@pytest.fixture(autouse=True)
+def programs(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Generate a program only once, if a test runs it with several limits."""
+    monkeypatch.setattr("quorate.explore.native.engine.generate", cache(generate))
+
+
 def instances(sources: Iterable[Source], quick: Callable[[int, Source], bool]) -> list[object]:
     """Test parameters for the instances of specs, which are loaded later. Those of large specs are marked `slow`."""
     return [
@@ -61,19 +69,19 @@ def agree(spec: Spec, name: str, **options: object) -> None:
     size = next((e.count for e in decl.expected if isinstance(e, ExpectStates)), 0)
     trial = Options(symmetry=False, **options)  # type: ignore[arg-type]
     question = question_of(spec, plain, trial)
-    reference = interpreted(question, trial, states=BEARABLE) if size <= BEARABLE else None
-    if reference is not None and reference.end is not End.STATES:
-        assert summarise(question, explore(question, trial)) == summarise(question, reference)
-    else:
-        shallow, native = both(spec, plain, **{"depth": 4, **options})
-        assert native == shallow
     moderate = size <= MODERATE and (spec.name, name) not in LARGE
-    reduced, whole = verdicts(spec, plain, **(options if moderate else {"depth": 6, **options}))
-    assert reduced == whole
+    deep = trial if moderate else replace(trial, depth=trial.depth or 6)
+    reference = interpreted(question, trial, states=BEARABLE) if size <= BEARABLE else None
+    if reference is None or reference.end is End.STATES:
+        trial = replace(trial, depth=trial.depth or 4)
+        reference = interpreted(question, trial)
+    native = explore(question, trial)
+    assert summarise(question, native) == summarise(question, reference)
+    assert_symmetry_changes_nothing(question, deep, native if deep == trial else explore(question, deep))
 
 
 @pytest.mark.parametrize(
-    ("source", "name"), instances(map(read_source, LITTLE), quick=lambda number, _: number % 3 == 0)
+    ("source", "name"), instances(map(read_source, LITTLE), quick=lambda number, _: number % 6 == 0)
 )
 def test_little_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name, stop_at_first=False)
@@ -81,7 +89,7 @@ def test_little_specs(source: Source, name: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("source", "name"), instances(map(read_source, SPECS), quick=lambda _, source: is_quick(Path(source.name)))
+    ("source", "name"), instances(map(read_source, SPECS), quick=lambda _, source: Path(source.name).stem == "paxos")
 )
 def test_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name)

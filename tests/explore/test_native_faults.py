@@ -8,9 +8,13 @@ from __future__ import annotations
 from textwrap import indent
 
 import pytest
-from agreeing import both, verdicts
+from agreeing import assert_symmetry_changes_nothing, question_of, summarise
+from catalogue import one_in
 from exploring import first, spec_of
 from quorate.explore.native.build import find_compiler
+from quorate.explore.native.engine import explore
+from quorate.explore.problem import Options
+from quorate.explore.problem import explore as interpreted
 
 pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
 
@@ -220,18 +224,19 @@ BODIES = (EFFECT, EFFECT_THEN_BRANCH, PROCEDURE)
 
 def agree(text: str) -> None:
     spec = spec_of(HEAD + text)
-    reference, native = both(spec, first(spec), threads=1)
-    assert native == reference
-    reduced, plain = verdicts(spec, first(spec), threads=1)
-    assert reduced == plain
+    options = Options(symmetry=False, threads=1)
+    question = question_of(spec, first(spec), options)
+    native = explore(question, options)
+    assert summarise(question, native) == summarise(question, interpreted(question, options))
+    assert_symmetry_changes_nothing(question, options, native)
 
 
 def condition_cases() -> list[object]:
-    """Test parameters for each condition in each context. The fast tests use one context for each condition."""
+    """Test parameters for each condition in each context. The fast tests use one condition for each context."""
     cases = []
     for i, condition in enumerate(CONDITIONS):
         for j, place in enumerate(PLACES):
-            marks = () if (i + j) % len(PLACES) == 0 else (pytest.mark.slow,)
+            marks = () if i == 5 * j else (pytest.mark.slow,)
             cases.append(pytest.param(place, condition, marks=marks, id=f"{place.split()[0]}{j}-{condition}"))
     return cases
 
@@ -241,7 +246,7 @@ def test_conditions(place: str, condition: str) -> None:
     agree(place.format(condition) + INSTANCE + "    allow deadlock\n")
 
 
-@pytest.mark.parametrize("condition", CONDITIONS[::3])
+@pytest.mark.parametrize("condition", one_in(7, CONDITIONS[::3]))
 def test_conditions_of_final_states(condition: str) -> None:
     agree(f"\nterminal\n    {condition}\n" + INSTANCE)
 
@@ -250,7 +255,7 @@ def effect_cases() -> list[object]:
     cases = []
     for i, effect in enumerate(EFFECTS):
         for j, body in enumerate(BODIES):
-            marks = () if (i + j) % 3 == 0 else (pytest.mark.slow,)
+            marks = () if i % 12 == 4 * j else (pytest.mark.slow,)
             cases.append(pytest.param(body, effect, marks=marks, id=f"{body.split()[0]}{j}-{effect}"))
     return cases
 

@@ -8,12 +8,11 @@ from itertools import pairwise
 from pathlib import Path
 
 import pytest
-from catalogue import by_spec
+from catalogue import by_spec, loaded
 from quorate.explore.evaluation_errors import Fault
 from quorate.explore.instance import instantiate
 from quorate.explore.interpreter import Interpreter, State
 from quorate.language.ir import Property
-from quorate.language.load import load
 from quorate.language.specialise import for_instance
 
 SPECS = sorted((Path(__file__).parents[2] / "specs").glob("*.spec"))
@@ -48,7 +47,7 @@ def cached(interpreter: Interpreter, p: Property, states: list[State]) -> list[b
 
 @pytest.mark.parametrize("path", by_spec(SPECS))
 def test_cached_values_of_clauses_are_correct(path: Path) -> None:
-    spec = load(path).spec
+    spec = loaded(path).spec
     decl = replace(spec.instances[0], only=None)  # its `check` line may name only liveness properties
     interpreter = Interpreter(instantiate(for_instance(spec, decl), decl))
     states = mixed(interpreter, random.Random(0))

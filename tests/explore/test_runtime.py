@@ -71,10 +71,13 @@ def sanitizers(directory: Path) -> tuple[str, ...]:
 @cache
 def build(directory: Path, flags: tuple[str, ...]) -> Path:
     name = directory / ("toy" + "".join(flags).replace("-D", "_").replace("=", ""))
-    sources = [HERE / "toy_model.c", HERE / "toy_main.c", NATIVE / "runtime.c"]
     warnings = ["-Wall", "-Wextra", "-Werror"]
-    command = [compiler or "cc", "-O1", "-g", *warnings, *sanitizers(directory), *flags, f"-I{NATIVE}"]
-    subprocess.run([*command, *map(str, sources), "-pthread", "-o", str(name)], check=True)
+    command = [compiler or "cc", "-O1", "-g", *warnings, *sanitizers(directory), f"-I{NATIVE}"]
+    runtime = directory / "runtime.o"  # the same for all models, as in the engine
+    if not runtime.exists():
+        subprocess.run([*command, "-c", NATIVE / "runtime.c", "-o", runtime], check=True)
+    sources = [HERE / "toy_model.c", HERE / "toy_main.c", runtime]
+    subprocess.run([*command, *flags, *sources, "-pthread", "-o", str(name)], check=True)
     return name
 
 

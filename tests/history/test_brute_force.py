@@ -154,6 +154,7 @@ KINDS: list[tuple[str, Hashable, Hashable]] = [
 ]
 
 
+@pytest.mark.slow
 def test_all_histories_of_three_operations() -> None:
     """On one register, with three clients that have one operation each, or with two clients."""
     for spans in patterns(3):

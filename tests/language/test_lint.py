@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import catalogue
 import pytest
 from quorate.source import Severity
 from typed import loaded, problem
-
-ROOT = Path(__file__).parent.parent.parent
-SPECS = sorted((ROOT / "specs").rglob("*.spec"))
 
 FINE = """
 spec Fine
@@ -56,9 +54,9 @@ def test_a_good_spec_has_no_warnings() -> None:
     assert remarks(FINE) == []
 
 
-@pytest.mark.parametrize("path", SPECS, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", catalogue.SPECS, ids=lambda path: path.stem)
 def test_the_specs_of_this_repository_have_no_warnings(path: Path) -> None:
-    assert remarks(path.read_text(encoding="utf-8")) == []
+    assert catalogue.loaded(path).warnings == ()
 
 
 @pytest.mark.parametrize(

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from catalogue import QUICK, by_spec
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.logical_lines import MAX_NESTING
 from quorate.language.syntax.parser import MAX_BYTES, MAX_DEPTH, parse, read_source
@@ -446,7 +447,7 @@ def test_the_example_has_every_kind_of_tree() -> None:
     assert kinds_of_tree() - {type(node).__name__ for node in nodes(file)} == {"SpecHead", "Extends"}
 
 
-@pytest.mark.parametrize("path", SPECS, ids=lambda path: path.name)
+@pytest.mark.parametrize("path", by_spec(SPECS, quick={"everything", *QUICK}))
 def test_the_position_of_each_node_covers_its_text(path: Path) -> None:
     """The text at the position of an expression, type, statement or declaration gives the same tree when it is parsed
     alone."""

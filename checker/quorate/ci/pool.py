@@ -10,6 +10,7 @@ import multiprocessing
 import os
 import signal
 import time
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -20,6 +21,7 @@ from typing import Any
 from quorate.ci.job_events import Advanced, Crash, Finished, Interrupted, JobEvent, Overrun, Started
 from quorate.ci.job_process import main
 from quorate.ci.jobs import Job
+from quorate.ci.run_job import MODULES
 from quorate.processes import safe_paths
 
 _GRACE = 15.0
@@ -48,7 +50,9 @@ class Pool:
         methods = multiprocessing.get_all_start_methods()
         self.context: Any = multiprocessing.get_context("forkserver" if "forkserver" in methods else "spawn")
         if "forkserver" in methods:
-            self.context.set_forkserver_preload(["quorate.ci.job_process"])
+            needed = Counter(module for job in jobs for module in MODULES[job.kind])
+            shared = [module for module, count in needed.items() if count > 1]
+            self.context.set_forkserver_preload(["quorate.ci.job_process", *shared])
 
     def events(self) -> Iterator[JobEvent]:
         """The events of all jobs, until they have ended or the pool is interrupted or stopped."""

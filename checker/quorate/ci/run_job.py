@@ -16,6 +16,12 @@ if TYPE_CHECKING:
     from quorate.explore.search import Progress
     from quorate.language.ir import Spec
 
+MODULES = {
+    "proof": ("quorate.language.load", "quorate.prove.prove"),
+    "instance": ("quorate.language.load", "quorate.explore.check", "quorate.explore.native.engine"),
+}
+"""The large modules that each kind of job imports. For a small job, this takes longer than the job itself."""
+
 
 def perform(job: Job, threads: int | None = None, progress: Callable[[Progress], None] | None = None) -> Verdict:
     """The verdict of a job. Raises SpecError if the spec or its instance has errors.

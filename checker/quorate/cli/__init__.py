@@ -23,6 +23,7 @@ def main() -> None:
     except Exception:  # Python would end with 1, which means "violated"
         sys.excepthook(*sys.exc_info())
         code = Exit.INTERNAL
+    gc.freeze()  # or Python searches all objects for cycles before it exits
     sys.exit(code)
 
 

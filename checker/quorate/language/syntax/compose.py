@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from os import PathLike
 from os.path import normpath
 from pathlib import Path
@@ -83,7 +84,14 @@ def compose(source: Source, read: Reader = read_source) -> tuple[s.File, tuple[D
     Raises SpecError with Q0214 or Q0215 if a base is missing or the extension is cyclic, and with the syntax errors if
     one of them is in an `extends`.
     """
-    return combine([parse(text) for text in reversed(chain(source, read))])
+    _, *bases = chain(source, read)
+    return combine([*(_parse_base(base.name, base.text) for base in reversed(bases)), parse(source)])
+
+
+@lru_cache(maxsize=32)
+def _parse_base(name: str, text: str) -> tuple[s.File, tuple[Diagnostic, ...]]:
+    """The syntax tree of a base. Many short specs of a project can extend the same long one."""
+    return parse(Source(name, text))
 
 
 def combine(parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]]) -> tuple[s.File, tuple[Diagnostic, ...]]:
