@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import os
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -17,6 +18,9 @@ settings.register_profile(
     "repeatable", derandomize=True, database=None, deadline=None, suppress_health_check=[HealthCheck.too_slow]
 )
 settings.load_profile("repeatable")
+
+# Hundreds of short processes load the same modules. Container images often forbid caching their bytecode.
+os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
 
 # Tests keep millions of objects of specs, and each full garbage collection visits all of them.
 gc.set_threshold(50_000, 20, 20)

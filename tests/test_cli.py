@@ -160,6 +160,7 @@ def test_a_traceback_on_request_does_not_look_like_a_violation() -> None:
     assert ran.returncode == 3 and "Traceback" in ran.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("instance", "code"), [("good", 0), ("bad", 1), ("missing", 2)])
 @pytest.mark.parametrize("closed", ["2>&-", ">&-", "<&- >&- 2>&-"])
 def test_closed_streams_do_not_change_the_exit_code(toggle: str, closed: str, instance: str, code: int) -> None:
@@ -556,6 +557,7 @@ def interrupted(child: subprocess.Popen[str]) -> tuple[str, str]:
 ENGINES = ("interpreter", "native")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ENGINES)
 def test_interrupted_runs_report_their_progress(endless: str, engine: str) -> None:
     child = started(endless, "--engine", engine, stderr=subprocess.PIPE)
@@ -690,6 +692,7 @@ def test_sigterm_prints_the_results_so_far(endless: str, place: str, arguments: 
         assert ran.stdout.count("inconclusive") <= 1  # no other instance was started
 
 
+@pytest.mark.slow
 def test_progress_is_printed_in_plain_lines_without_a_terminal(endless: str) -> None:
     with started(endless, "--engine", "interpreter", stderr=subprocess.PIPE) as child:
         assert child.stderr is not None

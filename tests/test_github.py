@@ -67,6 +67,7 @@ class Runner:
         output = self.temp / "output"
         output.write_text("")
         kept = {name: value for name, value in os.environ.items() if not name.startswith(("GITHUB_", "PYTHON"))}
+        kept["PIP_COMPILE"] = "false"  # most installed modules are never imported
         given = {name: self._evaluated(value) for name, value in step.get("env", {}).items()}
         github = {"GITHUB_ACTIONS": "true", "GITHUB_OUTPUT": str(output), "RUNNER_TEMP": str(self.temp)}
         ran = subprocess.run(

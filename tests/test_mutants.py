@@ -22,12 +22,12 @@ from quorate.language.load import load_source
 from quorate.verdict import Status
 
 
-@pytest.mark.parametrize("path", by_spec(MUTANTS))
+@pytest.mark.parametrize("path", by_spec(MUTANTS, quick={"paxos", "ticket_lock", "two_phase_commit"}))
 def test_mutant_is_killed(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec
     (decl,) = spec.instances
     assert all(isinstance(expected, ir.ExpectViolated) and expected.steps for expected in decl.expected)
-    verdict = check(spec, decl, Options(engine=engine("auto")))
+    verdict = check(spec, decl, Options(engine=engine("auto"), threads=1))
     assert [(e.text, e.met) for e in verdict.expectations] == [(e.text, True) for e in verdict.expectations] != []
 
 

@@ -141,6 +141,7 @@ def test_a_violation_shows_the_counterexample_and_no_traceback(project: Path) ->
     assert {"states", "assurance", "outcome"} <= properties.keys() and properties["cached"] == "false"
 
 
+@pytest.mark.slow
 def test_tests_can_be_chosen_and_the_first_failure_ends_the_run(project: Path) -> None:
     assert run(project, "-q", "-k", "only_reachables").stdout.splitlines()[-1].startswith("4 passed, 11 deselected")
     assert run(project, "-q", ITEMS[9]).stdout.splitlines()[-1].startswith("1 passed")
@@ -175,6 +176,7 @@ def test_a_proof_has_a_test_for_each_property(project: Path) -> None:
     assert names == ["proof::Held", "proof::Single", "proof::verdict"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("arguments", [(), ("-k", "verdict"), ("-k", "NotBothGreen")])
 def test_an_inconclusive_result_is_an_error(project: Path, arguments: tuple[str, ...]) -> None:
     text = LIGHT.partition("instance")[0].replace("left == red or right == red", "true or left == red")
@@ -202,6 +204,7 @@ def test_errors_of_a_spec_are_reported_with_their_places(project: Path) -> None:
     assert "Traceback" not in ran.stdout
 
 
+@pytest.mark.slow
 def test_settings_of_the_project_apply(project: Path) -> None:
     (project / "quorate.toml").write_text('baseline = ["light.spec:broken:NotBothGreen"]\nskip = ["*:expected"]\n')
     ran = run(project, "-q", "-rs")
@@ -210,6 +213,7 @@ def test_settings_of_the_project_apply(project: Path) -> None:
     assert run(project, "--spec-timeout", "soon").returncode == 4
 
 
+@pytest.mark.slow
 def test_specs_are_collected_only_if_enabled(project: Path) -> None:
     (project / "sub").mkdir()
     (project / "sub" / "a.spec").write_text(LIGHT)
@@ -246,6 +250,7 @@ instance i
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("settings", "summary"),
     [("", "1 failed, 1 passed"), ('baseline = ["two.spec:i:A"]\n', "1 failed, 1 skipped")],
@@ -273,6 +278,7 @@ def test_an_excused_violation_does_not_hide_others(project: Path) -> None:
     assert ran.returncode == 1 and "1 failed, 2 passed, 2 xfailed" in ran.stdout.splitlines()[-1]
 
 
+@pytest.mark.slow
 def test_a_verdict_is_discarded_when_the_text_changes(project: Path) -> None:
     """The spec was corrected between collection and test. When the violated text returned, the test had passed."""
     (project / "two.spec").write_text(TWO)

@@ -158,6 +158,7 @@ def test_a_known_violation_is_reported_and_does_not_fail(project: Project) -> No
     assert "warning[Q0733]: `" in ran.err and "`a.spec:two:Alone` in `baseline` was not violated" in ran.err
 
 
+@pytest.mark.slow
 def test_the_required_assurance_must_be_reached(project: Project) -> None:
     project.write("a.spec", good(5).replace("expect states 6", ""))
     project.write("quorate.toml", "depth = 6\n")
@@ -175,6 +176,7 @@ def test_the_required_assurance_must_be_reached(project: Project) -> None:
     assert project.quorate("ci").code == 0
 
 
+@pytest.mark.slow
 def test_proofs_can_be_required_for_specs_without_lemmas(project: Project) -> None:
     project.write("a.spec", PROVED.replace("lemma SameHolder", "invariant SameHolder"))
     assert "no proofs" in project.quorate("ci").out

@@ -142,6 +142,7 @@ states = st.fixed_dictionaries(
 )
 
 
+@pytest.mark.slow
 @given(formulas("bool"), states)
 @settings(max_examples=120)
 def test_formulas_agree_with_python(formula: Formula, names: dict[str, Any]) -> None:

@@ -18,7 +18,7 @@ FLAGS = "-fsanitize=address,undefined -fno-sanitize-recover=all"
 compiler = shutil.which("gcc")
 
 EXPLORE = """
-import ctypes, sys
+import ctypes, os, sys
 from pathlib import Path
 from agreeing import question_of
 from quorate.explore.native.engine import explore
@@ -26,6 +26,7 @@ from quorate.explore.problem import Options
 from quorate.language.load import load
 
 assert ctypes.CDLL(None).__asan_init, "the sanitizer is not loaded"
+del os.environ["LD_PRELOAD"]  # it would slow down the compiler
 for path in sys.argv[1:]:
     spec = load(Path(path)).spec
     for decl in spec.instances:

@@ -32,6 +32,7 @@ def compare(seed: int, specs: int) -> Campaign:
     return campaign
 
 
+@pytest.mark.slow
 def test_engines_agree() -> None:
     campaign = compare(seed=0, specs=5)
     assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)

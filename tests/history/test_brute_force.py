@@ -190,6 +190,7 @@ def test_an_element_with_an_unanswered_add() -> None:
     assert not is_linearizable([unknown, replace(having, begin=1, end=2), replace(without, begin=3, end=4)], growing)
 
 
+@pytest.mark.slow
 @given(sets())
 @settings(max_examples=400)
 def test_linearizable_sets(operations: list[Operation]) -> None:
@@ -365,6 +366,7 @@ def forward(session: Sequence[Operation], order: list[Hashable]) -> bool:
     return all(order.index(a) <= order.index(b) for a, b in combinations(reads, 2))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("level", "kept"), [("read-your-writes", own), ("monotonic-reads", forward)])
 def test_orders_of_versions(level: str, kept: Callable[[Sequence[Operation], list[Hashable]], bool]) -> None:
     @given(registers(once=True, keys=("x",), most=6))
@@ -419,6 +421,7 @@ def is_ordered(operations: Sequence[Operation], pairs: Sequence[Pair]) -> bool:
     )
 
 
+@pytest.mark.slow
 @given(registers(once=True, most=7))
 @settings(max_examples=600)
 def test_monotonic_writes(operations: list[Operation]) -> None:
@@ -431,6 +434,7 @@ def test_monotonic_writes(operations: list[Operation]) -> None:
     assert SESSIONS["monotonic-writes"](operations) == is_ordered(operations, pairs)
 
 
+@pytest.mark.slow
 @given(registers(once=True, most=7))
 @settings(max_examples=600)
 def test_writes_follow_reads(operations: list[Operation]) -> None:
@@ -548,6 +552,7 @@ def converges(operations: Sequence[Operation]) -> bool | None:
     return True if compared and agreed else None
 
 
+@pytest.mark.slow
 @given(registers(once=True, most=7))
 @settings(max_examples=400)
 def test_eventual_convergence(operations: list[Operation]) -> None:

@@ -277,6 +277,7 @@ def store(count: int, clients: int, seed: int, values: int | None = None, unknow
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("level", ["linearizable", "sequential"])
 @pytest.mark.parametrize(("clients", "values"), [(10, None), (50, None), (10, 5)])
 def test_long_histories_of_many_clients(clients: int, values: int | None, level: str, steps: list[Operation]) -> None:
@@ -304,6 +305,7 @@ def test_a_stale_read_is_reported_with_few_operations(level: str) -> None:
     assert fault.begin == operations[at].begin
 
 
+@pytest.mark.slow
 def test_a_set_that_lost_an_element() -> None:
     operations = [Operation(i % 7, "add", None, i, i, 2 * i, 2 * i + 1) for i in range(3000)]
     found = tuple(i for i in range(3000) if i != 1234)

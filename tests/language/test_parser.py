@@ -597,6 +597,7 @@ def run_with_cache(cache: Path) -> bool:
     return done.stdout == "1\n"
 
 
+@pytest.mark.slow
 def test_tables_are_cached_and_a_damaged_cache_is_replaced(tmp_path: Path) -> None:
     assert run_with_cache(tmp_path)
     (cached,) = tmp_path.iterdir()

@@ -391,6 +391,7 @@ def damaged(draw: st.DrawFn) -> str:
     return text
 
 
+@pytest.mark.slow
 @settings(max_examples=400)
 @given(damaged(), st.booleans())
 def test_damaged_specs_give_only_trees_or_errors(text: str, with_head: bool) -> None:

@@ -118,6 +118,7 @@ def test_all_outcomes_are_different_in_every_format() -> None:
         assert "as they should be" not in summary(report(outcome)) or "not as expected" in summary(report(outcome))
 
 
+@pytest.mark.slow
 @settings(max_examples=30)
 @given(st.lists(st.sampled_from(ALL), max_size=6))
 def test_failures_are_kept_in_any_mixture(outcomes: list[Outcome]) -> None:
@@ -150,6 +151,7 @@ def test_junit_reports_an_expected_violation_as_success() -> None:
     assert answers["Agreement"] == answers["expect violated Agreement after 12 steps"] == []
 
 
+@pytest.mark.slow
 @given(st.text())
 def test_junit_is_well_formed_for_any_message(text: str) -> None:
     odd = replace(result(Outcome.UNKNOWN), message=text, verdict=None)
