@@ -28,6 +28,7 @@ nav:
       - docs/explore.md
       - docs/proofs.md
       - docs/traces.md
+      - docs/scaling.md
       - docs/ci.md
       - docs/editors.md
       - docs/api.md
