@@ -1,8 +1,8 @@
 """`python -m bench.disk DIR`: compares searches on disk with the search in memory, for docs/scaling.md. Needs Linux.
 
-Each row is one whole `quorate check` with one thread and compiled code from the cache. Memory is the peak of the private
-memory of the process, which includes Python. Twenty times a second, all files are written and removed from the page
-cache. The CPU time for this is added to that of the search.
+Each row is one whole `quorate check` with one thread and compiled code from the cache. Memory is the peak of the
+private memory of the process, which includes Python. Twenty times a second, all files are written and removed from the
+page cache. The CPU time for this is added to that of the search.
 """
 
 from __future__ import annotations

@@ -24,7 +24,7 @@ from quorate.cli import run
 from quorate.cli.progress import sentence
 from quorate.explore.native import engine as native
 from quorate.explore.native.build import find_compiler
-from quorate.explore.native.disk import levels, session, shard
+from quorate.explore.native.disk import levels, merging, session, shard
 from quorate.explore.native.disk.directory import CHECKPOINT, DRAFT, LOCK, SearchDirectory, file_names
 from quorate.explore.native.disk.errors import ShardLost
 from quorate.explore.native.disk.progress import states_to_come
@@ -96,6 +96,7 @@ def test_a_search_that_fits_into_memory_writes_no_states(tmp_path: Path) -> None
 def test_two_shards_have_the_answer_of_one_process(path: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     without_ray(monkeypatch, ["a", "b"])
     monkeypatch.setattr(shard, "SMALLEST_TABLE", 2 << 20)
+    monkeypatch.setattr(merging, "FAN_IN", 64)
     spec, options = loaded(path).spec, replace(OPTIONS, symmetry=True)
     for decl in spec.instances:
         question = question_of(spec, decl, options)
