@@ -75,7 +75,8 @@ class DiskOperations:
 
     def __init__(self, library: Library, directory: SearchDirectory, control: ShardControl) -> None:
         self.library, self._directory, self._control = library, directory, control
-        self._c, self._words = _compiled(), (library.shape.state_bytes + 7) // 8
+        self._c = _compiled()
+        self._words: int = (library.shape.state_bytes + 7) // 8
 
     # --- searches in memory ---
 
