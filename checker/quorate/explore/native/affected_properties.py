@@ -29,7 +29,8 @@ The lower bits are those of goals (GOAL_BITS in runtime.h)."""
 MOST_NODES = 255
 """The largest number that fits there."""
 
-_LAST = NODE_AT - 1  # all goals from this number on share one bit
+SHARED_BIT = NODE_AT - 1
+"""All goals from this number on share one bit."""
 
 
 class Touch:
@@ -37,30 +38,31 @@ class Touch:
 
     `still`: the step properties that can be violated even if a step changes nothing that they read. `local`: for each
     goal that is a property of each node its form, unless `whole` is set: then all steps affect all nodes.
+    `reads`: the variables of each goal.
     """
 
     def __init__(self, analysis: Analysis, goals: Sequence[Goal], *, whole: bool = False) -> None:
         self._analysis = analysis
-        self._reads = [frozenset[str]().union(*map(analysis.reads, goal.clauses)) for goal in goals]
+        self.reads = [frozenset[str]().union(*map(analysis.reads, goal.clauses)) for goal in goals]
         self.still = sum(
             {self.bit(i) for i, goal in enumerate(goals) if goal.kind == "step" and not _stays(analysis, goal)}
         )
-        forms = () if whole else ((i, local_form(analysis, goal)) for i, goal in enumerate(goals))
+        forms = () if whole else ((i, local_form(analysis, goal)) for i, goal in enumerate(goals[:SHARED_BIT]))
         self.local: dict[int, Local] = {i: form for i, form in forms if form is not None}
 
     def bit(self, goal: int) -> int:
         """The bit of a goal, by its number."""
-        return 1 << min(goal, _LAST)
+        return 1 << min(goal, SHARED_BIT)
 
     def by(self, path: Path) -> int:
         """The goals that a step along the path can affect, including those in `still`."""
-        touched = {self.bit(i) for i, reads in enumerate(self._reads) if reads & path.writes}
+        touched = {self.bit(i) for i, reads in enumerate(self.reads) if reads & path.writes}
         return sum(touched) | self.still
 
     def node(self, path: Path) -> ir.Binder | None:
         """The parameter with the only node for which the path can affect local goals. None: all nodes, or no goal."""
-        written = {i: self._reads[i] & path.writes for i in self.local if self._reads[i] & path.writes}
-        if not written or not path.parameters:
+        written = {i: self.reads[i] & path.writes for i in self.local if self.reads[i] & path.writes}
+        if not written or not path.parameters or any(self.local[i].sort != path.parameters[0].type for i in written):
             return None
         there = written_at(self._analysis, path, path.parameters[0].uid)
         if all(each <= there - self.local[i].elsewhere for i, each in written.items()):

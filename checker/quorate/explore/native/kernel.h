@@ -117,6 +117,15 @@ static inline bool share_segments(Search *search, const State *s, uint32_t *numb
 }
 #endif
 
+/* A word of the state in an entry without compression. Only half of the last word may be stored. */
+static inline __attribute__((always_inline, unused)) uint64_t stored_word(const char *entry, int i)
+{
+    typedef uint64_t __attribute__((aligned(4), may_alias)) Whole;
+    typedef uint32_t __attribute__((may_alias)) Half;
+    const void *at = entry + sizeof(Link) + 8 * i;
+    return 8 * i + 4 < STATE_BYTES ? *(const Whole *)at : *(const Half *)at;
+}
+
 static inline void load_state(const Search *search, const char *entry, State *s)
 {
 #ifdef SEGMENTS
@@ -124,8 +133,7 @@ static inline void load_state(const Search *search, const char *entry, State *s)
         memcpy((char *)s + i * sizeof(Segment), segment_at(search, entry, i), segment_bytes(i));
 #else
     (void)search;
-    s->w[STATE_WORDS - 1] = 0;
-    memcpy(s, entry + sizeof(Link), (STATE_BYTES + 3) / 4 * 4);
+    FOR_EACH_WORD(i, s->w[i] = stored_word(entry, i));
 #endif
 }
 
@@ -186,6 +194,7 @@ static inline void found(Worker *w, uint32_t finding, const State *s)
     w->met |= UINT64_C(1) << finding;
     if (w->fair) return;
 #endif
+    w->finding = true;
     if (wanted(w, finding)) keep_finding(w, finding, IN_STORED, s, UINT32_MAX, NULL);
 }
 
@@ -226,6 +235,8 @@ static inline void overflow(Worker *w)
     halt(w->search, STOPPED_CAPACITY);
 }
 
+#include "footprints.h"
+
 /* --- the visited set ----------------------------------------------------------------------------------------------- */
 
 static inline bool same_state(const Search *search, const char *entry, const Candidate *c)
@@ -239,7 +250,9 @@ static inline bool same_state(const Search *search, const char *entry, const Can
             return false;
     return true;
 #else
-    return memcmp(entry + sizeof(Link), &c->state, STORED_BYTES) == 0;
+    uint64_t difference = 0;
+    FOR_EACH_WORD(i, difference |= stored_word(entry, i) ^ c->state.w[i]);
+    return !difference;
 #endif
 }
 
@@ -305,7 +318,7 @@ static inline void settle(Worker *w, const Candidate *c)
             if (__atomic_compare_exchange_n(&slots[at], &slot, tag | (mine + 1), false, __ATOMIC_ACQ_REL,
                                             __ATOMIC_ACQUIRE)) {
                 w->discovered[action_of(c->link)]++;
-                check_state(w, c->touched & search->sought, &c->state);
+                check_new_state(w, c->touched & search->sought, &c->state);
                 return;
             }
         }
@@ -334,6 +347,31 @@ static inline void approach(const Search *search, Candidate *c)
     }
 }
 
+#ifdef SEGMENTS
+/* After `approach`: prefetch the segments that states will be compared with, and their slots if the states are new. */
+static inline void approach_segments(const Search *search, const Candidate *batch, uint32_t count)
+{
+    for (unsigned i = 0; i < SEGMENTS; i++) {
+        const uint64_t *slots[BATCH];
+        uint32_t fresh = 0;
+        for (const Candidate *c = batch; c < batch + count; c++) {
+            uint64_t slot = __atomic_load_n(&search->slots[c->at], __ATOMIC_ACQUIRE);
+            if (slot) {
+                __builtin_prefetch(segment_at(search, entry_at(search, index_in(slot)), i));
+                continue;
+            }
+            Segment segment = {{0}};
+            memcpy(&segment, (const char *)&c->state + i * sizeof(Segment), segment_bytes(i));
+            slots[fresh++] = &search->segment_slots[hash_of_segment(&segment) & search->segment_mask];
+        }
+        for (uint32_t k = 0; k < fresh; k++) {
+            uint32_t number = (uint32_t)__atomic_load_n(slots[k], __ATOMIC_RELAXED);
+            __builtin_prefetch(&search->segments[number - (number > 0)]);
+        }
+    }
+}
+#endif
+
 static inline void pursue(Pursuit *pursuit, const Candidate *c)
 {
     if (c->hash != pursuit->hash) return;
@@ -360,7 +398,12 @@ static __attribute__((noinline)) void flush(Worker *w)
         return;
     }
     if (__atomic_load_n(&search->growing, __ATOMIC_ACQUIRE)) meet_to_grow(w);
+    /* Prefetches wait for the translation of their addresses. In a loop of their own, they wait at the same time. */
+    for (uint32_t i = 0; i < count; i++) __builtin_prefetch(&search->slots[batch[i].hash & search->mask], 1);
     for (uint32_t i = 0; i < count; i++) approach(search, &batch[i]);
+#ifdef SEGMENTS
+    approach_segments(search, batch, count);
+#endif
     for (uint32_t i = 0; i < count; i++) settle(w, &batch[i]);
     __atomic_store_n(&w->transitions, w->steps, __ATOMIC_RELAXED);
     if ((++w->ticks & 31) == 0) look_at_clock(w);
@@ -384,12 +427,11 @@ static inline void push(Worker *w, uint64_t touched, const State *next, Link lin
     canonical(next, &c->state);
     if (in_hand(w, &c->state)) return;
 #else
-    c->state = *next;
+    FOR_EACH_WORD(i, c->state.w[i] = next->w[i]); /* a wider load would wait until the step's writes are complete */
 #endif
     c->link = link;
     c->touched = touched;
     c->hash = hash_of(&c->state);
-    __builtin_prefetch(&w->search->slots[c->hash & w->search->mask], 1);
     if (++w->pending == BATCH) flush(w);
 }
 
@@ -530,7 +572,7 @@ const Model model = {
     .segments = SEGMENTS,
 #endif
     .entry_bytes = ENTRY_BYTES,
-    .batch_bytes = BATCH * sizeof(Candidate),
+    .batch_bytes = BATCH * sizeof(Candidate) + FOOTPRINT_BYTES,
     .begin = begin,
     .expand_range = expand_range,
     .flush = flush,

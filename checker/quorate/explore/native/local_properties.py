@@ -32,6 +32,11 @@ class Local:
     conditions: tuple[ir.Expr, ...]
     elsewhere: frozenset[str]
 
+    @property
+    def sort(self) -> ty.Type:
+        """The sort of the nodes, which is the same in all clauses."""
+        return self.nodes[0].type
+
 
 def local_form(analysis: Analysis, goal: Goal) -> Local | None:
     """The form of a goal as a local property, or None if it is not one.
@@ -43,6 +48,8 @@ def local_form(analysis: Analysis, goal: Goal) -> Local | None:
     if goal.kind not in ("invariant", "lemma") or len(found) < len(clauses):
         return None
     nodes, conditions, elsewhere = zip(*found, strict=True)
+    if len({node.type for node in nodes}) > 1:
+        return None
     return Local(nodes, conditions, frozenset[str]().union(*elsewhere))
 
 

@@ -7,11 +7,12 @@ from dataclasses import dataclass, field
 from typing import TypeAlias, assert_never
 
 from quorate.explore.native import code_tree as c
+from quorate.explore.native.footprints import Footprint
 from quorate.explore.native.interchangeable_sorts import Permuted
 
 
 def program_text(
-    comments: Iterable[str], macros: Mapping[str, int], functions: Sequence[c.Function], sorts: Sequence[Permuted]
+    comments: Iterable[str], macros: Mapping[str, int], functions: Sequence[c.Function], sorts: Sequence[Permuted], footprints: Sequence[Footprint] = ()
 ) -> tuple[str, tuple[str, ...]]:
     """The text of a program, and the names of the bounds that its steps can reach."""
     printer = _Printer()
@@ -25,6 +26,7 @@ def program_text(
         "",
         *printer.arrays(),
         *(_groups(sorts) if sorts else ()),
+        *(_footprints(footprints) if footprints else ()),
         "",
     ]
     return "\n".join([*head, *lines, '#include "kernel.h"', ""]), tuple(printer.bounds)
@@ -42,6 +44,16 @@ def _groups(sorts: Sequence[Permuted]) -> Iterator[str]:
         yield f"static const uint8_t group_{number}[] = {{{elements}}};"
         groups.append(f"{{group_{number}, {len(sort.rows)}}}")
     yield f"static const Group sort_groups[SORTS] = {{{', '.join(groups)}}};"
+
+
+def _footprints(footprints: Sequence[Footprint]) -> Iterator[str]:
+    """The array of footprints, with the arrays of their masks."""
+    for number, footprint in enumerate(footprints):
+        states = ("{{" + _words(mask, mask.bit_length()) + "}}" for mask in footprint.masks)
+        yield f"static const State masks_{number}[] = {{{', '.join(states)}}};"
+    rows = (f"{{{_word(each.goals)}, {len(each.masks) - 1}, masks_{n}}}" for n, each in enumerate(footprints))
+    yield f"#define FOOTPRINTS {len(footprints)}"
+    yield f"static const Footprint footprints[FOOTPRINTS] = {{{', '.join(rows)}}};"
 
 
 @dataclass
@@ -76,8 +88,7 @@ class _Printer:
     def arrays(self) -> Iterator[str]:
         """The definitions of the tables that the functions use."""
         for table, name in self.tables.items():
-            words = (table.bits >> at & ((1 << 64) - 1) for at in range(0, max(1, table.width), 64))
-            yield f"static const uint64_t {name}[] = {{{', '.join(map(_word, words))}}};"
+            yield f"static const uint64_t {name}[] = {{{_words(table.bits, table.width)}}};"
 
 
 def _indented(lines: Sequence[str]) -> Iterator[str]:
@@ -86,6 +97,10 @@ def _indented(lines: Sequence[str]) -> Iterator[str]:
 
 def _word(value: int) -> str:
     return f"UINT64_C({value:#x})"
+
+
+def _words(bits: int, width: int) -> str:
+    return ", ".join(_word(bits >> at & ((1 << 64) - 1)) for at in range(0, max(1, width), 64))
 
 
 def _constant(value: int, type_: str) -> str:

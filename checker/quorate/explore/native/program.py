@@ -6,7 +6,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.explore.native import code_tree as c
-from quorate.explore.native.affected_properties import NODE_AT, Touch
+from quorate.explore.native.affected_properties import NODE_AT, SHARED_BIT, Touch
+from quorate.explore.native.footprints import footprints
 from quorate.explore.native.interchangeable_sorts import Permuted, permuted_sorts
 from quorate.explore.native.lower import symmetry
 from quorate.explore.native.lower.actions import FIRST_GOAL, action_function
@@ -81,7 +82,8 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
         **({"FAIRNESS": 1} if fairness else {}),
     }
     title = f"{spec.name}, instance {decl.name}: generated, do not edit."
-    text, bounds = program_text([title, *fields], macros, functions, sorts)
+    lasting = [i for i, goal in enumerate(problem.goals) if goal.kind in ("invariant", "lemma")]
+    text, bounds = program_text([title, *fields], macros, functions, sorts, footprints(encoding, touch, lasting))
     if len(bounds) > MOST_BOUNDS:
         raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
     return Program(text, encoding.layout, bounds, sorts)
@@ -119,7 +121,7 @@ def _checks(name: str, goals: Sequence[c.Function], touch: Touch, parameters: tu
     """The function that checks all goals with these parameters, unless a step cannot affect them or they were found."""
     calls = [
         c.When(
-            c.both(TOUCHED & touch.bit(i), c.operation("wanted", THE_WORKER, FIRST_GOAL + i)),
+            c.both(TOUCHED & touch.bit(i), c.TRUE if i < SHARED_BIT else c.operation("wanted", THE_WORKER, FIRST_GOAL + i)),
             (_call(goal, *((NODE,) if i in touch.local else ()), *parameters),),
         )
         for i, goal in enumerate(goals)

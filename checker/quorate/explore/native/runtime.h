@@ -145,6 +145,14 @@ typedef struct {
     uint64_t w[STATE_WORDS];
 } State;
 
+/* Properties that read only some bits of a state. If generated code defines FOOTPRINTS, and an array `footprints` of
+ * this length, `check_state` does not receive their bits again for a state with the same values (footprints.h). */
+typedef struct {
+    uint64_t goals;     /* as in `touched` */
+    uint64_t nodes;     /* 0, unless the bits of `touched` above GOAL_BITS select a node to check: 1 to `nodes` */
+    const State *masks; /* the bits that the goals read: for all nodes, then for each node */
+} Footprint;
+
 /* Report a step. It is counted even if the state is not new. If an action has several choices, each is a step.
  * `touched` has the bits of all properties that the step may have changed: bit i for finding FIRST_GOAL + i, and the last
  * of the GOAL_BITS bits for all others. The model can use the higher bits. ALL_TOUCHED is always correct. `check_state`
@@ -204,6 +212,14 @@ static inline void set_bits(State *s, unsigned at, unsigned width, uint64_t valu
 /* for (each bit i set in a 64-bit mask) */
 #define FOR_EACH_BIT(i, mask) \
     for (uint64_t i##_rest = (mask), i; i##_rest && (i = (uint64_t)__builtin_ctzll(i##_rest), 1); i##_rest &= i##_rest - 1)
+
+/* A statement for each word i of a state. Quick compilation does not unroll loops, so the first words need none. */
+#define AT_WORD(i, n, ...) if (n < STATE_WORDS) { enum { i = n % STATE_WORDS }; __VA_ARGS__; }
+#define FOR_EACH_WORD(i, ...) \
+    do { \
+        AT_WORD(i, 0, __VA_ARGS__) AT_WORD(i, 1, __VA_ARGS__) AT_WORD(i, 2, __VA_ARGS__) AT_WORD(i, 3, __VA_ARGS__) \
+        if (STATE_WORDS > 4) for (int i = 4; i < STATE_WORDS; i++) { __VA_ARGS__; } \
+    } while (0)
 
 /* The order of states: by words from w[0] on, as unsigned integers. It makes the results of the search
  * deterministic. */

@@ -80,7 +80,8 @@ struct Worker {
     uint64_t steps;      /* taken so far; if `expand` does not change it, the state has no steps */
     uint64_t *taken;     /* for each action */
     uint8_t *marks;
-    void *batch;         /* BATCH candidates */
+    void *batch;         /* BATCH candidates, then the tables of footprints.h */
+    bool finding;        /* `check_state` has found something in the current state */
     uint32_t pending;
     uint32_t ticks;      /* batches done, to check the time regularly */
     uint64_t next, end;  /* entries of this worker's block that are not used yet */
@@ -168,6 +169,15 @@ static inline uint64_t tag_of(uint64_t hash)
 static inline uint64_t index_in(uint64_t slot)
 {
     return (slot & INDEX_MASK) - 1;
+}
+
+static inline uint64_t hash_of_segment(const Segment *s)
+{
+    __uint128_t first = (__uint128_t)(s->w[0] ^ UINT64_C(0x8bb84b93962eacc9)) * (s->w[1] ^ UINT64_C(0x4b33a62ed433d4a3));
+    __uint128_t second = (__uint128_t)(s->w[2] ^ UINT64_C(0x4d5a2da51de1aa47)) * (s->w[3] ^ UINT64_C(0x2d358dccaa6c78a5));
+    uint64_t h = (uint64_t)first ^ (uint64_t)(first >> 64) ^ ((uint64_t)second ^ (uint64_t)(second >> 64)) * 3;
+    __uint128_t product = (__uint128_t)h * UINT64_C(0x9e3779b97f4a7c15);
+    return (uint64_t)product ^ (uint64_t)(product >> 64);
 }
 
 /* Functions of runtime.c for kernel.h. */

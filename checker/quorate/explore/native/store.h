@@ -183,15 +183,6 @@ static bool enlarge_table(Search *search)
 
 /* --- segments ---------------------------------------------------------------------------------------------------- */
 
-static uint64_t hash_of_segment(const Segment *s)
-{
-    __uint128_t first = (__uint128_t)(s->w[0] ^ UINT64_C(0x8bb84b93962eacc9)) * (s->w[1] ^ UINT64_C(0x4b33a62ed433d4a3));
-    __uint128_t second = (__uint128_t)(s->w[2] ^ UINT64_C(0x4d5a2da51de1aa47)) * (s->w[3] ^ UINT64_C(0x2d358dccaa6c78a5));
-    uint64_t h = (uint64_t)first ^ (uint64_t)(first >> 64) ^ ((uint64_t)second ^ (uint64_t)(second >> 64)) * 3;
-    __uint128_t product = (__uint128_t)h * UINT64_C(0x9e3779b97f4a7c15);
-    return (uint64_t)product ^ (uint64_t)(product >> 64);
-}
-
 /* The number of a segment. It is stored if it is new. If several threads store it at once, one copy remains unused. */
 bool share_segment(Search *search, const Segment *segment, uint32_t *number)
 {

@@ -1,0 +1,67 @@
+/* Memoisation of properties by their footprints: the bits of a state that they read.
+ *
+ * Part of kernel.h. For each footprint, each worker has a small table of recent values of these bits. An entry contains
+ * the values themselves, so a collision of hashes only replaces it. States with a finding leave no entries, because the
+ * search must see all of them to report the least one.
+ */
+#ifndef FOOTPRINTS_H
+#define FOOTPRINTS_H
+
+#ifdef FOOTPRINTS
+
+typedef struct {
+    State values;
+    uint64_t checked; /* as `touched`: the goals without a finding for these values, and the node */
+} Recent;
+
+#define RECENT_BITS 10
+#define FOOTPRINT_BYTES (FOOTPRINTS * sizeof(Recent) << RECENT_BITS)
+
+/* The entry for the values of a footprint in a state. If they are new, it has no goals. */
+static inline Recent *recall(Recent *table, const State *mask, uint64_t node, const State *s)
+{
+    uint64_t hash = node;
+    FOR_EACH_WORD(i, hash = ((hash >> 32 | hash << 32) ^ (s->w[i] & mask->w[i])) * UINT64_C(0x9e3779b97f4a7c15));
+    Recent *recent = &table[hash >> (64 - RECENT_BITS)];
+    uint64_t difference = recent->checked >> GOAL_BITS ^ node;
+    FOR_EACH_WORD(i, difference |= recent->values.w[i] ^ (s->w[i] & mask->w[i]));
+    if (difference) {
+        for (int i = 0; i < STATE_WORDS; i++) recent->values.w[i] = s->w[i] & mask->w[i];
+        recent->checked = node << GOAL_BITS;
+    }
+    return recent;
+}
+
+static inline void check_new_state(Worker *w, uint64_t touched, const State *s)
+{
+    Recent *table = (Recent *)(void *)((Candidate *)w->batch + BATCH), *used[FOOTPRINTS];
+    uint32_t count = 0;
+    for (const Footprint *f = footprints; f < footprints + FOOTPRINTS; f++, table += 1 << RECENT_BITS) {
+        uint64_t goals = touched & f->goals;
+        if (!goals) continue;
+        uint64_t node = f->nodes ? touched >> GOAL_BITS : 0;
+        Recent *recent = used[count++] = recall(table, &f->masks[node], node, s);
+        touched &= ~(recent->checked & goals);
+        recent->checked |= goals;
+    }
+    if (!(touched & ALL_TOUCHED)) return;
+    w->finding = false;
+    check_state(w, touched, s);
+    while (w->finding && count) used[--count]->checked = 0;
+}
+
+#else
+
+#define FOOTPRINT_BYTES 0
+
+static inline void check_new_state(Worker *w, uint64_t touched, const State *s)
+{
+#ifdef FAIRNESS
+    (void)w, (void)touched, (void)s; /* the goals are evaluated after the search */
+#else
+    check_state(w, touched, s);
+#endif
+}
+
+#endif
+#endif
