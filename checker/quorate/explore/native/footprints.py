@@ -17,8 +17,8 @@ from quorate.explore.native.lower.values import stride
 from quorate.explore.native.state_packing import Field
 from quorate.language import types as ty
 
-MOST_WORDS = 16
-"""For larger states, a comparison of footprints takes as long as a typical property."""
+WORDS_PER_GOAL = 4
+"""To look up the footprint in a state of this many words takes about as long as to evaluate a simple property."""
 
 
 @dataclass(frozen=True)
@@ -34,14 +34,12 @@ def footprints(encoding: Encoding, touch: Touch, goals: Iterable[int]) -> tuple[
 
     Goals share a footprint if they read the same variables, or if they are local properties of the same sort.
     """
-    if encoding.layout.state_words > MOST_WORDS:
-        return ()
     alike: dict[tuple[ty.Type | None, frozenset[str]], list[int]] = {}
     for goal in goals:
         if goal < SHARED_BIT:
             sort = touch.local[goal].sort if goal in touch.local else None
             alike.setdefault((sort, touch.reads[goal] if sort is None else frozenset()), []).append(goal)
-    found = (_footprint(encoding, touch, sort, numbers) for (sort, _), numbers in alike.items())
+    found = (_footprint(encoding, touch, sort, numbers) for (sort, _), numbers in alike.items() if encoding.layout.state_words <= WORDS_PER_GOAL * len(numbers))
     everything = sum(map(_all_bits, encoding.layout.fields))
     return tuple(each for each in found if each.masks[-1] != everything)  # no state is checked twice
 

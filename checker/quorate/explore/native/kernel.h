@@ -77,19 +77,19 @@ static inline Link *link_at(const Search *search, uint64_t index)
 
 /* --- hashing --------------------------------------------------------------------------------------------------- */
 
+static inline __attribute__((always_inline)) uint64_t folded(uint64_t a, uint64_t b)
+{
+    return a * b ^ (uint64_t)((__uint128_t)a * b >> 64);
+}
+
 /* Multiply and fold, as in Wang Yi's wyhash: one multiplication for two words, and a final one. */
 static inline uint64_t hash_of(const State *s)
 {
     uint64_t h = UINT64_C(0x2d358dccaa6c78a5);
-    int i = 0;
-    for (; i + 1 < STATE_WORDS; i += 2) {
-        __uint128_t product = (__uint128_t)(s->w[i] ^ UINT64_C(0x8bb84b93962eacc9) ^ h)
-                              * (s->w[i + 1] ^ UINT64_C(0x4b33a62ed433d4a3) ^ (h << 32 | h >> 32));
-        h = (uint64_t)product ^ (uint64_t)(product >> 64);
-    }
-    if (i < STATE_WORDS) h ^= s->w[i];
-    __uint128_t product = (__uint128_t)(h ^ UINT64_C(0x4d5a2da51de1aa47)) * UINT64_C(0x9e3779b97f4a7c15);
-    return (uint64_t)product ^ (uint64_t)(product >> 64);
+    FOR_EACH_WORD(i, if (i % 2) h = folded(s->w[i - i % 2] ^ UINT64_C(0x8bb84b93962eacc9) ^ h,
+                                           s->w[i] ^ UINT64_C(0x4b33a62ed433d4a3) ^ (h << 32 | h >> 32)));
+    if (STATE_WORDS % 2) h ^= s->w[STATE_WORDS - 1];
+    return folded(h ^ UINT64_C(0x4d5a2da51de1aa47), UINT64_C(0x9e3779b97f4a7c15));
 }
 
 #ifdef SEGMENTS
@@ -398,8 +398,6 @@ static __attribute__((noinline)) void flush(Worker *w)
         return;
     }
     if (__atomic_load_n(&search->growing, __ATOMIC_ACQUIRE)) meet_to_grow(w);
-    /* Prefetches wait for the translation of their addresses. In a loop of their own, they wait at the same time. */
-    for (uint32_t i = 0; i < count; i++) __builtin_prefetch(&search->slots[batch[i].hash & search->mask], 1);
     for (uint32_t i = 0; i < count; i++) approach(search, &batch[i]);
 #ifdef SEGMENTS
     approach_segments(search, batch, count);
@@ -432,6 +430,7 @@ static inline void push(Worker *w, uint64_t touched, const State *next, Link lin
     c->link = link;
     c->touched = touched;
     c->hash = hash_of(&c->state);
+    __builtin_prefetch(&w->search->slots[c->hash & w->search->mask], 1);
     if (++w->pending == BATCH) flush(w);
 }
 
@@ -490,6 +489,10 @@ static void expand_range(Worker *w, uint64_t first, uint64_t end)
         memcpy(&s, search->expanding + (index - search->level_start) * sizeof(State), sizeof(State));
 #else
         load_state(search, entry_at(search, index), &s);
+#endif
+#ifdef SEGMENTS
+        for (unsigned i = 0; i < SEGMENTS && index + 1 < end; i++)
+            __builtin_prefetch(segment_at(search, entry_at(search, index + 1), i));
 #endif
         expand_state(w, &s);
         __atomic_store_n(&w->expanded, w->expanded + 1, __ATOMIC_RELAXED);
