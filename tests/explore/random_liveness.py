@@ -23,6 +23,66 @@ state at: Map[Process, 0..2] = [p in Process -> 0]
 """
 
 
+def symmetric_spec(random: Random) -> str:
+    """Return a spec with two sorts whose steps pass elements around, with parameters of many types."""
+    actions = "".join(_passing(random, number) for number in range(random.randint(3, 5)))
+    properties = "".join(_about_elements(random, number) for number in range(12))
+    return f"""spec Random
+sort Process
+sort Key
+quorum Majority of Process
+record Pair(who: Process, key: Key)
+state owner: Process? = none
+state last: Pair? = none
+state marked: Set[Process] = {{}}
+action restart(p in Process)
+    fair
+    owner := p
+{actions}{properties}instance small
+    Process = {random.choice((3, 4, 4))}
+    Key = 2
+    allow deadlock
+"""
+
+
+def _passing(random: Random, number: int) -> str:
+    parameters, *rest = random.choice(
+        (
+            ("p in Process", "pick k in Key"),
+            ("p in marked", "pick k in Key"),
+            ("k in Key", "pick p in Process"),
+            ("i in 1..2, k in Key, p in Process", "require i == 1 or p in marked"),
+            ("q in Process, p in Process", "require owner == q and p != q", "pick k in Key"),
+            ("pair in Pair", "let p = pair.who", "let k = pair.key"),
+            ("m in Majority", "pick p in m", "pick k in Key"),
+        )
+    )
+    effects = ("owner := p", "last := Pair(p, k)", "last := none", "marked := {p}", "marked := marked minus {p}")
+    lines = [
+        f"action a{number}({parameters})",
+        *random.choice(([], ["fair"], ["fair"], ["strongly fair"])),
+        *rest,
+        *(f"require {_about(random, 'p')}" for _ in range(random.randrange(2))),
+        *random.sample(effects, random.choice((1, 2))),
+    ]
+    return "\n    ".join(lines) + "\n"
+
+
+def _about(random: Random, who: str) -> str:
+    atom = random.choice((f"owner == {who}", f"{who} in marked", f"exists j in Key: last == Pair({who}, j)"))
+    return f"({random.choice(('', '', 'not '))}({atom}))"
+
+
+def _about_elements(random: Random, number: int) -> str:
+    clauses = [
+        f"always eventually exists p in Process: {_about(random, 'p')} and {_about(random, 'p')}",
+        f"forall p in Process: {_about(random, 'p')} leads to {_about(random, 'p')}",
+    ]
+    if number == 0:
+        clauses.append(f"forall p, q in Process: {_about(random, 'p')} leads to p == q or {_about(random, 'q')}")
+    return f"liveness L{number}\n    {random.choice(clauses)}\n"
+
+
 def _atom(random: Random, who: str) -> str:
     """Return a condition; `who` is a name of a process that is in scope, or empty."""
     equal, value = random.choice(("==", "!=")), random.randrange(3)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import closing
-from itertools import combinations, pairwise
+from itertools import combinations, pairwise, permutations
 from pathlib import Path
 from random import Random
 
@@ -24,7 +24,7 @@ ACTIONS = 3
 
 
 def action_of(group: int) -> int:
-    return group // 2
+    return group // 2 % ACTIONS
 
 
 def random_graph(random: Random) -> FairGraph:
@@ -128,9 +128,9 @@ def is_fair_loop(graph: FairGraph, loop: tuple[int, ...], excluded: frozenset[in
 class CompiledRuns:
     """Fair runs as compiled code finds them."""
 
-    def __init__(self) -> None:
+    def __init__(self, *defines: str) -> None:
         source = (Path(__file__).parent / "graph_model.c").read_text(encoding="ascii")
-        self.c = build(Work(source, (), "-O1"))
+        self.c = build(Work(source, defines, "-O1"))
         self.library = Library(self.c)
 
     def find(self, graph: FairGraph, initial: frozenset[int], wanted: Wanted, within_bounds: bool) -> Run | None:
@@ -164,19 +164,92 @@ def compiled() -> CompiledRuns | None:
     return CompiledRuns() if find_compiler() else None
 
 
+def agreed(
+    complete: FairGraph, initial: frozenset[int], wanted: Wanted, within_bounds: bool, engines: list[CompiledRuns]
+) -> Run | None:
+    """Return the run of the reference, after comparing it and those of compiled code with the definition."""
+    graph = complete.within_bounds() if within_bounds else complete
+    runs = [fair_run(graph, initial, graph.reached(initial, lambda _: True), wanted)]
+    runs += (engine.find(complete, initial, wanted, within_bounds) for engine in engines)
+    exists = next(ends(graph, initial, wanted), None) is not None
+    assert all(is_wanted(graph, initial, wanted, run) if run else not exists for run in runs)
+    assert len({run and (run.loop_from, len(run.states) - 1 == run.loop_from) for run in runs}) == 1
+    return runs[0]
+
+
 @pytest.mark.parametrize("seed", one_in(7, range(50)))
 def test_a_fair_run_is_found_exactly_if_there_is_one(seed: int, compiled: CompiledRuns | None) -> None:
     random, found = Random(seed), 0
     for _ in range(200):
         complete = random_graph(random)
         initial, wanted = random_wanted(random, complete)
-        within_bounds = random.random() < 0.3
-        graph = complete.within_bounds() if within_bounds else complete
-        runs = [fair_run(graph, initial, graph.reached(initial, lambda _: True), wanted)]
-        if compiled is not None:
-            runs.append(compiled.find(complete, initial, wanted, within_bounds))
-        exists = next(ends(graph, initial, wanted), None) is not None
-        assert all(is_wanted(graph, initial, wanted, run) if run else not exists for run in runs)
-        assert len({run and (run.loop_from, len(run.states) - 1 == run.loop_from) for run in runs}) == 1
-        found += exists
+        found += agreed(complete, initial, wanted, random.random() < 0.3, [compiled] if compiled else []) is not None
     assert 60 < found < 140  # both answers are common
+
+
+# --- symmetry ---------------------------------------------------------------------------------------
+
+RENAMINGS = [*permutations(range(3))]
+ORBITS = {
+    1: [[0] * 6],
+    2: [[(side + sum(a > b for a, b in combinations(to, 2))) % 2 for to in RENAMINGS] for side in range(2)],
+    3: [[to[element] for to in RENAMINGS] for element in range(3)],
+    6: [[RENAMINGS.index(tuple(to[e] for e in order)) for to in RENAMINGS] for order in RENAMINGS],
+}
+"""All ways in which renamings of three elements can permute things: those that mention no element, the directions of
+a ring, the elements, and their orders. Each thing has a list of its images."""
+
+Images = dict[int, list[int]]
+
+
+def random_images(random: Random) -> tuple[Images, Images]:
+    """Return the images of up to ten states, and of the groups of each action."""
+    states: Images = {}
+    while (first := len(states)) + (size := random.choice((1, 2, 3, 3, 3, 6))) <= 10:
+        states |= {first + n: [first + image for image in images] for n, images in enumerate(ORBITS[size])}
+    groups = {
+        2 * (n * ACTIONS + action): [2 * (image * ACTIONS + action) for image in images]
+        for action in range(ACTIONS)
+        for n, images in enumerate(ORBITS[random.choice((1, 2, 3, 3, 6))])
+    }
+    return states, groups
+
+
+def symmetric_graph(random: Random, states: Images, groups: Images) -> FairGraph:
+    """Return a graph that has all images of each step. Few runs can stop, so that loops decide most answers."""
+    steps: list[list[GraphStep]] = [[] for _ in states]
+    enabled: list[set[int]] = [set() for _ in states]
+    for source in sorted({min(images) for images in states.values()}):
+        for number in range(random.randint(1, 4)):
+            target, group = random.choice([*states]), random.choice([*groups])
+            fair = random.random() < (0.5 if number else 0.95)
+            for a, b, image in sorted({*zip(states[source], states[target], groups[group], strict=True)}):
+                enabled[a] |= {image} if fair else set()
+                steps[a] += [GraphStep(b, action_of(group), image if fair else None)] if a != b else []
+    strong = [action for action in range(ACTIONS) if random.random() < 0.4]
+    return FairGraph(steps, [*map(frozenset, enabled)], frozenset(g for g in groups if action_of(g) in strong))
+
+
+def symmetric_wanted(random: Random, graph: FairGraph, states: Images) -> tuple[frozenset[int], Wanted]:
+    """As `random_wanted`, but all images of a state are alike."""
+    initial, wanted = random_wanted(random, graph)
+    first, begin, during, finally_ = (
+        frozenset(state for state, images in states.items() if holds(min(images)))
+        for holds in (initial.__contains__, wanted.begin, wanted.during, wanted.finally_)
+    )
+    return first, Wanted(begin.__contains__, during.__contains__, finally_.__contains__, wanted.excluded)
+
+
+@pytest.mark.parametrize("seed", one_in(25, range(50)))
+def test_symmetry_reduction_changes_no_answer(seed: int, compiled: CompiledRuns | None) -> None:
+    if compiled is None:
+        pytest.skip("there is no C compiler")
+    random, reduced, runs = Random(seed), CompiledRuns("SORTS=1"), []
+    for _ in range(200):
+        states, groups = random_images(random)
+        tables = [bytes(i for n in range(max(of) + 1) for i in of.get(n, [0] * 6)) for of in (states, groups)]
+        reduced.c.set_images(*tables)  # it keeps pointers to them
+        graph = symmetric_graph(random, states, groups)
+        initial, wanted = symmetric_wanted(random, graph, states)
+        runs.append(agreed(graph, initial, wanted, random.random() < 0.3, [compiled, reduced]))
+    assert runs.count(None) > 30 and sum(run.loop_from + 1 < len(run.states) for run in runs if run) > 30

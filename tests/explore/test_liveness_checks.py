@@ -12,14 +12,15 @@ from pages import read
 from quorate.explore.check import check
 from quorate.explore.engines import engine
 from quorate.explore.liveness.check import LivenessResults, check_liveness
-from quorate.explore.native.fair_runs import native_runs
+from quorate.explore.liveness.fair_steps import FairSteps
+from quorate.explore.native.fair_runs import NativeRuns, native_runs
 from quorate.explore.problem import Options, reference_runs
 from quorate.language.load import load_source
 from quorate.report.exploration import render_result
 from quorate.report.results import PLAIN
 from quorate.source import Source
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
-from random_liveness import random_spec
+from random_liveness import random_spec, symmetric_spec
 
 LOCK = """
 sort Process
@@ -291,6 +292,29 @@ def test_compiled_code_agrees_with_the_reference(seed: int) -> None:
     options = Options(threads=1 + seed % 2)
     native = check_liveness(spec, first(spec), lambda steps: native_runs(steps.interpreter, options))
     assert answers(native) == answers(reference)
+
+
+@pytest.mark.parametrize("seed", one_in(6, range(6)))
+def test_symmetry_reduction_agrees_with_the_reference(seed: int) -> None:
+    spec = load_source(Source("random.spec", symmetric_spec(Random(seed)))).spec
+    reference = check_liveness(spec, first(spec), lambda steps: reference_runs(steps, Options()))
+    reduced = check_liveness(spec, first(spec), lambda steps: native_runs(steps.interpreter, Options()))
+    assert answers(reduced) == answers(reference)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("fairness", "status"), [("strongly fair", Status.HOLDS), ("fair", Status.VIOLATED)])
+def test_symmetry_reduction_follows_the_process_that_waits(fairness: str, status: Status) -> None:
+    """Some process always enters, and in canonical states it has the name of one that has waited."""
+    spec, stored = spec_of(LOCK.replace("strongly fair", fairness).replace("Process = 2", "Process = 16")), []
+
+    def runs_of(steps: FairSteps) -> NativeRuns:
+        runs = native_runs(steps.interpreter, Options())
+        stored.append(runs.search.counts().states)
+        return runs
+
+    assert [p.status for p in check_liveness(spec, first(spec), runs_of).properties] == [status]
+    assert stored == [3 * 16 + 2 * 15]  # the phase of one process, and how many others wait, if none or one is inside
 
 
 def test_what_compiled_code_does_not_support_is_left_to_the_interpreter() -> None:

@@ -71,12 +71,17 @@ def _auto(problem: Problem, options: Options, progress: Callable[[Progress], Non
 def _native_runs(
     fair_steps: FairSteps, options: Options, progress: Callable[[Progress], None] | None, answer: Answer
 ) -> FairRuns:
-    """The fair runs in compiled code, or as the interpreter finds them if something is not supported there."""
+    """The fair runs in compiled code, or as the interpreter finds them if something is not supported there.
+
+    Symmetry reduction is used if the search for the other properties has used it.
+    """
     from quorate.explore.native.engine import Unavailable
     from quorate.explore.native.fair_runs import native_runs
 
     try:
-        return native_runs(fair_steps.interpreter, options, progress, answer.states)
+        return native_runs(
+            fair_steps.interpreter, replace(options, symmetry=bool(answer.symmetry)), progress, answer.states
+        )
     except Unavailable as reason:
         runs = reference_runs(fair_steps, options, progress)
         runs.notes = (f"liveness was checked by the interpreter, which is slower than compiled code: {reason}",)

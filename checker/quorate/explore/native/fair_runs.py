@@ -1,7 +1,7 @@
 """Fair runs in compiled code: a search of all states, then the algorithm of the reference on the stored states.
 
-The search ignores the other properties of the instance, and does not use symmetry reduction. All formulas become goals
-of the program, one for each choice of the names that a clause binds.
+The search ignores the other properties of the instance. All formulas become goals of the program, one for each choice
+of the names that a clause binds. Symmetry reduction does not rename the chosen elements.
 """
 
 from __future__ import annotations
@@ -180,7 +180,7 @@ def native_runs(
         try:
             goals = _Goals(interpreter)
             problem = Problem(interpreter, tuple(goals.goals), False, frozenset(), frozenset(), True)
-            program = generate(problem, room, False, fairness=True)
+            program = generate(problem, room, options.symmetry, fairness=True)
             library = Library(build(Work(program.text, (), THOROUGH if states > LARGE else QUICK)))
         except (Unsupported, BuildError) as reason:
             raise Unavailable(str(reason)) from None

@@ -1,12 +1,21 @@
 /* Fair runs on the stored states of a search, for liveness properties; compiled with each model that defines FAIRNESS.
  *
- * After a complete search without symmetry, `fair_graph` takes all steps again and stores them with their fairness groups,
+ * After a complete search, `fair_graph` takes all steps again and stores them with their fairness groups,
  * on several threads. `fair_run` then looks for one kind of run, with the algorithm of fair_graph.py and fair_runs.py.
+ *
+ * With symmetry, an element can have another name in each canonical state, so each step also stores its renaming
+ * (Emerson and Sistla, TOPLAS 1997). Groups are compared by the names that their parameters have along the tree of the
+ * depth-first search. All other steps of a component close loops, which can permute the elements. If the component serves
+ * a group, it also serves all images of this group under these permutations. No renaming may change a goal.
  */
 #ifndef FAIRNESS_H
 #define FAIRNESS_H
 
 #include <stdlib.h>
+
+#ifdef SORTS
+#include "renamings.h"
+#endif
 
 #ifndef GROUP_BITS
 #define GROUP_BITS 20 /* a group is its place in a table of keys; 0: not fair */
@@ -24,6 +33,9 @@ enum { FOUND_NONE = 0, FOUND_RUN = 1, FAIR_STOPPED = 2, FAIR_MEMORY = 3, FAIR_UN
 typedef struct {
     uint32_t target; /* NONE: a bound disables the step */
     uint32_t label;  /* group and action */
+#ifdef SORTS
+    Names back; /* renames the target to the state that the step leads to */
+#endif
 } Edge;
 
 typedef struct FairGraph FairGraph;
@@ -36,6 +48,9 @@ typedef struct {
     Edge *edges;
     uint64_t used, room;
     pthread_t thread;
+#ifdef SORTS
+    Names back[BATCH]; /* of the steps in the batch */
+#endif
 } Part;
 
 /* The groups that are enabled in a list of states: in how many places, and whether a step takes them. */
@@ -59,6 +74,9 @@ struct FairGraph {
     uint8_t *mark;
     uint32_t *component, *path; /* `path`: the run that was found last */
     uint32_t path_length, path_room, loop_from;
+#ifdef SORTS
+    Names *names, *path_names; /* for each state and each place of the path: the names of its elements in a run */
+#endif
 };
 
 /* The kind of run to look for; see `Wanted` in fair_runs.py. Goals are given as bits. */
@@ -105,6 +123,7 @@ static uint32_t group_number(FairGraph *g, uint64_t key)
         uint64_t seen = __atomic_load_n(&g->groups[at], __ATOMIC_RELAXED);
         if (seen == key) return at;
         if (seen) continue;
+        if (__atomic_load_n(&g->status, __ATOMIC_RELAXED)) return 0; /* so the table never becomes full */
         if (__atomic_compare_exchange_n(&g->groups[at], &seen, key, false, __ATOMIC_RELAXED, __ATOMIC_RELAXED)) {
             if (__atomic_add_fetch(&g->group_count, 1, __ATOMIC_RELAXED) > GROUPS / 2) {
                 fail(g, FAIR_UNSUPPORTED);
@@ -115,6 +134,26 @@ static uint32_t group_number(FairGraph *g, uint64_t key)
         if (seen == key) return at;
     }
 }
+
+static inline bool is_strong(const FairGraph *g, uint32_t group)
+{
+    return g->strong[g->groups[group] & 4095];
+}
+
+#ifdef SORTS
+static uint32_t renamed_group(FairGraph *g, uint32_t group, Names names)
+{
+    Renaming to;
+    uint32_t action = g->groups[group] & 4095;
+    unpack_names(names, &to);
+    return group ? group_number(g, permute_group(action, g->groups[group] >> 12, &to) << 12 | action) : 0;
+}
+
+/* The group of a step from a state, in a form that can be compared with those from other states. */
+#define group_in(g, s, edge) renamed_group(g, group_of(edge), (g)->names[s])
+#else
+#define group_in(g, s, edge) group_of(edge)
+#endif
 
 static bool more_edges(Part *part)
 {
@@ -155,7 +194,10 @@ static void add_edges(Worker *w, uint32_t count)
         if (!c->disabled && (target == NONE || c->group & UNDEFINED_GROUP)) fail(g, FAIR_UNSUPPORTED);
         if (part->used == part->room && !more_edges(part)) return;
         uint32_t group = c->group ? group_number(g, c->group << 12 | c->action) : 0; /* without UNDEFINED_GROUP */
-        part->edges[part->used++] = (Edge){target, c->action << GROUP_BITS | group};
+        part->edges[part->used++] = (Edge){.target = target, .label = c->action << GROUP_BITS | group};
+#ifdef SORTS
+        part->edges[part->used - 1].back = part->back[i];
+#endif
         g->first[c->source + 1]++;
     }
 }
@@ -168,9 +210,15 @@ static void add_step(Worker *w, uint32_t action, const State *next)
     Candidate *c = (Candidate *)w->batch + w->pending;
     bool changed = !next;
     if (next) {
-        for (int i = 0; i < STATE_WORDS; i++) changed |= ((s->w[i] ^ next->w[i]) & g->observed->w[i]) != 0;
-        c->state = *next;
-        c->hash = hash_of(next);
+        FOR_EACH_WORD(i, changed |= ((s->w[i] ^ next->w[i]) & g->observed->w[i]) != 0);
+#ifdef SORTS
+        Renaming used;
+        canonical_by(next, &c->state, &used);
+        ((Part *)w->fair)->back[w->pending] = names_before(&used);
+#else
+        FOR_EACH_WORD(i, c->state.w[i] = next->w[i]);
+#endif
+        c->hash = hash_of(&c->state);
         __builtin_prefetch(&w->search->slots[c->hash & w->search->mask]);
     }
     c->disabled = !next;
@@ -275,6 +323,10 @@ void fair_free(FairGraph *g)
     free(g->tally.taken);
     free(g->tally.unserved);
     free(g->path);
+#ifdef SORTS
+    free(g->names);
+    free(g->path_names);
+#endif
     free(g);
 }
 
@@ -297,6 +349,9 @@ FairGraph *fair_graph(Search *search, const uint64_t *observed, const uint8_t *s
     g->component = calloc(room, sizeof *g->component);
     g->tally = (Tally){.number = calloc(GROUPS, 4), .last = calloc(GROUPS, 4), .groups = calloc(GROUPS, 4),
                        .taken = calloc(GROUPS, 1), .unserved = calloc(GROUPS, 1)};
+#ifdef SORTS
+    if (!(g->names = calloc(room, sizeof *g->names))) fail(g, FAIR_MEMORY);
+#endif
     const Tally *t = &g->tally;
     if (!g->first || !g->goals || !g->groups || !g->mark || !g->component) fail(g, FAIR_MEMORY);
     if (!t->number || !t->last || !t->groups || !t->taken || !t->unserved) fail(g, FAIR_MEMORY);
@@ -373,10 +428,10 @@ static void clear_tally(Tally *t)
     t->count = 0;
 }
 
-static void tally_enabled(const FairGraph *g, const FairQuestion *q, Tally *t, uint32_t s, uint32_t place)
+static void tally_enabled(FairGraph *g, const FairQuestion *q, Tally *t, uint32_t s, uint32_t place)
 {
     for (uint64_t e = g->first[s]; e < g->first[s + 1]; e++) {
-        uint32_t group = group_of(g->edges[e]);
+        uint32_t group = group_in(g, s, g->edges[e]);
         if (!counts(q, g->edges[e]) || t->last[group] == place + 1) continue;
         if (!t->last[group]) t->groups[t->count++] = group;
         t->last[group] = place + 1;
@@ -391,8 +446,7 @@ static uint8_t find_unserved(const FairGraph *g, Tally *t, uint32_t places)
     uint8_t all = 0;
     for (uint32_t i = 0; i < t->count; i++) {
         uint32_t group = t->groups[i];
-        bool strong = g->strong[g->groups[group] & 4095];
-        t->unserved[group] = t->taken[group] ? 0 : strong ? 2 : t->number[group] == places ? 1 : 0;
+        t->unserved[group] = t->taken[group] ? 0 : is_strong(g, group) ? 2 : t->number[group] == places ? 1 : 0;
         all |= t->unserved[group];
     }
     return all;
@@ -421,22 +475,71 @@ static bool inside(const FairGraph *g, const FairQuestion *q, uint32_t component
     return edge.target != NONE && g->component[edge.target] == component && !q->excluded[action_of_edge(edge)];
 }
 
+#ifdef SORTS
+/* The permutations of elements by the loops of a component. */
+static void find_turns(const FairGraph *g, const FairQuestion *q, const uint32_t *states, uint32_t count, Generators *turns)
+{
+    memset(turns, 0, offsetof(Generators, all));
+    for (const uint32_t *s = states; s < states + count; s++)
+        for (const Edge *edge = g->edges + g->first[*s]; edge < g->edges + g->first[*s + 1]; edge++)
+            if (inside(g, q, g->component[*s], *edge))
+                add_generator(turns, composed(inverse(g->names[edge->target]), composed(edge->back, g->names[*s])));
+}
+
+/* Marks each group as taken that the loops of a component turn into a group that it serves. Returns the same as
+ * `find_unserved`. */
+static uint8_t find_unserved_orbits(FairGraph *g, const FairQuestion *q, const uint32_t *states, uint32_t count)
+{
+    Tally *t = &g->tally;
+    Generators turns;
+    find_turns(g, q, states, count, &turns);
+    for (;;) {
+        uint8_t unserved = find_unserved(g, t, count);
+        bool changed = false;
+        for (uint32_t i = 0, known = t->count; i < known; i++)
+            for (uint32_t k = 0, group = t->groups[i]; k < turns.count && t->unserved[group]; k++) {
+                uint32_t image = renamed_group(g, group, turns.all[k]);
+                if (!t->last[image]) { /* it is enabled nowhere; the next round decides whether this serves it */
+                    t->groups[t->count++] = image;
+                    t->last[image] = t->unserved[image] = changed = true;
+                }
+                if (!t->unserved[image]) t->taken[group] = changed = true;
+            }
+        if (!changed) return unserved;
+    }
+}
+#endif
+
+/* Whether a step leads from a state to a renaming of itself. */
+static inline bool has_turn(const FairGraph *g, uint32_t s)
+{
+#ifdef SORTS
+    for (uint64_t e = g->first[s]; e < g->first[s + 1]; e++)
+        if (g->edges[e].target == s) return true;
+#endif
+    (void)g, (void)s;
+    return false;
+}
+
 /* Check the component in out[from, to). If only strong groups are not served, keep the
  * states in which these are disabled, and check them later. */
 static void judge(FairGraph *g, const FairQuestion *q, Components *c, uint32_t from, uint32_t to)
 {
     Tally *t = &g->tally;
     uint32_t rest = from;
-    if (to - from == 1) return; /* there are no steps inside, and some group is enabled: else the run could stop */
+    if (to - from == 1 && !has_turn(g, c->out[from])) return; /* some group is enabled: else the run could stop */
     for (uint32_t i = from; i < to; i++) {
         uint32_t s = c->out[i];
         tally_enabled(g, q, t, s, i - from);
         for (uint64_t e = g->first[s]; e < g->first[s + 1]; e++) {
             Edge edge = g->edges[e];
-            if (group_of(edge) && inside(g, q, g->component[s], edge)) t->taken[group_of(edge)] = 1;
+            if (group_of(edge) && inside(g, q, g->component[s], edge)) t->taken[group_in(g, s, edge)] = 1;
         }
     }
     uint8_t unserved = find_unserved(g, t, to - from);
+#ifdef SORTS
+    if (unserved) unserved = find_unserved_orbits(g, q, c->out + from, to - from);
+#endif
     if (!unserved)
         for (uint32_t i = from; i < to; i++) g->mark[c->out[i]] |= FAIR;
     if (unserved == 2) {
@@ -444,7 +547,7 @@ static void judge(FairGraph *g, const FairQuestion *q, Components *c, uint32_t f
             bool keep = true;
             uint32_t s = c->out[i];
             for (uint64_t e = g->first[s]; keep && e < g->first[s + 1]; e++)
-                keep = !counts(q, g->edges[e]) || !t->unserved[group_of(g->edges[e])];
+                keep = !counts(q, g->edges[e]) || !t->unserved[group_in(g, s, g->edges[e])];
             if (keep)
                 c->out[rest++] = s;
             else
@@ -460,6 +563,10 @@ static void visit(FairGraph *g, Components *c, uint32_t depth, uint32_t size, ui
     c->stack[size] = s;
     g->component[s] = OPEN | size;
     c->visits[depth] = (Visit){s, OPEN | size, g->first[s]};
+#ifdef SORTS
+    const Visit *v = &c->visits[depth];
+    g->names[s] = depth ? composed(g->edges[v[-1].next - 1].back, g->names[v[-1].state]) : same_names();
+#endif
 }
 
 /* Follow steps to states that are visited already. Returns the first state that is not, or NONE. */
@@ -508,7 +615,7 @@ static void mark_fair(FairGraph *g, const FairQuestion *q, Components *c, uint32
 {
     for (uint32_t s = 0; s < g->states; s++) g->component[s] = OUTSIDE;
     c->todo[c->todo_count++] = (Interval){0, lasting};
-    while (c->todo_count) {
+    while (c->todo_count && g->status == FOUND_NONE) {
         Interval now = c->todo[--c->todo_count];
         uint32_t out = now.from;
         for (uint32_t i = now.from; i < now.to; i++) g->component[c->list[i]] = 0;
@@ -548,6 +655,12 @@ static bool put(FairGraph *g, uint32_t s)
         if (!path) fail(g, FAIR_MEMORY);
         if (!path) return false;
         g->path = path;
+#ifdef SORTS
+        Names *names = realloc(g->path_names, room * sizeof *names);
+        if (!names) fail(g, FAIR_MEMORY);
+        if (!names) return false;
+        g->path_names = names;
+#endif
         g->path_room = room;
     }
     g->path[g->path_length++] = s;
@@ -603,6 +716,20 @@ static void put_stem(FairGraph *g, const FairQuestion *q, uint32_t *before, uint
     fail(g, FAIR_UNSUPPORTED);
 }
 
+static void state_on_path(const FairGraph *g, uint32_t place, State *state)
+{
+    load_state(g->search, entry_at(g->search, g->path[place]), state);
+#ifdef SORTS
+    Renaming to;
+    State stored = *state;
+    unpack_names(g->path_names[place], &to);
+    permute(&stored, &to, state);
+#endif
+}
+
+#ifdef SORTS
+#include "symmetric_loops.h"
+#else
 /* Whether a step serves a group that is not served yet: it takes it, or leads to a state in which it is disabled. */
 static bool serves(const FairGraph *g, const FairQuestion *q, const Tally *t, uint32_t weak, Edge edge)
 {
@@ -674,6 +801,7 @@ static void put_loop(FairGraph *g, const FairQuestion *q, uint32_t *before, uint
     }
     clear_tally(t);
 }
+#endif
 
 /* --- answers ------------------------------------------------------------------------------------------------------------- */
 
@@ -692,6 +820,9 @@ static void look_for_run(FairGraph *g, const FairQuestion *q, Components *c)
     uint32_t *before = malloc(2 * (size_t)g->states * sizeof *before), *queue = malloc(2 * (size_t)g->states * sizeof *queue);
     if (before && queue) {
         put_stem(g, q, before, queue);
+#ifdef SORTS
+        if (g->status == FOUND_NONE) name_stem(g);
+#endif
         g->loop_from = g->path_length - 1;
         if (!stops && g->status == FOUND_NONE) put_loop(g, q, before, queue);
     } else
@@ -731,7 +862,7 @@ uint32_t fair_path(const FairGraph *g, uint32_t *loop_from)
 void fair_state(const FairGraph *g, uint32_t place, uint8_t *packed)
 {
     State state;
-    load_state(g->search, entry_at(g->search, g->path[place]), &state);
+    state_on_path(g, place, &state);
     memcpy(packed, &state, STATE_BYTES);
 }
 

@@ -39,7 +39,11 @@ def footprints(encoding: Encoding, touch: Touch, goals: Iterable[int]) -> tuple[
         if goal < SHARED_BIT:
             sort = touch.local[goal].sort if goal in touch.local else None
             alike.setdefault((sort, touch.reads[goal] if sort is None else frozenset()), []).append(goal)
-    found = (_footprint(encoding, touch, sort, numbers) for (sort, _), numbers in alike.items() if encoding.layout.state_words <= WORDS_PER_GOAL * len(numbers))
+    found = (
+        _footprint(encoding, touch, sort, numbers)
+        for (sort, _), numbers in alike.items()
+        if encoding.layout.state_words <= WORDS_PER_GOAL * len(numbers)
+    )
     everything = sum(map(_all_bits, encoding.layout.fields))
     return tuple(each for each in found if each.masks[-1] != everything)  # no state is checked twice
 

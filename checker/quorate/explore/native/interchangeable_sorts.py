@@ -7,7 +7,8 @@ instance lists can distinguish elements. For such sorts, only the permutations t
 from __future__ import annotations
 
 import itertools
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
 
 from quorate.explore.domains import Value
 from quorate.explore.native.lower.encoding import Encoding
@@ -22,11 +23,15 @@ allowed."""
 
 @dataclass(frozen=True)
 class Permuted:
-    """A sort whose elements can be permuted. `rows`: the allowed permutations, or None for all."""
+    """A sort whose elements can be permuted. `rows`: the allowed permutations, or None for all.
+
+    `fixed`: this many elements, from the first on, keep their names.
+    """
 
     name: str
     size: int
     rows: tuple[tuple[int, ...], ...] | None
+    fixed: int = 0
 
 
 def permuted_sorts(encoding: Encoding) -> tuple[Permuted, ...]:
@@ -44,6 +49,19 @@ def permuted_sorts(encoding: Encoding) -> tuple[Permuted, ...]:
             if len(rows) > 1:
                 found.append(Permuted(decl.name, size, rows))
     return tuple(found[:MOST_SORTS])
+
+
+def for_liveness(sorts: Iterable[Permuted], spec: ir.Spec) -> Iterator[Permuted]:
+    """The permutations that fix the elements for which liveness properties are checked.
+
+    If a clause binds k names of a sort, these are its first k elements. If not all permutations of the sort are
+    allowed, the clause is checked for all elements.
+    """
+    bound = [[b.type for b in clause.binders] for property_ in spec.liveness for clause in property_.clauses]
+    for sort in sorts:
+        fixed = max((types.count(ty.Sort(sort.name)) for types in bound), default=0)
+        if fixed == 0 or (sort.rows is None and sort.size - fixed > 1):
+            yield replace(sort, fixed=fixed)
 
 
 def mentions(encoding: Encoding, shape: Shape, sorts: set[str]) -> bool:

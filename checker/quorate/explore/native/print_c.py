@@ -12,7 +12,11 @@ from quorate.explore.native.interchangeable_sorts import Permuted
 
 
 def program_text(
-    comments: Iterable[str], macros: Mapping[str, int], functions: Sequence[c.Function], sorts: Sequence[Permuted], footprints: Sequence[Footprint] = ()
+    comments: Iterable[str],
+    macros: Mapping[str, int],
+    functions: Sequence[c.Function],
+    sorts: Sequence[Permuted],
+    footprints: Sequence[Footprint] = (),
 ) -> tuple[str, tuple[str, ...]]:
     """The text of a program, and the names of the bounds that its steps can reach."""
     printer = _Printer()

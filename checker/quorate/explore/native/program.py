@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from quorate.explore.native import code_tree as c
 from quorate.explore.native.affected_properties import NODE_AT, SHARED_BIT, Touch
 from quorate.explore.native.footprints import footprints
-from quorate.explore.native.interchangeable_sorts import Permuted, permuted_sorts
+from quorate.explore.native.interchangeable_sorts import Permuted, for_liveness, permuted_sorts
 from quorate.explore.native.lower import symmetry
 from quorate.explore.native.lower.actions import FIRST_GOAL, action_function
 from quorate.explore.native.lower.encoding import WORLD, Encoding, encoding_of
@@ -70,6 +70,8 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
     encoding = encoding_of(problem.interpreter.instance, room)
     sorts = permuted_sorts(encoding) if symmetric else ()
+    if fairness:
+        sorts = tuple(for_liveness(sorts, spec))
     touch = Touch(encoding.analysis, problem.goals, whole=bool(sorts))  # the canonical state has other names for nodes
     functions = [optimised(function) for function in _functions(encoding, problem, touch, sorts, fairness)]
     fields = (f"  bits {f.at}..{f.at + bits(f.shape) - 1}: {f.name}" for f in encoding.layout.fields)
@@ -111,6 +113,8 @@ def _functions(
     yield terminal_function(encoding, terminals, problem.deadlock)
     if sorts:
         yield from symmetry.functions(encoding, sorts)
+    if sorts and fairness:
+        yield symmetry.group_function(encoding, sorts)
 
 
 def _call(function: c.Function, *arguments: c.Name) -> c.Do:
@@ -121,7 +125,9 @@ def _checks(name: str, goals: Sequence[c.Function], touch: Touch, parameters: tu
     """The function that checks all goals with these parameters, unless a step cannot affect them or they were found."""
     calls = [
         c.When(
-            c.both(TOUCHED & touch.bit(i), c.TRUE if i < SHARED_BIT else c.operation("wanted", THE_WORKER, FIRST_GOAL + i)),
+            c.both(
+                TOUCHED & touch.bit(i), c.TRUE if i < SHARED_BIT else c.operation("wanted", THE_WORKER, FIRST_GOAL + i)
+            ),
             (_call(goal, *((NODE,) if i in touch.local else ()), *parameters),),
         )
         for i, goal in enumerate(goals)

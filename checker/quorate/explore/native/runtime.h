@@ -10,7 +10,7 @@
  *     #define STILL 0                   // bits of the step properties that a step without any change can violate
  *     #define SORTS 2                   // only with symmetry: number of permuted sorts, at most MAX_SORTS
  *     #define HASH_COMPACT 1            // only to store 64-bit hashes of states instead of states
- *     #define FAIRNESS 1                // only to look for fair runs after the search (fairness.h), without symmetry
+ *     #define FAIRNESS 1                // only to look for fair runs after the search (fairness.h)
  *     #include "runtime.h"
  *     static void initial_states(Worker *w) { ... emit_initial(w, &state); ... }
  *     static void expand(Worker *w, const State *s) { ... emit(w, action, touched, &next); ... }
@@ -244,6 +244,8 @@ static inline int compare_states(const State *a, const State *b)
  *     static uint64_t element_key(const State *s, const Colours *colours, uint32_t sort, uint32_t e);
  *     // The state in which element e of each sort is renamed to to->of[sort][e]; unused bits stay zero.
  *     static void permute(const State *s, const Renaming *to, State *out);
+ *     // Only with FAIRNESS: the fairness group of an action after the same renaming of its parameters.
+ *     static uint64_t permute_group(uint32_t action, uint64_t group, const Renaming *to);
  *
  * The runtime partitions the elements of each sort into cells with equal keys. It splits cells further as long as the
  * new colours lead to different keys. Then it takes the least image over the renamings that order the cells by key and

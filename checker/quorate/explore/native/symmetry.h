@@ -219,7 +219,8 @@ static inline bool next_arrangement(const Colours *colours, Arrangement *a)
     return false;
 }
 
-static __attribute__((noinline)) void canonical(const State *s, State *least)
+/* `used`, unless it is NULL, receives a renaming that leads to the canonical state. */
+static __attribute__((noinline)) void canonical_by(const State *s, State *least, Renaming *used)
 {
     Colours colours;
     Ordering orders[SORTS];
@@ -235,10 +236,18 @@ static __attribute__((noinline)) void canonical(const State *s, State *least)
         }
     }
     permute(s, &a.to, least);
+    if (used) *used = a.to;
     while (next_arrangement(&colours, &a)) {
         permute(s, &a.to, &image);
-        if (compare_states(&image, least) < 0) *least = image;
+        if (compare_states(&image, least) >= 0) continue;
+        *least = image;
+        if (used) *used = a.to;
     }
+}
+
+static inline void canonical(const State *s, State *least)
+{
+    canonical_by(s, least, NULL);
 }
 
 #endif

@@ -2,20 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import assert_never
 
 from quorate.explore.native import code_tree as c
 from quorate.explore.native.affected_properties import MOST_NODES, NODE_AT, Touch
-from quorate.explore.native.lower.choices import choices, nested
+from quorate.explore.native.lower.choices import all_choices, choices, nested
 from quorate.explore.native.lower.context import Escape
 from quorate.explore.native.lower.encoding import Encoding
 from quorate.explore.native.lower.expressions import ExpressionLowering
 from quorate.explore.native.lower.guards import Fork, fork, schedule, without_defined
 from quorate.explore.native.lower.updates import assign
-from quorate.explore.native.lower.values import THE_WORKER, fits, named
-from quorate.explore.native.shapes import Unsupported, codes, size
+from quorate.explore.native.lower.values import THE_WORKER, Lowered, fits, named
+from quorate.explore.native.shapes import Shape, Unsupported, codes, size
 from quorate.language import control_paths as cp
 from quorate.language import ir
 
@@ -67,6 +67,25 @@ MOST_GROUPS = 1 << 48
 """The number of choices of its parameters that an action with fairness may have."""
 
 
+def group_of(parameters: Iterable[Lowered]) -> c.Term:
+    """The number of a fairness group, from 1. Its digits are the codes of the parameters, the lowest one first."""
+    group: c.Term = c.Constant(1)
+    weight = 1
+    for value in parameters:
+        count = codes(value.shape)
+        if count is None or weight * count > MOST_GROUPS:
+            raise Unsupported("a fair step has too many choices of its parameters")
+        group, weight = group + value.code * weight, weight * count
+    return group
+
+
+def parameter_shapes(encoding: Encoding, action: ir.ActionDecl) -> list[Shape]:
+    """The shapes that the parameters of a fair action have in `group_of`."""
+    lower = ExpressionLowering(encoding, Escape((), lambda bound: ()), c.Name("s", c.STATE))
+    all_choices(lower, action.parameters, None)
+    return [lower.names[binder.uid].shape for binder in action.parameters]
+
+
 @dataclass(frozen=True)
 class _Steps:
     """The steps of one action."""
@@ -89,14 +108,7 @@ class _Steps:
                 raise Unsupported("the choices for a parameter of a fair step can be undefined")
             openings = choices(self.lower, left[0])
             return nested(openings, (c.Attempt(self.in_groups(left[1:], parameters, fairness, tree)),))
-        group: c.Term = c.Constant(1)
-        size = 1
-        for binder in parameters:
-            value = self.lower.names[binder.uid]
-            count = codes(value.shape)
-            if value.is_wide or count is None or size * count > MOST_GROUPS:
-                raise Unsupported("a fair step has too many choices of its parameters")
-            group, size = group + value.code * size, size * count
+        group = group_of(self.lower.names[binder.uid] for binder in parameters)
         steps = self.function_body((), (), tree)
         if fairness.where is None:
             return (_group(self.number, group), *steps)

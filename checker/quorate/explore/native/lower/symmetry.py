@@ -12,15 +12,18 @@ from functools import cached_property
 from quorate.explore.native import code_tree as c
 from quorate.explore.native import shapes as sh
 from quorate.explore.native.interchangeable_sorts import Permuted, mentions
+from quorate.explore.native.lower.actions import group_of, parameter_shapes
 from quorate.explore.native.lower.choices import all_values, nested
 from quorate.explore.native.lower.encoding import Encoding
 from quorate.explore.native.lower.values import (
     Lowered,
+    all_named,
     built,
     each_item,
     item_at,
     mapped,
     named,
+    of_code,
     put,
 )
 from quorate.language import types as ty
@@ -41,6 +44,18 @@ def functions(encoding: Encoding, sorts: tuple[Permuted, ...]) -> Iterator[c.Fun
         for i, key in enumerate(keys)
     ]
     yield c.Function("element_key", c.WORD, (STATE_READ, COLOURS, SORT, ELEMENT), (*each, c.Return(c.ZERO)))
+
+
+def group_function(encoding: Encoding, sorts: tuple[Permuted, ...]) -> c.Function:
+    """The function `permute_group`, which renames the parameters in the number of a fairness group."""
+    renaming = _Renaming(encoding, {sort.name: number for number, sort in enumerate(sorts)})
+    action, group = c.Name("action", "uint32_t"), c.Name("group", c.WORD)
+    each = [
+        c.When(c.operation("==", action, number), renaming.renamed_group(group, shapes))
+        for number, decl in enumerate(encoding.analysis.spec.actions)
+        if decl.fairness is not None and all(map(sh.codes, shapes := parameter_shapes(encoding, decl)))
+    ]
+    return c.Function("permute_group", c.WORD, (action, group, RENAMING), (*each, c.Return(group)))
 
 
 @dataclass(frozen=True)
@@ -88,6 +103,15 @@ class _Renaming(_Walk):
             case _:
                 return mapped(value, shape, lambda part, _: self.renamed(part), full=())
 
+    def renamed_group(self, group: c.Name, shapes: Iterable[sh.Shape]) -> c.Body:
+        """Return a fairness group after renaming its parameters, which have these shapes."""
+        values, rest = [], group - 1
+        for shape in shapes:
+            values.append(of_code(shape, rest % sh.size(shape)))
+            rest = rest // sh.size(shape)
+        lets, values = all_named(values, "parameter")
+        return (*lets, c.Return(group_of(map(self.renamed, values))))
+
     def renamed_map(self, value: Lowered, shape: sh.Mapping) -> Lowered:
         openings, key = all_values(shape.key, "key")
         item = self.renamed(value.part(item_at(shape, key.code), shape.value))
@@ -129,6 +153,8 @@ class _Key(_Walk):
         for salt, field in enumerate(self.encoding.layout.fields, 1):
             if self.sees(field.shape):
                 key = key + mix(self.view(self.encoding.read(field.name, STATE_READ)), salt)
+        if self.sort.fixed:  # canonical states order the elements by their keys
+            key = c.Select(c.operation("<", ELEMENT, self.sort.fixed), ELEMENT, key | 1 << 63)
         return c.Function(c.identifier("key", self.sort.name), c.WORD, (STATE_READ, COLOURS, ELEMENT), (c.Return(key),))
 
     def sees(self, shape: sh.Shape) -> bool:
