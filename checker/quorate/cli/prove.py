@@ -53,7 +53,7 @@ _PREPARING = 300.0  # additional seconds without progress, after which a proof i
 @click.option("--dot", callback=output_file, metavar="FILE", help="Write the proof graph for Graphviz.")
 @click.option("--smt2", metavar="DIR", help="Write each proved obligation as SMT-LIB 2.")
 @click.option("--recheck", is_flag=True, help="Check each proved obligation with cvc5, if it is installed.")
-@click.option("--suggest", is_flag=True, help="Suggest clauses that exclude a counterexample to induction.")
+@click.option("--suggest", is_flag=True, help="Suggest lemmas and rankings for proofs that fail.")
 @click.option("--profile", is_flag=True, help="Prove again, and print the CPU time of each phase.")
 @click.option("--full", is_flag=True, help="Show all counterexamples to induction, with complete states.")
 @format_options

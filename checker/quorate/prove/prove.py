@@ -69,7 +69,22 @@ def prove(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgres
         _write(options.smt2, results)
     if options.recheck:
         found = _rechecked(found, results, options)
-    return replace(found, notes=(*found.notes, *_network_notes(spec)))
+    return replace(found, notes=(*found.notes, *_network_notes(spec), *_ranking_notes(spec, found, options)))
+
+
+def _ranking_notes(spec: ir.Spec, found: Verdict, options: ProofOptions) -> Iterable[str]:
+    """Advice for the liveness properties that are not proved."""
+    unproved = {p.name for p in found.properties if p.status is Status.UNKNOWN}
+    for p in spec.liveness:
+        if p.name in unproved and _exact(spec) and not found.cut:
+            from quorate.prove.liveness.advice import ranking_fault, suggested_ranking
+
+            if fault := ranking_fault(spec, p, options.explore):
+                yield f"{p.name}: {fault}"
+            if line := suggested_ranking(spec, p, 3 * options.budget.suggest):
+                yield f"suggestion for `proof {p.name}`, tested on states of an instance but not proved: `{line}`"
+            elif options.budget.suggest:
+                yield f"{p.name}: no better ranking was found"
 
 
 class _False(Exception):

@@ -23,7 +23,7 @@ WORDS_PER_GOAL = 4
 
 @dataclass(frozen=True)
 class Footprint:
-    """Goals, as bits, with masks of the bits that they read: for all nodes, and then for each node if they are local."""
+    """Goals, as bits, with masks of the bits that they read: for all nodes, then for each node if they are local."""
 
     goals: int
     masks: tuple[int, ...]

@@ -19,7 +19,7 @@ def obstacle(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]
 def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]) -> Iterator[str]:
     claim, network = known.get(property_.name), plan.spec.network
     if claim is None:
-        yield "it has no `proof` with `decreases`"
+        yield "it has no `proof` with `decreases`; `--suggest` looks for a ranking"
         return
     if network is not None and (network.kind != "set" or network.abstract):
         # A fair run of the declared network need not be a fair run of the monotonic message set.

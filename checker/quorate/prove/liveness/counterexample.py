@@ -94,16 +94,9 @@ class RankingInState:
         return all(self.true(formula, state) for formula in self.claim.liveness.assumed)
 
     def elements(self, each: ir.RankingSet, state: State) -> set[tuple[Value, ...]]:
-        def choices(left: tuple[ir.Binder, ...], names: Env) -> Iterator[Env]:
-            if not left:
-                yield names
-                return
-            for value in self.interpreter.choices(left[0], state, names):
-                yield from choices(left[1:], {**names, left[0].uid: value})
-
         return {
             tuple(names[b.uid] for b in each.binders)
-            for names in choices(each.binders, dict(self.names))
+            for names in bindings(self.interpreter, each.binders, state, dict(self.names))
             if each.where is None or self.interpreter.evaluate(each.where, state, names)
         }
 
@@ -174,6 +167,15 @@ class RankingInState:
         names = {b: self.names[b.uid] for b in self.claim.clause.binders} | dict(zip(binders, values, strict=True))
         shown = tuple((b.name, to_value(domains, b.type, value)) for b, value in names.items())
         return Clause(what, shown, place(at.span))
+
+
+def bindings(interpreter: Interpreter, binders: tuple[ir.Binder, ...], state: State, names: Env) -> Iterator[Env]:
+    """The names together with each choice of values for the binders."""
+    if not binders:
+        yield names
+        return
+    for value in interpreter.choices(binders[0], state, names):
+        yield from bindings(interpreter, binders[1:], state, {**names, binders[0].uid: value})
 
 
 def writes(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
