@@ -81,3 +81,24 @@ def test_a_clause_is_not_evaluated_for_a_node_of_another_sort() -> None:
         """)
     interpreted, compiled = both(spec, first(spec))
     assert compiled == interpreted and not compiled.runs
+
+
+@pytest.mark.slow
+def test_the_footprint_of_a_node_includes_what_it_reads_of_other_nodes() -> None:
+    """Only `finish` leads to a violation, and the node's own values have occurred before without one."""
+    spec = spec_of("""
+        sort Node
+        state early: Map[Node, Bool] = [n in Node -> false]
+        state done: Map[Node, Bool] = [n in Node -> false]
+        action begin(n in Node)
+            require forall m in Node: not done[m]
+            early[n] := true
+        action finish(n in Node)
+            done[n] := true
+        invariant NobodyOvertakes
+            forall n in Node: not done[n] or early[n] or forall m in Node: not early[m]
+        instance two
+            Node = 2
+        """)
+    interpreted, compiled = both(spec, first(spec))
+    assert compiled == interpreted and compiled.runs
