@@ -22,14 +22,14 @@ WORDS_PER_GOAL = 4
 
 
 @dataclass(frozen=True)
-class Footprint:
+class GoalFootprint:
     """Goals, as bits, with masks of the bits that they read: for all nodes, then for each node if they are local."""
 
     goals: int
     masks: tuple[int, ...]
 
 
-def footprints(encoding: Encoding, touch: Touch, goals: Iterable[int]) -> tuple[Footprint, ...]:
+def footprints(encoding: Encoding, touch: Touch, goals: Iterable[int]) -> tuple[GoalFootprint, ...]:
     """The footprints of the goals with these numbers, which must be properties of states.
 
     Goals share a footprint if they read the same variables, or if they are local properties of the same sort.
@@ -48,14 +48,14 @@ def footprints(encoding: Encoding, touch: Touch, goals: Iterable[int]) -> tuple[
     return tuple(each for each in found if each.masks[-1] != everything)  # no state is checked twice
 
 
-def _footprint(encoding: Encoding, touch: Touch, sort: ty.Type | None, goals: list[int]) -> Footprint:
+def _footprint(encoding: Encoding, touch: Touch, sort: ty.Type | None, goals: list[int]) -> GoalFootprint:
     reads = {WORLD}.union(*(touch.reads[goal] for goal in goals))
     fields = [field for field in encoding.layout.fields if field.name in reads]
     masks = [sum(map(_all_bits, fields))]
     if sort is not None and sh.size(encoding.shapes.of(sort)) <= MOST_NODES:
         nodes, elsewhere = encoding.shapes.of(sort), {WORLD}.union(*(touch.local[goal].elsewhere for goal in goals))
         masks += (sum(_bits_of(field, nodes, node, elsewhere) for field in fields) for node in range(sh.size(nodes)))
-    return Footprint(sum(map(touch.bit, goals)), tuple(masks))
+    return GoalFootprint(sum(map(touch.bit, goals)), tuple(masks))
 
 
 def _all_bits(field: Field) -> int:

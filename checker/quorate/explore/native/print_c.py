@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import TypeAlias, assert_never
 
 from quorate.explore.native import code_tree as c
-from quorate.explore.native.footprints import Footprint
+from quorate.explore.native.footprints import GoalFootprint
 from quorate.explore.native.interchangeable_sorts import Permuted
 
 
@@ -16,7 +16,7 @@ def program_text(
     macros: Mapping[str, int],
     functions: Sequence[c.Function],
     sorts: Sequence[Permuted],
-    footprints: Sequence[Footprint] = (),
+    footprints: Sequence[GoalFootprint] = (),
 ) -> tuple[str, tuple[str, ...]]:
     """The text of a program, and the names of the bounds that its steps can reach."""
     printer = _Printer()
@@ -50,7 +50,7 @@ def _groups(sorts: Sequence[Permuted]) -> Iterator[str]:
     yield f"static const Group sort_groups[SORTS] = {{{', '.join(groups)}}};"
 
 
-def _footprints(footprints: Sequence[Footprint]) -> Iterator[str]:
+def _footprints(footprints: Sequence[GoalFootprint]) -> Iterator[str]:
     """The array of footprints, with the arrays of their masks."""
     for number, footprint in enumerate(footprints):
         states = ("{{" + _words(mask, mask.bit_length()) + "}}" for mask in footprint.masks)
