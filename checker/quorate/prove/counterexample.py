@@ -25,7 +25,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.state_facts import FactWriter
 from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.obligations import Obligation, ProofPlan, stated
-from quorate.prove.solver.budget import CLAUSES_PER_SECOND, PER_SECOND
+from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.source import SpecError
@@ -213,7 +213,7 @@ def _fewest(
         model = check.smallest((*o.givens, *o.hypotheses), o.goal)
         found = None if model is None else confirmed(plan, o, model, check)
         smallest = None if model is None or found is None else (found, _relevant(plan, o, model, check))
-        return smallest, check.given / CLAUSES_PER_SECOND + check.spent / PER_SECOND
+        return smallest, check.grounder.circuit.count / LITERALS_PER_SECOND + check.spent / PER_SECOND
     finally:
         check.close()
 

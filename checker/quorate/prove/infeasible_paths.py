@@ -10,7 +10,7 @@ import math
 import time
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
-from itertools import islice
+from itertools import chain, islice
 
 from quorate.language import ir
 from quorate.language.control_paths import Path
@@ -20,13 +20,13 @@ from quorate.prove.prove import growing
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.finite_scope import Core, FiniteModel
-from quorate.prove.solver.strategies import narrow, quick
+from quorate.prove.solver.strategies import brief, narrow, quick
 from quorate.prove.transitions import Assumption, Transition
 
 PathName = tuple[str, str]
 """The action and the label of a control path."""
 
-_FIRST = 2  # the number of quick attempts to use; the others are for obligations with many premises
+_FIRST = 3  # the number of quick attempts to use; the others are for obligations with many premises
 
 
 @dataclass(frozen=True)
@@ -103,7 +103,7 @@ class _PathQueries:
         if not with_invariants or not isinstance(outcome, Core):
             return False
         work.selected |= {work.facts[i].name for i in outcome.facts}
-        return self.discharger.attempts(work, narrow(0)) is not None
+        return self.discharger.attempts(work, chain(brief(0), narrow(0))) is not None
 
     def all_proved(self) -> bool:
         """Whether the cache has a proof of every obligation in its current form, by this version of the program."""

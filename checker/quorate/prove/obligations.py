@@ -117,6 +117,7 @@ class _Planner:
         self.here = Environment({}, self.state.__getitem__)
         self.found: list[Obligation] = []
         self.names: dict[str, int] = {}
+        self.reads = {id(clause): self.e.analysis.reads(clause) for p in spec.properties for clause in p.clauses}
 
     def plan(self) -> ProofPlan:
         objects = tuple(Assumption(f"equal {name}", formula) for name, formula in self.e.signature.extensionality())
@@ -149,7 +150,8 @@ class _Planner:
 
     def vocabulary(self) -> Vocabulary:
         orders = {o.name: o.from_zero for o in self.spec.orders}
-        return Vocabulary(orders, {e.name: len(e.values) for e in self.spec.enums}, self.e.stepped)
+        enums = {e.name: len(e.values) for e in self.spec.enums}
+        return Vocabulary(orders, enums, self.e.stepped, frozenset(q.name for q in self.spec.quorums))
 
     # --- facts
 
@@ -255,14 +257,16 @@ class _Planner:
         for p in self.spec.properties:
             if p.kind not in ("invariant", "lemma", "step") or p.name in derived:
                 continue
+            known = self.invariants
+            if p.name in named:
+                known = tuple(f for f in known if f.source in named[p.name])
             for i, clause in enumerate(p.clauses):
                 with placed(clause.span):
-                    untouched = p.kind != "step" and path.writes.isdisjoint(self.e.analysis.reads(clause))
+                    untouched = p.kind != "step" and path.writes.isdisjoint(self.reads[id(clause)])
                     env = Environment({}, step.after.state, self.here.state if p.kind == "step" else None)
                     goal = t.TRUE if untouched else self.e.truth(clause, env)
                     if p.kind == "step":
                         self.step_definedness(p, i, clause, env, step, where)
-                known = tuple(f for f in self.invariants if p.name not in named or f.source in named[p.name])
                 self.add(
                     Obligation(
                         f"{clause_name(p, i)} by {where}", "step" if p.kind == "step" else "kept", clause.span, goal,

@@ -43,7 +43,7 @@ class Environment:
     before: SymbolicState | None = None
 
     def bind(self, uid: int, value: SymbolicValue) -> Environment:
-        return replace(self, locals={**self.locals, uid: value})
+        return Environment({**self.locals, uid: value}, self.state, self.before)
 
 
 @dataclass(frozen=True)

@@ -34,6 +34,7 @@ class Term:
     args: tuple[Term, ...]
     bound: tuple[Term, ...]
     free: frozenset[str]
+    quantified: bool
     digest: int
 
     def __hash__(self) -> int:
@@ -58,12 +59,15 @@ _NONE = frozenset[str]()
 
 def _make(op: Op, sort: str, name: str = "", args: tuple[Term, ...] = (), bound: tuple[Term, ...] = ()) -> Term:
     free = _NONE if op != "var" else frozenset((name,))
+    quantified, digests = bool(bound), []
     for a in args:
+        digests.append(a.digest)
+        quantified |= a.quantified
         if a.free is not free:
             free = free | a.free if free else a.free
     if bound:
         free = free - {v.name for v in bound}
-    return Term(op, sort, name, args, bound, free, hash((op, sort, name, args, bound)))
+    return Term(op, sort, name, args, bound, free, quantified, hash((op, sort, name, bound, *digests)))
 
 
 TRUE = _make("true", BOOL)
@@ -99,11 +103,14 @@ def _flat(op: Literal["and", "or"], items: Iterable[Term], zero: Term, one: Term
     found: dict[Term, None] = {}
     for item in items:
         for part in item.args if item.op == op else (item,):
-            if part is zero or not_(part) in found:
+            if part is zero:
                 return zero
             if part is not one:
                 found[part] = None
     parts = tuple(found)
+    for part in parts:
+        if part.op == "not" and part.args[0] in found:
+            return zero
     return one if not parts else parts[0] if len(parts) == 1 else _make(op, BOOL, args=parts)
 
 
@@ -252,7 +259,7 @@ def subterms(term: Term) -> Iterator[Term]:
 
 
 def has_quantifier(term: Term) -> bool:
-    return any(t.bound for t in subterms(term))
+    return term.quantified
 
 
 def renamed(term: Term, prefix: str = "x") -> Term:
@@ -263,7 +270,7 @@ def renamed(term: Term, prefix: str = "x") -> Term:
         nonlocal count
         if t.op == "var":
             return names.get(t.name, t)
-        if not t.args:
+        if not t.free and not t.quantified:
             return t
         if t.bound:
             fresh = tuple(var(f"{prefix}{count + i}", v.sort) for i, v in enumerate(t.bound))
@@ -271,6 +278,6 @@ def renamed(term: Term, prefix: str = "x") -> Term:
             names = {**names, **{v.name: f for v, f in zip(t.bound, fresh, strict=True)}}
             args = tuple(walk(a, names) for a in t.args)
             return _make(t.op, t.sort, t.name, args, fresh)
-        return _make(t.op, t.sort, t.name, tuple(walk(a, names) for a in t.args))
+        return _make(t.op, t.sort, t.name, tuple([walk(a, names) for a in t.args]))
 
     return walk(term, {})

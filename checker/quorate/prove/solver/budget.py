@@ -5,8 +5,8 @@ from __future__ import annotations
 PER_SECOND = 5_000_000
 """The steps that count as one second of work. Z3 takes five to eight million a second on an idle core."""
 
-CLAUSES_PER_SECOND = 200_000
-"""The clauses whose grounding counts as one second of work."""
+LITERALS_PER_SECOND = 50_000
+"""The literals whose grounding counts as one second of work."""
 
 _MOST = 4_000_000_000  # what fits into the solver's counter
 

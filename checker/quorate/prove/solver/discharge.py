@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Iterable
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field, replace
-from functools import partial
+from functools import cached_property, partial
 from itertools import chain
 from pathlib import Path
 from typing import Any, Literal, assert_never
@@ -25,6 +25,7 @@ from quorate.prove.premise_selection import Relevance
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.cache import Hint, HintCache, digest, seal
 from quorate.prove.solver.finite_scope import Core, FiniteCheck, FiniteModel, further_scopes, scope
+from quorate.prove.solver.grounding import instances
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.smtlib import Script, Style, Writer
 from quorate.prove.solver.strategies import (
@@ -33,6 +34,7 @@ from quorate.prove.solver.strategies import (
     Selection,
     akin,
     alike,
+    brief,
     narrow,
     narrowest,
     quick,
@@ -44,6 +46,8 @@ from quorate.prove.transitions import Assumption
 from quorate.verdict import Cut, InductionFailure
 
 _MOST_SPLITS = 6
+_BATCH = 40  # the number of easy obligations that are worth a solver context, or a process, of their own
+_CHEAP = 300_000  # instances of subformulas that take about as long to ground as a few failed attempts
 _LEAST = 0.02  # the least seconds that a query counts for, which limits the number of queries
 _DOUBTFUL = 5.0  # seconds for an obligation that fails in a finite scope, but only in structures that are not states
 
@@ -90,6 +94,7 @@ class Discharged:
 
 
 _Attempt = Callable[["_Work"], "Discharged | None"]
+_Group = Callable[["_Work"], object]
 
 
 class _OutOfTime(Exception):
@@ -128,7 +133,8 @@ class _Work:
     """The state of the work on one obligation. `number`: its position among those that are tried in the same way.
 
     `left`: the remaining solver steps. `seconds`: the time that solvers have worked. `selected`: the names of the facts
-    in the unsat cores of finite scopes. `few`: the positions of the facts in a minimized core.
+    in the unsat cores of finite scopes. `few`: the positions of the facts in a minimized core. `scopes`: the
+    finite scopes that were tried.
     """
 
     obligation: Obligation
@@ -139,10 +145,25 @@ class _Work:
     seconds: float = 0.0
     selected: frozenset[str] = frozenset()
     few: AbstractSet[int] = frozenset()
+    scopes: set[int] = field(default_factory=set)
     holds_finitely: bool = False
     tried: list[str] = field(default_factory=list)
     failed: dict[object, int] = field(default_factory=dict)
     gave_up: bool = False
+
+
+def _batches(items: list[_Work], group: _Group) -> list[list[_Work]]:
+    """The items in batches of whole groups. They do not depend on the number of threads, so results do not either."""
+    groups: dict[object, list[_Work]] = {}
+    for item in items:
+        groups.setdefault(group(item), []).append(item)
+    batches: list[list[_Work]] = []
+    for members in groups.values():
+        if batches and len(batches[-1]) + len(members) <= _BATCH:
+            batches[-1] += members
+        else:
+            batches.append(members)
+    return batches
 
 
 class Discharger:
@@ -165,6 +186,9 @@ class Discharger:
         self.local = threading.local()
         self.children: list[Child] = []
         self.lock = threading.Lock()
+        self.is_small = False
+        """Whether there are so few obligations that one thread, one process and one context do all the work."""
+        self.budget = options.budget
         self.keys: dict[str, str] = {}
         self.writers: dict[Style, Writer] = {}
 
@@ -185,21 +209,21 @@ class Discharger:
         total = self.options.total
         end = math.inf if total is None else time.monotonic() + total
         results: dict[str, Discharged] = {}
-        pool: Threads[list[_Work], list[Discharged | None]] = Threads(self.options.jobs)
+        self.is_small = sum(not o.decided for o in ordered) <= _BATCH
+        pool: Threads[list[_Work], list[Discharged | None]] = Threads(1 if self.is_small else self.options.jobs)
 
         def about(item: _Work) -> str:
             return item.obligation.about
 
-        def all_of(work: _Attempt, items: list[_Work], group: Callable[[_Work], object] = id) -> list[_Work]:
+        def all_of(work: _Attempt, items: list[_Work], group: _Group | None = None) -> list[_Work]:
             """Work on the items in parallel, and on those of one group in order. Returns the items without a result."""
             self.turns = [_Turns() for _ in self.checks]
             for known in results.values():
                 self.needed.setdefault(known.obligation.about, set()).update(known.used)
-            groups: dict[object, list[_Work]] = {}
             for number, item in enumerate(items):
                 item.number = number
-                groups.setdefault(group(item), []).append(item)
-            asked = {pool.submit(partial(self.in_order, work), mine): mine for mine in groups.values()}
+            batches = [[item] for item in items] if group is None or self.is_small else _batches(items, group)
+            asked = {pool.submit(partial(self.in_order, work), mine): mine for mine in batches}
             left: list[_Work] = []
             while asked:
                 for future in pool.finished(asked):
@@ -225,11 +249,9 @@ class Discharger:
             open_: list[_Work] = []
             while hard:  # one obligation of each property shows which facts the others need
                 first = {item.obligation.about: item for item in reversed(hard)}
-                open_ += all_of(self.in_small_scope, list(first.values()))
+                open_ += all_of(self.with_more_work, all_of(self.in_small_scope, list(first.values())))
                 hard = all_of(self.by_analogy, [item for item in hard if item not in first.values()], about)
             open_ = all_of(lambda item: self.attempts(item, akin(self.options.seed)), open_)
-            if open_:
-                self.doubt()
             all_of(self.patiently, open_)
         except _OutOfTime:
             self.cut = "time"
@@ -244,7 +266,8 @@ class Discharger:
 
     def in_order(self, work: _Attempt, items: list[_Work]) -> list[Discharged | None]:
         """The results of the items, whose queries share a solver context."""
-        self.local.begun = False
+        if not self.is_small:
+            self.local.begun = False
         return [work(item) for item in items]
 
     def doubt(self) -> None:
@@ -265,6 +288,8 @@ class Discharger:
 
     def child(self) -> Child:
         """The solver process of this thread."""
+        if self.is_small:
+            return self.checks[0].child
         if not hasattr(self.local, "child"):
             self.local.child = Child(self.options.profile)
             with self.lock:
@@ -309,15 +334,31 @@ class Discharger:
     def in_small_scope(self, work: _Work) -> Discharged | None:
         """Search for a counterexample in the first finite scope, and try the facts that the obligation needs there."""
         try:
-            return self.finitely(work, 0) or self.attempts(work, narrow(self.options.seed))
+            return self.finitely(work, 0) or self.attempts(work, brief(self.options.seed))
         finally:
             self.turns[0].passed(work.number)
+
+    def with_more_work(self, work: _Work) -> Discharged | None:
+        """Try longer attempts. If the second scope is cheap, try its minimized core before them."""
+        try:
+            seed = self.options.seed
+            found = self.finitely(work, 1) or self.attempts(work, narrowest(seed)) if self.is_cheap else None
+            return found or self.attempts(work, narrow(seed))
+        finally:
+            self.turns[1].passed(work.number)
+
+    @cached_property
+    def is_cheap(self) -> bool:
+        """Whether the properties have few instances in the second scope."""
+        return sum(instances(f.formula, self.checks[1].scope) for f in self.plan.invariants) <= _CHEAP
 
     def patiently(self, work: _Work) -> Discharged:
         """Try everything else until the work limit is reached."""
         try:
             seed = self.options.seed
             found = self.finitely(work, 1) or self.attempts(work, narrowest(seed)) or self.attempts(work, narrow(seed))
+            if found is None and not self.stopped.is_set():
+                self.doubt()
             found = found or self.attempts(work, chain(akin(seed + 1), akin(seed + 2))) or self.elsewhere(work)
             return found or self.attempts(work, schedule(seed)) or self.undecided(work)
         finally:
@@ -326,6 +367,10 @@ class Discharger:
     def finitely(self, work: _Work, which: int) -> Discharged | None:
         """Check the obligation in a finite scope, and return a counterexample or record the facts that it needs."""
         o, check, turns = work.obligation, self.checks[which], self.turns[which]
+        if which in work.scopes:
+            turns.passed(work.number)
+            return None
+        work.scopes.add(which)
         turns.wait(work.number)
         if self.stopped.is_set():
             return None
@@ -364,9 +409,11 @@ class Discharger:
     def refuted(self, work: _Work, model: FiniteModel, check: FiniteCheck) -> Discharged | None:
         """The refuted obligation with its counterexample, if the structure represents one."""
         o = work.obligation
-        broken = failure(self.plan, o, model, check, self.options.budget)
+        broken = failure(self.plan, o, model, check, self.budget)
         if broken is None:
             return None
+        if broken.reachable is None and o.kind in ("kept", "step", "derived"):  # later searches rarely end either
+            self.budget = replace(self.budget, explore=max(self.budget.explore / 2, self.options.budget.explore / 10))
         return Discharged(o, "refuted", seconds=work.seconds, failure=broken, tried=tuple(dict.fromkeys(work.tried)))
 
     def chosen(self, work: _Work, selection: Selection) -> list[Assumption]:
@@ -478,12 +525,18 @@ class Discharger:
                 work.failed[query] = sys.maxsize if work.gave_up else attempt.steps
                 continue
             used = [f for f in chosen if f.name in proof[0]]
-            if len(used) < len(chosen) and strategy.hypotheses != "own":  # fewer hypotheses usually give a smaller core
+            if len(used) < len(chosen) and self.added(work, used) > 1:  # fewer hypotheses usually give a smaller core
                 again = self.ask(work, used, replace(attempt, steps=before - work.left))
                 chosen, proof = (chosen, proof) if again is None else (used, again)
             self.remember(work, self.hint(attempt, chosen, proof))
             return Discharged(work.obligation, "proved", strategy.name, proof[0], work.seconds, script=proof[1])
         return None
+
+    def added(self, work: _Work, used: list[Assumption]) -> int:
+        """The number of hypotheses among the facts that neither the spec names nor the property has needed before."""
+        o = work.obligation
+        new = {f.name for f in used if f.source != o.about} - self.needed.get(o.about, set())
+        return 0 if o.named else sum(f.name in new for f in o.hypotheses)
 
     def ask(self, work: _Work, facts: list[Assumption], attempt: Query) -> tuple[tuple[str, ...], Script] | None:
         """The names of the used facts and the proved text, or None if there is no proof."""
@@ -513,6 +566,7 @@ class Discharger:
             "options": attempt.strategy.options(attempt.seed),
             "simple": attempt.strategy.simple,
             "shallow": attempt.strategy.shallow,
+            "thorough": attempt.strategy.style.thorough,
             "fresh": not getattr(self.local, "begun", False),
             "steps": limit,
         }

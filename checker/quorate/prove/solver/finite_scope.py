@@ -41,7 +41,7 @@ class Core:
 
 @dataclass(frozen=True)
 class FiniteModel:
-    """A finite structure in which the facts hold and the goal does not, by its true literals."""
+    """A finite structure in which the facts hold and the goal does not, by the true variables of its symbols."""
 
     scope: FiniteScope
     literals: frozenset[int]
@@ -71,6 +71,7 @@ class FiniteCheck:
         self.profile = profile or Profile()
         self.child = Child(self.profile)
         self.given = 0
+        self.losses = 0
         self.spent = 0
         self.lock = threading.Lock()
 
@@ -105,7 +106,8 @@ class FiniteCheck:
             literals = [self.grounder.literal(f.formula) for f in facts]
             against = -self.grounder.literal(goal)
             wanted = list(self.grounder.truths.values())
-            answer = self.ask({"op": "shrink", "assumptions": [*literals, against], "facts": wanted})
+            request = {"assumptions": [*literals, against], "facts": wanted, "model": self.grounder.variables()}
+            answer = self.ask({"op": "shrink", **request})
         return FiniteModel(self.scope, frozenset(answer["model"])) if answer["answer"] == "sat" else None
 
     def model(self, assumptions: Sequence[int]) -> FiniteModel | None:
@@ -119,12 +121,16 @@ class FiniteCheck:
         self, assumptions: Sequence[int], smallest: bool = False, kept: Sequence[int] = (), model: bool = True
     ) -> dict[str, Any]:
         """The solver's answer for the assumptions."""
-        request = {"assumptions": list(assumptions), "smallest": smallest, "kept": list(kept), "model": model}
+        wanted = self.grounder.variables() if model else []
+        request = {"assumptions": list(assumptions), "smallest": smallest, "kept": list(kept), "model": wanted}
         return self.ask({"op": "solve", **request})
 
     def ask(self, request: dict[str, Any]) -> dict[str, Any]:
         limit = patience(self.steps)
+        self.grounder.circuit.define(request["assumptions"])
         clauses = self.grounder.circuit.clauses
+        if self.losses != self.child.losses:  # a new process has no clauses
+            self.given, self.losses = 0, self.child.losses
         if len(clauses) > self.given:
             sent = self.child.ask({"op": "clauses", "clauses": clauses[self.given :]}, limit)
             if sent["answer"] != "added":
@@ -132,8 +138,6 @@ class FiniteCheck:
                 return {"answer": "unknown", "reason": str(sent.get("reason", "")), "seconds": sent["seconds"]}
             self.given = len(clauses)
         answer = self.child.ask({**request, "steps": self.steps}, limit)
-        if answer.get("lost"):
-            self.given = 0
         self.spent = int(answer.get("steps", self.spent))
         return answer
 

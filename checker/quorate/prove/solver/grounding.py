@@ -7,7 +7,7 @@ subformulas keep the result small.
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from math import prod
 
@@ -22,11 +22,35 @@ _FEW = 8  # the most elements for which clauses cover all pairs
 
 @dataclass
 class Circuit:
-    """A propositional circuit: hash-consed conjunctions of literals, and clauses that always hold."""
+    """A propositional circuit: hash-consed conjunctions of literals, and clauses that always hold.
+
+    A conjunction gets clauses only when a query depends on it, and only for the direction in which it is used (the
+    encoding of Plaisted and Greenbaum). So call `define` for each literal that a solver assumes or is asked about.
+    """
 
     count: int = 1
     nodes: dict[tuple[int, ...], int] = field(default_factory=dict)
     clauses: list[tuple[int, ...]] = field(default_factory=lambda: [(YES,)])
+    parts: dict[int, tuple[int, ...]] = field(default_factory=dict)
+    defined: set[int] = field(default_factory=set)
+
+    def define(self, literals: Iterable[int]) -> None:
+        """Add clauses so that each of the literals implies the formula that it stands for."""
+        todo = list(literals)
+        while todo:
+            x = todo.pop()
+            if x not in self.defined and abs(x) in self.parts:
+                self.defined.add(x)
+                for clause in self._consequences(x):
+                    self.clauses.append((-x, *clause))
+                    todo += clause
+
+    def _consequences(self, x: int) -> list[list[int]]:
+        """The formula of a literal as clauses. A disjunction in a conjunction needs no variable of its own."""
+        parts = self.parts
+        if x < 0:
+            return [[-y for y in parts[-x]]]
+        return [[-z for z in parts[-y]] if len(parts[x]) > 2 and -y in parts else [y] for y in parts[x]]
 
     def fresh(self) -> int:
         self.count += 1
@@ -47,8 +71,7 @@ class Circuit:
         node = self.nodes.get(key)
         if node is None:
             node = self.nodes[key] = self.fresh()
-            self.clauses += [(-node, x) for x in key]
-            self.clauses.append((node, *(-x for x in key)))
+            self.parts[node] = key
         return node
 
     def any_of(self, literals: Sequence[int]) -> int:
@@ -67,7 +90,9 @@ class Circuit:
         if count > _FEW:  # split in halves, since the number of clauses below is quadratic
             x, half = self.fresh(), count // 2
             halves = ((x, self.one_of(half)), (-x, self.one_of(count - half)))
-            return [self.all_of([which, y]) for which, literals in halves for y in literals]
+            found = [self.all_of([which, y]) for which, literals in halves for y in literals]
+            self.define([*found, *(-y for y in found)])  # their values are read from models
+            return found
         found = [self.fresh() for _ in range(count)]
         self.clauses.append(tuple(found))
         self.clauses += [(-a, -b) for a, b in itertools.combinations(found, 2)]
@@ -120,7 +145,13 @@ class Grounder:
 
     def require(self, formula: Term) -> None:
         """Add a clause that the formula holds in every structure."""
-        self.circuit.clauses.append((self.literal(formula),))
+        literal = self.literal(formula)
+        self.circuit.define([literal])
+        self.circuit.clauses.append((literal,))
+
+    def variables(self) -> list[int]:
+        """The variables that determine the values of all symbols."""
+        return sorted({*self.truths.values(), *(abs(x) for cases in self.scalars.values() for x in cases.values())})
 
     # --- formulas
 

@@ -25,12 +25,13 @@ class Vocabulary:
     """The orders and enums of a spec; all other sorts are uninterpreted.
 
     `orders`: whether each order has a named least element. `enums`: the number of values of each enum. `stepped`: the
-    orders for which the spec uses `next` or `previous`.
+    orders for which the spec uses `next` or `previous`. `quorums`: the quorum families.
     """
 
     orders: Mapping[str, bool]
     enums: Mapping[str, int]
     stepped: frozenset[str]
+    quorums: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)
@@ -39,13 +40,15 @@ class Style:
 
     `orders`: as uninterpreted total orders, or as integers. `marks`: use marks for variables that occur in no other
     atom. `witnesses`: also mark the witnesses of existential hypotheses. `generous`: also instantiate the universal
-    formulas of guards and the goal with every closed term, including integers.
+    formulas of guards and the goal with every closed term, including integers. `thorough`: also mark the quorums
+    that the state has for marked terms, and replace variables whose value a premise states.
     """
 
     orders: Literal["free", "int"] = "free"
     marks: bool = True
     witnesses: bool = True
     generous: bool = False
+    thorough: bool = False
 
 
 @dataclass(frozen=True)
@@ -87,6 +90,8 @@ class Writer:
         terms = sorted({x: name for piece in pieces for x, name in piece.terms.items()}.items(), key=lambda x: x[1])
         if self.style.marks:
             lines += [("marks", text.term(text.mark(x))) for x, _ in terms]
+        if self.style.thorough:
+            lines += [("marks", line) for line in text.stored_quorums()]
         pairs = itertools.combinations([x for x, _ in terms], 2) if splits else ()
         cases = tuple(text.cases(a, b) for a, b in pairs if text.comparable(a, b))
         axioms = text.axioms()
@@ -130,6 +135,8 @@ class _Text:
 
     def piece(self, name: str, formula: Term) -> _Piece:
         parts = normal_forms.clauses(formula, name)
+        if self.style.thorough and self.style.orders == "free":  # as an integer, a value may be outside of its order
+            parts = tuple(map(normal_forms.solved, parts))
         terms = {x: self.term(x) for x in self.interesting(parts)}
         if self.style.marks:
             copies = [_everywhere(p) for p in parts if self.style.generous and _is_short(name, p)]
@@ -148,6 +155,15 @@ class _Text:
 
     def mark(self, x: Term) -> Term:
         return t.app(f"mark {x.sort}", (x,), t.BOOL)
+
+    def stored_quorums(self) -> Iterable[str]:
+        """Marks for the results of functions that return a quorum. No formula may mention the one that a proof needs."""
+        for name, (sorts, result) in sorted(self.symbols.items()):
+            if sorts and result in self.vocabulary.quorums:
+                variables = tuple(t.var(f"x{i}", sort) for i, sort in enumerate(sorts))
+                marked = t.forall(variables, self.mark(t.app(name, variables, result)))
+                yield self.term(marked)
+                yield self.term(_everywhere(marked))
 
     def interesting(self, parts: Iterable[Term]) -> Iterable[Term]:
         """The closed terms of the step, the goal and witnesses, which get marks."""

@@ -43,11 +43,11 @@ class Strategy:
     @property
     def shallow(self) -> bool:
         """Whether chains of quantifier instances are kept short. The other strategies find the longer proofs."""
-        return self.relevancy > 0 and not self.mbqi
+        return self.relevancy == 0 if self.mbqi else self.relevancy > 0
 
     def options(self, seed: int) -> dict[str, Any]:
         return {
-            "auto_config": self.mbqi,
+            "auto_config": self.mbqi and self.relevancy > 0,  # it would override `relevancy`
             "mbqi": self.mbqi,
             "relevancy": self.relevancy,
             "random_seed": seed,
@@ -67,15 +67,18 @@ _FREE = Style("free")
 _INT = Style("int")
 _SPARE = Style("free", witnesses=False)
 _GENEROUS = Style("free", generous=True)
+_THOROUGH = Style("free", thorough=True)
 _PLAIN = Style("free", marks=False, witnesses=False)
 
 
 def _family(hypotheses: Selection) -> tuple[Strategy, ...]:
     return (
         Strategy(f"marks, {hypotheses}", _FREE, hypotheses),
+        Strategy(f"more triggers, {hypotheses}", _THOROUGH, hypotheses),
         Strategy(f"marks, integers, {hypotheses}", _INT, hypotheses),
         Strategy(f"marks everywhere, {hypotheses}", _GENEROUS, hypotheses),
         Strategy(f"plain, {hypotheses}", _PLAIN, hypotheses, mbqi=True),
+        Strategy(f"plain, eager, {hypotheses}", _PLAIN, hypotheses, relevancy=0, mbqi=True),
         Strategy(f"marks, eager, {hypotheses}", _FREE, hypotheses, relevancy=0),
         Strategy(f"marks, integers, eager, {hypotheses}", _INT, hypotheses, relevancy=0),
         Strategy(f"few marks, eager, {hypotheses}", _SPARE, hypotheses, relevancy=0),
@@ -94,10 +97,10 @@ def quick(seed: int, few: bool) -> Iterator[Query]:
     but often needs only its own.
     """
     if few:
-        for name in ("marks, all", "marks, integers, eager, all", "plain, all"):
+        for name in ("marks, all", "more triggers, all", "marks, integers, eager, all", "plain, all"):
             yield Query(STRATEGIES[name], seed, steps(0.05))
     else:
-        yield Query(STRATEGIES["marks, own"], seed, steps(0.05))
+        yield Query(STRATEGIES["marks, own"], seed, steps(0.008))
 
 
 def alike(seed: int) -> Iterator[Query]:
@@ -106,18 +109,22 @@ def alike(seed: int) -> Iterator[Query]:
     yield Query(STRATEGIES["marks, universal"], seed, steps(0.03))
 
 
+def brief(seed: int) -> Iterator[Query]:
+    """Short attempts with the hypotheses that one finite scope needed. Most attempts that succeed need little work."""
+    for name in ("marks, core", "more triggers, core", "marks, integers, core", "plain, core"):
+        yield Query(STRATEGIES[name], seed, steps(0.035))
+
+
 def narrow(seed: int) -> Iterator[Query]:
-    """Attempts with the hypotheses that one finite scope needed, before the next scope is tried."""
-    for name in ("marks, core", "marks, integers, core", "plain, core"):  # most attempts that succeed need little work
-        yield Query(STRATEGIES[name], seed, steps(0.03))
+    """Longer attempts with the hypotheses that finite scopes needed."""
     for name in ("marks, core", "marks, integers, core", "marks, integers, wide", "plain, core", "marks, wide"):
         yield Query(STRATEGIES[name], seed, steps(0.15))
 
 
 def narrowest(seed: int) -> Iterator[Query]:
     """Attempts with the minimized core of a finite scope. They succeed quickly or not at all."""
-    for strategy in _family("scope")[:4]:
-        yield Query(strategy, seed, steps(0.15))
+    for name in ("more triggers", "marks everywhere", "marks, integers, eager", "plain, eager", "plain"):
+        yield Query(STRATEGIES[f"{name}, scope"], seed, steps(0.1))
 
 
 def akin(seed: int) -> Iterator[Query]:

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import sys
 import threading
 import time
@@ -27,6 +26,9 @@ _SHALLOW, _DEEP = (3.0, 7.0), (10.0, 20.0)
 
 Lemmas about logs produce new terms without end. With `_DEEP`, its default, Z3 builds thousands before a conflict.
 """
+
+_MORE_TRIGGERS = 4
+"""The number of triggers with several terms that a thorough query adds to those that Z3 chooses by default."""
 
 _SIMPLIFICATIONS = ("elim_vars", "probing", "asymm_branch", "subsumption", "scc")
 """These passes over all clauses take longer than they save, because each SAT query uses only a few of the clauses."""
@@ -49,6 +51,8 @@ class Prover:
             self.context, self.taken = z3.Context(), 0
         eager, lazy = _SHALLOW if request.get("shallow") else _DEEP
         z3.set_param("smt.qi.eager_threshold", eager, "smt.qi.lazy_threshold", lazy)  # no effect as solver options
+        more = _MORE_TRIGGERS if request.get("thorough") else 0
+        z3.set_param("pi.max_multi_patterns", more, "smt.qi.max_multi_patterns", more)
         solver = z3.SimpleSolver(ctx=self.context) if request["simple"] else z3.Solver(ctx=self.context)
         solver.set(rlimit=request["steps"], **request["options"])
         assertions = request["assertions"]
@@ -100,6 +104,7 @@ class SatSolver:
         for name in _SIMPLIFICATIONS:
             z3.set_param(f"sat.{name}", False)
         self.solver = z3.SolverFor("QF_FD", context)
+        self.context = self.solver.ctx.ref()
         self.literals: dict[int, z3.BoolRef] = {}
 
     def literal(self, number: int) -> z3.BoolRef:
@@ -117,8 +122,8 @@ class SatSolver:
         self.solver.add(z3.parse_smt2_string(text, ctx=self.solver.ctx))
         return {"answer": "added"}
 
-    def solve(self, assumptions: list[int], steps: int, smallest: bool, kept: list[int], model: bool) -> Reply:
-        """Whether the assumptions can be true together: an unsat core, or a model if it is wanted.
+    def solve(self, assumptions: list[int], steps: int, smallest: bool, kept: list[int], model: list[int]) -> Reply:
+        """Whether the assumptions can be true together: an unsat core, or the values of the variables `model`.
 
         With `smallest`, the answer also has a core that is minimized with limited work. It always contains `kept`.
         """
@@ -127,22 +132,32 @@ class SatSolver:
         if result == z3.unsat:
             core = self.core(assumptions)
             answer |= {"core": core, "smallest": self.minimized(core, steps, kept) if smallest else core}
-        elif result == z3.sat and model:
-            answer["model"] = self.model()
+        elif result == z3.sat:
+            answer["model"] = self.model(model)
         return answer
 
     def check(self, assumptions: list[int], steps: int) -> z3.CheckSatResult:
+        """The solver's result. It uses the C interface, because Python's checks of sorts take longer than solving."""
         self.solver.set("rlimit", steps)
-        return self.solver.check(*(self.literal(x) for x in assumptions))
+        array = (z3.Ast * len(assumptions))(*(self.literal(x).ast for x in assumptions))
+        return z3.CheckSatResult(z3.Z3_solver_check_assumptions(self.context, self.solver.solver, len(array), array))
 
     def core(self, assumptions: list[int]) -> list[int]:
-        found = {x.get_id() for x in self.solver.unsat_core()}
-        return [x for x in assumptions if self.literal(x).get_id() in found]
+        core = self.solver.unsat_core()
+        found = {z3.Z3_ast_vector_get(self.context, core.vector, i).value for i in range(len(core))}
+        return [x for x in assumptions if self.literal(x).ast.value in found]
 
-    def model(self) -> list[int]:
-        """The model as literals, read from its text, because single calls take four times as long."""
-        values = re.findall(r"b(\d+) \(\) Bool\s+(true|false)", self.solver.model().sexpr())
-        return [int(name) if value == "true" else -int(name) for name, value in values]
+    def model(self, variables: list[int]) -> list[int]:
+        """The variables that are true in the model."""
+        if not variables:
+            return []
+        model, true = self.solver.model(), z3.BoolVal(True, self.solver.ctx)
+
+        def is_true(x: int) -> bool:
+            symbol = z3.Z3_get_app_decl(self.context, self.literal(x).ast)
+            return bool(z3.Z3_model_get_const_interp(self.context, model.model, symbol).value == true.ast.value)
+
+        return list(filter(is_true, variables))
 
     def minimized(self, core: list[int], steps: int, kept: list[int]) -> list[int]:
         """A smaller core: drops assumptions one by one, starting with the last, while the rest is contradictory."""
@@ -153,21 +168,21 @@ class SatSolver:
                 others = self.core(rest)
         return [*kept, *others]
 
-    def shrink(self, assumptions: list[int], facts: list[int], steps: int) -> Reply:
+    def shrink(self, assumptions: list[int], facts: list[int], steps: int, model: list[int]) -> Reply:
         """A model of the assumptions in which few facts are true. Facts are made false one by one where possible."""
         if self.check(assumptions, steps) != z3.sat:
             return {"answer": "unknown", "reason": "no model"}
-        model = self.model()
+        true = self.model(model)
         fixed = list(assumptions)
         last = _taken(self.solver) + steps
         for fact in facts:
-            if fact in model and _taken(self.solver) < last:
+            if fact in true and _taken(self.solver) < last:
                 if self.check([*fixed, -fact], steps) == z3.sat:
-                    model = self.model()
+                    true = self.model(model)
                 else:
                     continue
             fixed.append(-fact)
-        return {"answer": "sat", "model": model, "steps": _taken(self.solver)}
+        return {"answer": "sat", "model": true, "steps": _taken(self.solver)}
 
 
 class Solvers:
@@ -201,7 +216,7 @@ class Solvers:
                         request["model"],
                     )
                 case "shrink":
-                    answer = self.finite.shrink(request["assumptions"], request["facts"], request["steps"])
+                    answer = self.finite.shrink(request["assumptions"], request["facts"], request["steps"], request["model"])
                 case other:
                     answer = {"answer": "error", "reason": f"unknown operation {other}"}
         except z3.Z3Exception as error:

@@ -62,6 +62,8 @@ class Child:
         self.here: Callable[[Mapping[str, Any]], dict[str, Any]] | None = None
         self.ready = False
         self.closed = False
+        self.losses = 0
+        """The number of processes that ended without an answer."""
         self.busy = False
         """Whether the process owes an answer. Another child must not get such a process."""
         self.lock = threading.Lock()
@@ -97,6 +99,7 @@ class Child:
         finally:
             timer.cancel()
         if not line:
+            self.losses += 1
             self._end()
             return _lost(time.monotonic() - begin)
         answer: dict[str, Any] = json.loads(line)
@@ -164,4 +167,4 @@ def _is_shortage(code: int, last: str) -> bool:
 
 
 def _lost(seconds: float) -> dict[str, Any]:
-    return {"answer": "unknown", "reason": "the solver was stopped", "lost": True, "seconds": seconds}
+    return {"answer": "unknown", "reason": "the solver was stopped", "seconds": seconds}
