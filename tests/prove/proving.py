@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from functools import cache
+from contextlib import closing
+from functools import cache, partial
 from pathlib import Path
 
 from quorate.language.ir import Spec
@@ -12,9 +13,11 @@ from quorate.language.load import load, load_source
 from quorate.prove.logic import terms as t
 from quorate.prove.obligations import Obligation, ProofPlan, plan
 from quorate.prove.prove import ProofProgress, prove
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.solver.cache import HintCache
+from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.source import Source
-from quorate.verdict import Status, Verdict
+from quorate.verdict import InductionFailure, Status, Verdict
 
 SPECS = Path(__file__).parent.parent.parent / "specs"
 
@@ -39,6 +42,25 @@ def until_refuted(text: str, most_facts: int, **options: object) -> Verdict:
             raise KeyboardInterrupt
 
     return prove(spec(text), ProofOptions(**chosen), stop)  # type: ignore[arg-type]
+
+
+def refutations(of: ProofPlan, among: list[Obligation], options: ProofOptions) -> Iterator[InductionFailure]:
+    """The prover's counterexamples. To save the proofs of the others, it only gets obligations that fail finitely."""
+    for which in (0, 1):
+        left = iter(among)
+        while True:
+            with closing(Discharger(of, options, HintCache(None))) as discharger:
+                doubtful = next(filter(partial(_fails, discharger.checks[which]), left), None)
+                if doubtful is None:
+                    break
+                (result,) = discharger.run([doubtful])
+            if result.status == "refuted":
+                assert result.failure is not None
+                yield result.failure
+
+
+def _fails(check: FiniteCheck, o: Obligation) -> bool:
+    return isinstance(check.decide((*o.givens, *o.hypotheses), o.goal, smallest=False, model=False), FiniteModel)
 
 
 def without_lemma(text: str, name: str) -> str:

@@ -23,6 +23,7 @@ def main() -> None:
     except Exception:  # Python would end with 1, which means "violated"
         sys.excepthook(*sys.exc_info())
         code = Exit.INTERNAL
+    gc.freeze()  # otherwise Python searches all objects for cycles before it ends
     sys.exit(code)
 
 

@@ -16,7 +16,7 @@ def simplified(formula: Term) -> Term:
     memo: dict[Term, Term] = {}
 
     def walk(f: Term) -> Term:
-        if not f.args or not t.has_quantifier(f):
+        if not f.quantified:
             return f
         if f not in memo:
             args = tuple(map(walk, f.args))

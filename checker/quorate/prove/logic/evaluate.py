@@ -254,7 +254,7 @@ class SymbolicEvaluator:
         definition = self.analysis.definitions[expr.name]
         arguments = [self.value(a, env) for a in expr.arguments]
         bound = {b.uid: a for b, a in zip(definition.parameters, arguments, strict=True)}
-        return self.value(definition.body, replace(env, locals=bound))
+        return self.value(definition.body, Environment(bound, env.state, env.before))
 
     def option(self, expr: Expr, env: Environment) -> OptionV:
         value = self.value(expr, env)

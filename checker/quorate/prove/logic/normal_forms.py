@@ -21,7 +21,7 @@ def negation_normal(term: Term, positive: bool = True) -> Term:
         case "and" | "or":
             parts = [negation_normal(a, positive) for a in term.args]
             return t.and_(*parts) if (term.op == "and") == positive else t.or_(*parts)
-        case "iff" if t.has_quantifier(term):
+        case "iff" if term.quantified:
             a, b = term.args
             both = (t.implies(a, b), t.implies(b, a)) if positive else (t.or_(a, b), t.or_(t.not_(a), t.not_(b)))
             return t.and_(*(negation_normal(part) for part in both))
@@ -87,12 +87,12 @@ def _cases(f: Term, name: Callable[[], Term]) -> list[Term]:
     """The conjuncts of a formula. In a disjunction, parts with quantifiers get labels, which avoids distribution."""
     if f.op == "and":
         return [part for a in f.args for part in _cases(a, name)]
-    if f.op != "or" or sum(map(t.has_quantifier, f.args)) < 2:
+    if f.op != "or" or sum(a.quantified for a in f.args) < 2:
         return [f]
     choices: list[Term] = []
     parts: list[Term] = []
     for a in f.args:
-        if not t.has_quantifier(a):
+        if not a.quantified:
             choices.append(a)
             continue
         label = name()

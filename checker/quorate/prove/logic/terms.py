@@ -25,7 +25,8 @@ class Term:
     `bound` are the variables of a quantifier, whose body is the last argument. `the` binds variables that its first
     argument determines uniquely; a separate obligation proves that they exist. The readings "exists … and" and "forall
     … implies" are then equivalent, so `the` can always be replaced by a witness. `le` compares integers or elements of
-    an order. Variable names are unique in their context, so substitution cannot capture variables.
+    an order. Variable names are unique in their context, so substitution cannot capture variables. `quantified`: the
+    term contains a quantifier.
     """
 
     op: Op
@@ -256,10 +257,6 @@ def subterms(term: Term) -> Iterator[Term]:
             if a not in seen:
                 seen.add(a)
                 stack.append(a)
-
-
-def has_quantifier(term: Term) -> bool:
-    return term.quantified
 
 
 def renamed(term: Term, prefix: str = "x") -> Term:

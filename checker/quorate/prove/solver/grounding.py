@@ -58,6 +58,8 @@ class Circuit:
 
     def all_of(self, literals: Sequence[int]) -> int:
         """The literal for a conjunction."""
+        if len(literals) == 1:
+            return literals[0]
         parts = set(literals)
         parts.discard(YES)
         if NO in parts:
@@ -100,6 +102,7 @@ class Circuit:
 
 
 Cases = dict[int, int]  # for each element, the literal that the scalar equals it
+_Table = dict[tuple[int | None, ...], int | Cases]  # the results for one term, by the values of its free variables
 
 
 @dataclass(frozen=True)
@@ -135,8 +138,7 @@ class Grounder:
         self.truths: dict[tuple[str, tuple[int, ...]], int] = {}
         self.scalars: dict[tuple[str, tuple[int, ...], str], Cases] = {}
         self.sorts: dict[str, tuple[str, ...]] = {}  # of the arguments of each symbol
-        self.memo: dict[Term, dict[tuple[int, ...], int | Cases]] = {}
-        self.order: dict[Term, tuple[str, ...]] = {}
+        self.memo: dict[Term, tuple[_Table, tuple[str, ...]]] = {}
 
     def literal(self, formula: Term) -> int:
         """The literal that is equivalent to a formula. Free variables are unknown constants."""
@@ -153,22 +155,17 @@ class Grounder:
         """The variables that determine the values of all symbols."""
         return sorted({*self.truths.values(), *(abs(x) for cases in self.scalars.values() for x in cases.values())})
 
+    def _entry(self, x: Term, env: dict[str, int]) -> tuple[_Table, tuple[int | None, ...]]:
+        """The known results for a term, and the key of the one for these values."""
+        table, names = self.memo.get(x) or self.memo.setdefault(x, ({}, tuple(x.free)))
+        return table, tuple(map(env.get, names))
+
     # --- formulas
 
     def formula(self, f: Term, env: dict[str, int]) -> int:
-        match f.op:
-            case "true":
-                return YES
-            case "false":
-                return NO
-            case "not":
-                return -self.formula(f.args[0], env)
-        names = self.order.get(f)
-        if names is None:
-            names = self.order[f] = tuple(sorted(f.free))
-            self.memo[f] = {}
-        key = tuple([env.get(n, -1) for n in names])
-        table = self.memo[f]
+        if f.op == "not":
+            return -self.formula(f.args[0], env)
+        table, key = self._entry(f, env)
         found = table.get(key)
         if found is None:
             found = table[key] = self._formula(f, env)
@@ -178,6 +175,8 @@ class Grounder:
     def _formula(self, f: Term, env: dict[str, int]) -> int:
         c = self.circuit
         match f.op:
+            case "true" | "false":
+                return YES if f.op == "true" else NO
             case "and":
                 return self._junction(f.args, env, 1)
             case "or":
@@ -257,7 +256,7 @@ class Grounder:
             x = self.truths.get(key)
             if x is None:
                 x = self.truths[key] = self.circuit.fresh()
-            found.append(self.circuit.all_of([guard, x]))
+            found.append(x if guard == YES else self.circuit.all_of([guard, x]))
         return self.circuit.any_of(found)
 
     def _free_truth(self, f: Term) -> int:
@@ -277,14 +276,10 @@ class Grounder:
         if x.sort == t.BOOL:
             truth = self.formula(x, env)
             return {1: truth, 0: -truth} if truth not in (YES, NO) else {int(truth == YES): YES}
-        names = self.order.get(x)
-        if names is None:
-            names = self.order[x] = tuple(sorted(x.free))
-            self.memo[x] = {}
-        key = tuple([env.get(n, -1) for n in names])
-        found = self.memo[x].get(key)
+        table, key = self._entry(x, env)
+        found = table.get(key)
         if found is None:
-            found = self.memo[x][key] = self._scalar(x, env)
+            found = table[key] = self._scalar(x, env)
         assert isinstance(found, dict)
         return found
 

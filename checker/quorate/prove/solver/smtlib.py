@@ -110,7 +110,9 @@ class Writer:
         """The text of one fact. The name makes its witnesses different from those of other facts."""
         found = self.pieces.get((name, formula))
         if found is None:
-            found = self.pieces[name, formula] = _Text(self.vocabulary, self.style).piece(name, formula)
+            same = t.renamed(formula)  # the paths of an action often have equal goals
+            found = self.pieces.get((name, same)) or _Text(self.vocabulary, self.style).piece(name, formula)
+            self.pieces[name, formula] = self.pieces[name, same] = found
         return found
 
 
@@ -157,7 +159,7 @@ class _Text:
         return t.app(f"mark {x.sort}", (x,), t.BOOL)
 
     def stored_quorums(self) -> Iterable[str]:
-        """Marks for the results of functions that return a quorum. No formula may mention the one that a proof needs."""
+        """Marks for the quorums that functions return. A proof may need one that is not among the closed terms."""
         for name, (sorts, result) in sorted(self.symbols.items()):
             if sorts and result in self.vocabulary.quorums:
                 variables = tuple(t.var(f"x{i}", sort) for i, sort in enumerate(sorts))
@@ -180,7 +182,7 @@ class _Text:
         memo: dict[Term, Term] = {}
 
         def walk(f: Term) -> Term:
-            if not f.args or not t.has_quantifier(f):
+            if not f.quantified:
                 return f
             if f not in memo:
                 args = tuple(map(walk, f.args))
@@ -397,6 +399,8 @@ def _everywhere(f: Term) -> Term:
 
 def _distinct(names: Sequence[str]) -> list[str]:
     """The names, with a number for repeated ones, so that facts with the same name have different witnesses."""
+    if len(set(names)) == len(names):
+        return list(names)
     seen: Counter[str] = Counter()
     found = []
     for name in names:

@@ -216,7 +216,9 @@ class Solvers:
                         request["model"],
                     )
                 case "shrink":
-                    answer = self.finite.shrink(request["assumptions"], request["facts"], request["steps"], request["model"])
+                    answer = self.finite.shrink(
+                        request["assumptions"], request["facts"], request["steps"], request["model"]
+                    )
                 case other:
                     answer = {"answer": "error", "reason": f"unknown operation {other}"}
         except z3.Z3Exception as error:

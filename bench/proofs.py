@@ -1,0 +1,134 @@
+"""`python -m bench.proofs`: the CPU time of proofs, compared with another checkout of Quorate and with mypyvy.
+
+Times are those of whole commands, with their solver processes. The compared commands run in turn.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from shutil import copytree
+from statistics import median
+from tempfile import TemporaryDirectory
+
+import click
+
+from bench.measure import Failed, run
+
+ROOT = Path(__file__).parent.parent
+RELATIONAL = ROOT / "bench" / "relational"
+
+MYPYVY_EXAMPLES = {
+    "paxos": "paxos_epr",
+    "flexible_paxos": "flexible_paxos_epr",
+    "sharded_store": "sharded_kv",
+    "ring_election": "ring_leader_election",
+    "learning_switch": "learning_switch_forall",
+}
+"""For each spec in `RELATIONAL`, the example of mypyvy that describes the same protocol."""
+
+RAFT_EDITS = {
+    "unchanged": ("", ""),
+    "guard of advance_commit edited": ("mode == leader and commit < n", "mode == leader and commit < n and n <= last"),
+    "guard of RequestVote edited": ("require m.from != self", "require m.from != self and m.term != zero"),
+}
+"""Replacements in `raft.spec`. It is proved again after each, with the cache of the earlier proofs."""
+
+
+def proof(checkout: Path, spec: Path, cache: str, *options: str) -> float:
+    """The CPU seconds in which the Quorate of a checkout proves a spec. Raises Failed if it does not."""
+    package = checkout / "checker" / "quorate"
+    package = package if package.is_dir() else package.parent  # its place in early versions
+    variables = ["env", f"QUORATE_CACHE={cache}", f"PYTHONPATH={package.parent}"]
+    return run([*variables, sys.executable, "-m", package.name, "prove", str(spec), *options], checkout).cpu
+
+
+def from_empty_cache(checkout: Path, name: str, edits: Iterable[tuple[str, str]] = ()) -> list[float]:
+    """The seconds for the first proof of a spec of the checkout, and for the proof after each edit."""
+    with TemporaryDirectory() as cache, TemporaryDirectory() as directory:
+        spec = Path(copytree(checkout / "specs", Path(directory) / "specs")) / f"{name}.spec"
+        seconds = [proof(checkout, spec, cache)]
+        for old, new in edits:
+            text = spec.read_text(encoding="utf-8")
+            if old not in text:
+                raise Failed(f"{spec.name} does not contain `{old}`")
+            spec.write_text(text.replace(old, new), encoding="utf-8")
+            seconds.append(proof(checkout, spec, cache))
+        return seconds
+
+
+def row(name: str, ours: float, other: float) -> None:
+    """Print a row of a table. `other` is zero if there is nothing to compare with."""
+    click.echo(f"| {name} | {ours:.2f} | " + (f"{other:.2f} | {ours / other:.3f} |" if other else "- | - |"))
+
+
+def head(other: str) -> None:
+    click.echo(f"\n| spec | CPU s | {other}, CPU s | ratio |\n|---|--:|--:|--:|")
+
+
+def compare_with_baseline(names: Sequence[str], baseline: Path | None, runs: int) -> None:
+    head("baseline from an empty cache")
+    totals = []
+    for name in names:
+        edits = RAFT_EDITS if name == "raft" else {}
+        samples = [
+            (from_empty_cache(baseline, name) if baseline else [0.0]) + from_empty_cache(ROOT, name, edits.values())
+            for _ in range(runs)
+        ]
+        before, first, *later = map(median, zip(*samples, strict=True))
+        row(name, first, before)
+        for edit, seconds in zip(edits, later, strict=True):
+            row(f"{name}, {edit}", seconds, before)
+        totals.append((first, before))
+    row("all first proofs", sum(first for first, _ in totals), sum(before for _, before in totals))
+
+
+def compare_with_mypyvy(checkout: Path, runs: int) -> None:
+    """The first run does not count, because both tools store the tables of their parsers in it."""
+    head("mypyvy")
+    for name, example in MYPYVY_EXAMPLES.items():
+        with TemporaryDirectory() as cache:
+            spec = RELATIONAL / f"{name}.spec"
+            samples = [(proof(ROOT, spec, cache, "--no-cache"), _mypyvy(checkout, example)) for _ in range(runs + 1)]
+        row(name, *map(median, zip(*samples[1:], strict=True)))
+
+
+def _mypyvy(checkout: Path, example: str) -> float:
+    finished = run([sys.executable, "src/mypyvy.py", "verify", f"examples/{example}.pyv"], checkout)
+    if "all ok!" not in finished.output:
+        raise Failed(f"mypyvy did not prove {example}")
+    return finished.cpu
+
+
+def _with_lemmas(checkout: Path) -> list[str]:
+    specs = sorted((checkout / "specs").glob("*.spec"))
+    return [path.stem for path in specs if re.search(r"^lemma ", path.read_text(encoding="utf-8"), re.MULTILINE)]
+
+
+@click.command()
+@click.argument("names", nargs=-1)
+@click.option("--all", "everything", is_flag=True, help="Prove all specs with lemmas (of the baseline, if given).")
+@click.option(
+    "--baseline",
+    type=click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path),
+    help="Another checkout of Quorate to compare with.",
+)
+@click.option("--runs", type=click.IntRange(1), default=3, help="Print the medians of this many runs.")
+def main(names: Sequence[str], everything: bool, baseline: Path | None, runs: int) -> None:
+    """Measure the proofs of the specs NAMES (default: paxos, raft, zab). Set MYPYVY to a checkout of mypyvy."""
+    chosen = _with_lemmas(baseline or ROOT) if everything else names or ("paxos", "raft", "zab")
+    try:
+        compare_with_baseline(chosen, baseline, runs)
+        if mypyvy := os.environ.get("MYPYVY"):
+            compare_with_mypyvy(Path(mypyvy), runs)
+        else:
+            click.echo("\nmypyvy is skipped, because MYPYVY is not set")
+    except Failed as error:
+        raise click.ClickException(str(error)) from None
+
+
+if __name__ == "__main__":
+    main()
