@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import os
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -18,6 +19,9 @@ settings.register_profile(
 )
 settings.load_profile("repeatable")
 
+# Hundreds of short processes load the same modules. Container images often forbid caching their bytecode.
+os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+
 # Tests keep millions of objects of specs, and each full garbage collection visits all of them.
 gc.set_threshold(50_000, 20, 20)
 
@@ -27,6 +31,14 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption(
         "--until", type=float, metavar="SECONDS", help="skip tests that have not started at this Unix time"
     )
+
+
+def pytest_collection_finish() -> None:
+    gc.freeze()  # modules and tests are never garbage
+
+
+def pytest_sessionfinish() -> None:
+    gc.freeze()  # pytest would search all cached specs for garbage five times
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
