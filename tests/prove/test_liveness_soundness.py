@@ -285,7 +285,13 @@ proof EveryoneEnters
 }  # fmt: skip
 
 
-@pytest.mark.parametrize(("reason", "text"), FALSE.values(), ids=list(FALSE))
+@pytest.mark.parametrize(
+    ("reason", "text"),  # an infinite set has no finite counterexample, so the prover uses all of its time
+    [
+        pytest.param(*case, id=name, marks=pytest.mark.slow if "infinite" in name else ())
+        for name, case in FALSE.items()
+    ],
+)
 def test_false_property_is_not_proved(reason: str, text: str) -> None:
     """The obligation that fails is the one that the fault concerns."""
     found = verdict(text, timeout=2.0)

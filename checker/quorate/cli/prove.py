@@ -179,7 +179,6 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
     from quorate.cli.progress import CountProgress
     from quorate.explore.instance import find_instance
     from quorate.explore.resource_limits import ResourceGuard
-    from quorate.prove.instance.induction import prove_instance
     from quorate.prove.prove import ProofProgress, growing, prove
     from quorate.prove.solver.budget import patience, steps
 
@@ -199,6 +198,8 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
         if request.instance is None:
             verdict = prove(loaded.spec, options, progress)
         else:
+            from quorate.prove.instance.induction import prove_instance
+
             decl = find_instance(loaded.spec, request.instance)
             verdict = prove_instance(growing(loaded.spec), decl, request.k, options.timeout, progress)
         verdict = limits.with_reason(verdict)

@@ -11,8 +11,6 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.language import ir
 from quorate.language.load import reload
 from quorate.prove.liveness.plan import with_liveness
@@ -169,6 +167,9 @@ def _exact(spec: ir.Spec) -> bool:
 
 def violated(spec: ir.Spec, seconds: float) -> tuple[tuple[str, PropertyResult], ...]:
     """The properties that are false on some instance, with the name of that instance. Stops after some `seconds`."""
+    from quorate.explore.check import check  # most proofs do not need it
+    from quorate.explore.problem import Options
+
     end = time.monotonic() + seconds
     for decl in spec.instances:
         left = end - time.monotonic()

@@ -342,7 +342,7 @@ class Discharger:
         """Try longer attempts. If the second scope is cheap, try its minimized core before them."""
         try:
             seed = self.options.seed
-            found = self.finitely(work, 1) or self.attempts(work, narrowest(seed)) if self.is_cheap else None
+            found = (self.finitely(work, 1) or self.attempts(work, narrowest(seed))) if self.is_cheap else None
             return found or self.attempts(work, narrow(seed))
         finally:
             self.turns[1].passed(work.number)
@@ -525,7 +525,8 @@ class Discharger:
                 work.failed[query] = sys.maxsize if work.gave_up else attempt.steps
                 continue
             used = [f for f in chosen if f.name in proof[0]]
-            if len(used) < len(chosen) and self.added(work, used) > 1:  # fewer hypotheses usually give a smaller core
+            if len(used) < len(chosen) and not strategy.mbqi and self.added(work, used) > 1:
+                # fewer hypotheses usually give a smaller core; with model-based instantiation, this takes too long
                 again = self.ask(work, used, replace(attempt, steps=before - work.left))
                 chosen, proof = (chosen, proof) if again is None else (used, again)
             self.remember(work, self.hint(attempt, chosen, proof))
