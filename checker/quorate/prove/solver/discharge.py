@@ -38,6 +38,7 @@ from quorate.prove.solver.strategies import (
     narrow,
     narrowest,
     quick,
+    restarts,
     schedule,
 )
 from quorate.prove.solver.threads import Threads
@@ -357,6 +358,7 @@ class Discharger:
         try:
             seed = self.options.seed
             found = self.finitely(work, 1) or self.attempts(work, narrowest(seed)) or self.attempts(work, narrow(seed))
+            found = found or self.attempts(work, restarts(seed))
             if found is None and not self.stopped.is_set():
                 self.doubt()
             found = found or self.attempts(work, chain(akin(seed + 1), akin(seed + 2))) or self.elsewhere(work)

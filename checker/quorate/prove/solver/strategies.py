@@ -127,6 +127,13 @@ def narrowest(seed: int) -> Iterator[Query]:
         yield Query(STRATEGIES[f"{name}, scope"], seed, steps(0.1))
 
 
+def restarts(seed: int) -> Iterator[Query]:
+    """Model-based attempts with the minimized core and other seeds, on which their success depends most."""
+    for other in (seed + 1, seed + 2):
+        for name in ("default solver, scope", "plain, scope"):
+            yield Query(STRATEGIES[name], other, steps(0.15))
+
+
 def akin(seed: int) -> Iterator[Query]:
     """More attempts with the hypotheses that the same property needed on other paths."""
     for name in ("marks, siblings", "marks, kin", "marks, integers, kin", "marks everywhere, siblings"):
