@@ -492,7 +492,7 @@ def test_solver_that_crashes_in_limited_address_space_is_out_of_memory(monkeypat
 
 
 def test_reused_solver_process_has_no_earlier_clauses() -> None:
-    solve = {"op": "solve", "assumptions": [1], "steps": 10_000, "smallest": False, "kept": [], "model": False}
+    solve = {"op": "solve", "assumptions": [1], "steps": 10_000, "smallest": False, "kept": [], "model": []}
     end_idle_solvers()
     first, second = Child(), Child()
     first.ask({"op": "clauses", "clauses": [[-1]]}, 600)
