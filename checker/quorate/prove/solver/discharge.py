@@ -47,7 +47,7 @@ from quorate.prove.transitions import Assumption
 from quorate.verdict import Cut, InductionFailure
 
 _MOST_SPLITS = 6
-_BATCH = 40  # the number of easy obligations that are worth a solver context, or a process, of their own
+_BATCH = 60  # the number of easy obligations that are worth a solver context, or a process, of their own
 _CHEAP = 300_000  # instances of subformulas that take about as long to ground as a few failed attempts
 _LEAST = 0.02  # the least seconds that a query counts for, which limits the number of queries
 _DOUBTFUL = 5.0  # seconds for an obligation that fails in a finite scope, but only in structures that are not states
@@ -518,7 +518,7 @@ class Discharger:
             strategy = attempt.strategy
             chosen = self.chosen(work, strategy.hypotheses)
             query = (replace(strategy, name="", hypotheses="all"), attempt.seed, tuple(f.name for f in chosen))
-            if work.failed.get(query, 0) >= attempt.steps:
+            if work.failed.get(query, 0) >= attempt.steps or (attempt.widens and not work.gave_up):
                 continue
             work.tried.append(strategy.name)
             before = work.left

@@ -56,11 +56,15 @@ class Strategy:
 
 @dataclass(frozen=True)
 class Query:
-    """One query with a limit of `steps`."""
+    """One query with a limit of `steps`.
+
+    `widens`: it allows more instances than the query before it, so it is skipped if that one ran out of steps.
+    """
 
     strategy: Strategy
     seed: int
     steps: int = field(compare=False)
+    widens: bool = False
 
 
 _FREE = Style("free")
@@ -106,13 +110,15 @@ def quick(seed: int, few: bool) -> Iterator[Query]:
 def alike(seed: int) -> Iterator[Query]:
     """Attempts with the hypotheses that the same property needed on other paths, and with the universal ones."""
     yield Query(STRATEGIES["marks, siblings"], seed, steps(0.03))
-    yield Query(STRATEGIES["marks, universal"], seed, steps(0.03))
+    yield Query(STRATEGIES["marks, universal"], seed, steps(0.025), widens=True)
 
 
 def brief(seed: int) -> Iterator[Query]:
     """Short attempts with the hypotheses that one finite scope needed. Most attempts that succeed need little work."""
-    for name in ("marks, core", "more triggers, core", "marks, integers, core", "plain, core"):
-        yield Query(STRATEGIES[name], seed, steps(0.035))
+    yield Query(STRATEGIES["marks, core"], seed, steps(0.06))
+    yield Query(STRATEGIES["more triggers, core"], seed, steps(0.035), widens=True)
+    yield Query(STRATEGIES["marks, integers, core"], seed, steps(0.06))
+    yield Query(STRATEGIES["plain, core"], seed, steps(0.035))
 
 
 def narrow(seed: int) -> Iterator[Query]:

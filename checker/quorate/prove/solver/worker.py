@@ -21,7 +21,7 @@ from quorate.processes import READY
 
 Reply = dict[str, Any]
 
-_SHALLOW, _DEEP = (3.0, 7.0), (10.0, 20.0)
+_SHALLOW, _DEEP = (2.0, 7.0), (10.0, 20.0)
 """The lengths of chains of quantifier instances after which Z3 postpones an instance, and after which it drops one.
 
 Lemmas about logs produce new terms without end. With `_DEEP`, its default, Z3 builds thousands before a conflict.
