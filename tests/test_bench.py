@@ -1,4 +1,4 @@
-"""The smallest benchmark about liveness: each tool must find the same number of states, and no violation."""
+"""The smallest benchmarks run, and have the expected results."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from quorate.explore.native.build import find_compiler
 
-from bench import cases
+from bench import cases, proofs
 from bench.__main__ import liveness_configurations
 
 
@@ -21,3 +21,9 @@ def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: P
     for name, start in liveness_configurations(case):
         if name.startswith(tool):
             assert next(start(tmp_path)).states == case.states
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", proofs.MYPYVY_EXAMPLES)
+def test_the_specs_for_the_comparison_with_mypyvy_are_proved(name: str, tmp_path: Path) -> None:
+    proofs.proof(proofs.ROOT, proofs.RELATIONAL / f"{name}.spec", str(tmp_path))  # raises Failed otherwise

@@ -8,7 +8,6 @@ from random import Random
 
 from quorate import processes
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.normal_forms import solved
 from quorate.prove.solver.finite_scope import Core, FiniteCheck
 from quorate.prove.solver.grounding import FiniteScope
 
@@ -37,12 +36,3 @@ def test_clauses_are_sent_again_if_another_query_lost_the_process() -> None:
         processes.end(check.child.process)
         assert check.child.ask({"op": "prove"}, 600)["answer"] == "unknown"
         assert isinstance(check.decide((), p), Core)
-
-
-def test_only_a_premise_that_gives_the_value_of_a_variable_replaces_it() -> None:
-    x, c = t.var("x", "S"), t.app("c", (), "S")
-    p = t.app("p", (x,), t.BOOL)
-    assert solved(t.forall([x], t.implies(t.eq(c, x), p))) == t.app("p", (c,), t.BOOL)
-    for premise in (t.not_(t.eq(x, c)), t.eq(x, t.app("f", (x,), "S"))):
-        clause = t.forall([x], t.implies(premise, p))
-        assert solved(clause) == clause

@@ -70,19 +70,6 @@ def clauses(formula: Term, hint: str) -> tuple[Term, ...]:
     return tuple(t.forall(bound, body) for part in named for bound, body in _flat(part))
 
 
-def solved(clause: Term) -> Term:
-    """An instance of a flat clause in which each variable with a premise `x == value` is replaced by that value."""
-    if clause.op != "forall" or clause.args[0].op != "or":
-        return clause
-    body = clause.args[0]
-    equations = (part.args[0].args for part in body.args if part.op == "not" and part.args[0].op == "eq")
-    for a, b in equations:
-        for x, value in ((a, b), (b, a)):
-            if x in clause.bound and x.name not in value.free and not value.quantified:
-                return solved(t.forall(clause.bound, t.substitute(body, {x.name: value})))
-    return clause
-
-
 def _cases(f: Term, name: Callable[[], Term]) -> list[Term]:
     """The conjuncts of a formula. In a disjunction, parts with quantifiers get labels, which avoids distribution."""
     if f.op == "and":

@@ -41,7 +41,7 @@ class Style:
     `orders`: as uninterpreted total orders, or as integers. `marks`: use marks for variables that occur in no other
     atom. `witnesses`: also mark the witnesses of existential hypotheses. `generous`: also instantiate the universal
     formulas of guards and the goal with every closed term, including integers. `thorough`: also mark the quorums
-    that the state has for marked terms, and replace variables whose value a premise states.
+    that the state has for marked terms, and choose some triggers (see `_trigger`).
     """
 
     orders: Literal["free", "int"] = "free"
@@ -137,8 +137,6 @@ class _Text:
 
     def piece(self, name: str, formula: Term) -> _Piece:
         parts = normal_forms.clauses(formula, name)
-        if self.style.thorough and self.style.orders == "free":  # as an integer, a value may be outside of its order
-            parts = tuple(map(normal_forms.solved, parts))
         terms = {x: self.term(x) for x in self.interesting(parts)}
         if self.style.marks:
             copies = [_everywhere(p) for p in parts if self.style.generous and _is_short(name, p)]
@@ -279,6 +277,8 @@ class _Text:
             body = f"(=> (and {inside}) {body})" if kind == "forall" else f"(and {inside} {body})"
         if x.name == _MARKED:
             body = f"(! {body} :pattern ({' '.join(self.term(self.mark(v)) for v in x.bound)}))"
+        elif self.style.thorough and (trigger := _trigger(x)) is not None:
+            body = f"(! {body} :pattern ({self.term(trigger)}))"
         return f"({kind} ({variables}) {body})"
 
     def domain(self, text: str, sort: str) -> str:
@@ -391,6 +391,19 @@ _MARKED = "marked"  # the name of a quantifier whose variables are only instanti
 def _is_short(name: str, f: Term) -> bool:
     """Whether this is a universal formula of a guard or the goal with at most two variables."""
     return f.op == "forall" and len(f.bound) <= 2 and (name == "goal" or name.startswith("guard"))
+
+
+def _trigger(f: Term) -> Term | None:
+    """A premise whose arguments are the variables of a clause, if another premise gives the value of one of them.
+
+    Without a trigger, Z3 replaces the variable by its value. If that contains `ite`, the premise never matches.
+    """
+    if f.op != "forall" or f.args[0].op != "or":
+        return None
+    premises, variables = [a.args[0] for a in f.args[0].args if a.op == "not"], set(f.bound)
+    if not any(p.op == "eq" and variables.intersection(p.args) for p in premises):
+        return None
+    return next((p for p in premises if p.op == "app" and len(p.args) > 1 and set(p.args) == variables), None)
 
 
 def _everywhere(f: Term) -> Term:
