@@ -1,5 +1,5 @@
-# Flexible Paxos with relations only, after Padon et al., "Paxos Made EPR" (OOPSLA 2017). It has the
-# same state, steps and invariants as `flexible_paxos_epr.pyv` of mypyvy.
+# Flexible Paxos with relations only, after Padon et al., "Paxos Made EPR" (OOPSLA 2017). It follows the
+# state, steps and invariants of `flexible_paxos_epr.pyv` in mypyvy.
 
 spec RelationalFlexiblePaxos
 

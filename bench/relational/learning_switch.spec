@@ -1,5 +1,5 @@
 # Learning switches, after Padon et al., "Ivy: Safety Verification by Interactive Generalization"
-# (PLDI 2016). It has the same state, steps and invariants as `learning_switch_forall.pyv` of mypyvy.
+# (PLDI 2016). It follows the state, steps and invariants of `learning_switch_forall.pyv` in mypyvy.
 
 spec RelationalLearningSwitch
 

@@ -1,5 +1,5 @@
-# Paxos with relations only, after Padon et al., "Paxos Made EPR" (OOPSLA 2017). It has the same
-# state, steps and invariants as `paxos_epr.pyv` of mypyvy.
+# Paxos with relations only, after Padon et al., "Paxos Made EPR" (OOPSLA 2017). It follows the
+# state, steps and invariants of `paxos_epr.pyv` in mypyvy.
 
 spec RelationalPaxos
 

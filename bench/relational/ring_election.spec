@@ -1,5 +1,5 @@
 # Election in a ring, after Padon et al., "Ivy: Safety Verification by Interactive Generalization"
-# (PLDI 2016). It has the same state, steps and invariants as `ring_leader_election.pyv` of mypyvy.
+# (PLDI 2016). It follows the state, steps and invariants of `ring_leader_election.pyv` in mypyvy.
 
 spec RelationalRingElection
 

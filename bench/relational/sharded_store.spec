@@ -1,5 +1,5 @@
-# A key-value store whose nodes pass keys to each other. It has the same state, steps and invariants
-# as `sharded_kv.pyv` of mypyvy.
+# A key-value store whose nodes pass keys to each other. It follows the state, steps and invariants
+# of `sharded_kv.pyv` in mypyvy.
 
 spec RelationalShardedStore
 
