@@ -43,7 +43,7 @@ class Environment:
     before: SymbolicState | None = None
 
     def bind(self, uid: int, value: SymbolicValue) -> Environment:
-        return replace(self, locals={**self.locals, uid: value})
+        return Environment({**self.locals, uid: value}, self.state, self.before)
 
 
 @dataclass(frozen=True)
@@ -254,7 +254,7 @@ class SymbolicEvaluator:
         definition = self.analysis.definitions[expr.name]
         arguments = [self.value(a, env) for a in expr.arguments]
         bound = {b.uid: a for b, a in zip(definition.parameters, arguments, strict=True)}
-        return self.value(definition.body, replace(env, locals=bound))
+        return self.value(definition.body, Environment(bound, env.state, env.before))
 
     def option(self, expr: Expr, env: Environment) -> OptionV:
         value = self.value(expr, env)

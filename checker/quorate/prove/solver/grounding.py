@@ -7,7 +7,7 @@ subformulas keep the result small.
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from math import prod
 
@@ -22,11 +22,35 @@ _FEW = 8  # the most elements for which clauses cover all pairs
 
 @dataclass
 class Circuit:
-    """A propositional circuit: hash-consed conjunctions of literals, and clauses that always hold."""
+    """A propositional circuit: hash-consed conjunctions of literals, and clauses that always hold.
+
+    A conjunction gets clauses only when a query depends on it, and only for the direction in which it is used (the
+    encoding of Plaisted and Greenbaum). So call `define` for each literal that a solver assumes or is asked about.
+    """
 
     count: int = 1
     nodes: dict[tuple[int, ...], int] = field(default_factory=dict)
     clauses: list[tuple[int, ...]] = field(default_factory=lambda: [(YES,)])
+    parts: dict[int, tuple[int, ...]] = field(default_factory=dict)
+    defined: set[int] = field(default_factory=set)
+
+    def define(self, literals: Iterable[int]) -> None:
+        """Add clauses so that each of the literals implies the formula that it stands for."""
+        todo = list(literals)
+        while todo:
+            x = todo.pop()
+            if x not in self.defined and abs(x) in self.parts:
+                self.defined.add(x)
+                for clause in self._consequences(x):
+                    self.clauses.append((-x, *clause))
+                    todo += clause
+
+    def _consequences(self, x: int) -> list[list[int]]:
+        """The formula of a literal as clauses. A disjunction in a conjunction needs no variable of its own."""
+        parts = self.parts
+        if x < 0:
+            return [[-y for y in parts[-x]]]
+        return [[-z for z in parts[-y]] if len(parts[x]) > 2 and -y in parts else [y] for y in parts[x]]
 
     def fresh(self) -> int:
         self.count += 1
@@ -34,6 +58,8 @@ class Circuit:
 
     def all_of(self, literals: Sequence[int]) -> int:
         """The literal for a conjunction."""
+        if len(literals) == 1:
+            return literals[0]
         parts = set(literals)
         parts.discard(YES)
         if NO in parts:
@@ -47,8 +73,7 @@ class Circuit:
         node = self.nodes.get(key)
         if node is None:
             node = self.nodes[key] = self.fresh()
-            self.clauses += [(-node, x) for x in key]
-            self.clauses.append((node, *(-x for x in key)))
+            self.parts[node] = key
         return node
 
     def any_of(self, literals: Sequence[int]) -> int:
@@ -67,7 +92,9 @@ class Circuit:
         if count > _FEW:  # split in halves, since the number of clauses below is quadratic
             x, half = self.fresh(), count // 2
             halves = ((x, self.one_of(half)), (-x, self.one_of(count - half)))
-            return [self.all_of([which, y]) for which, literals in halves for y in literals]
+            found = [self.all_of([which, y]) for which, literals in halves for y in literals]
+            self.define([*found, *(-y for y in found)])  # their values are read from models
+            return found
         found = [self.fresh() for _ in range(count)]
         self.clauses.append(tuple(found))
         self.clauses += [(-a, -b) for a, b in itertools.combinations(found, 2)]
@@ -75,6 +102,7 @@ class Circuit:
 
 
 Cases = dict[int, int]  # for each element, the literal that the scalar equals it
+_Table = dict[tuple[int | None, ...], int | Cases]  # the results for one term, by the values of its free variables
 
 
 @dataclass(frozen=True)
@@ -110,8 +138,7 @@ class Grounder:
         self.truths: dict[tuple[str, tuple[int, ...]], int] = {}
         self.scalars: dict[tuple[str, tuple[int, ...], str], Cases] = {}
         self.sorts: dict[str, tuple[str, ...]] = {}  # of the arguments of each symbol
-        self.memo: dict[Term, dict[tuple[int, ...], int | Cases]] = {}
-        self.order: dict[Term, tuple[str, ...]] = {}
+        self.memo: dict[Term, tuple[_Table, tuple[str, ...]]] = {}
 
     def literal(self, formula: Term) -> int:
         """The literal that is equivalent to a formula. Free variables are unknown constants."""
@@ -120,24 +147,25 @@ class Grounder:
 
     def require(self, formula: Term) -> None:
         """Add a clause that the formula holds in every structure."""
-        self.circuit.clauses.append((self.literal(formula),))
+        literal = self.literal(formula)
+        self.circuit.define([literal])
+        self.circuit.clauses.append((literal,))
+
+    def variables(self) -> list[int]:
+        """The variables that determine the values of all symbols."""
+        return sorted({*self.truths.values(), *(abs(x) for cases in self.scalars.values() for x in cases.values())})
+
+    def _entry(self, x: Term, env: dict[str, int]) -> tuple[_Table, tuple[int | None, ...]]:
+        """The known results for a term, and the key of the one for these values."""
+        table, names = self.memo.get(x) or self.memo.setdefault(x, ({}, tuple(x.free)))
+        return table, tuple(map(env.get, names))
 
     # --- formulas
 
     def formula(self, f: Term, env: dict[str, int]) -> int:
-        match f.op:
-            case "true":
-                return YES
-            case "false":
-                return NO
-            case "not":
-                return -self.formula(f.args[0], env)
-        names = self.order.get(f)
-        if names is None:
-            names = self.order[f] = tuple(sorted(f.free))
-            self.memo[f] = {}
-        key = tuple([env.get(n, -1) for n in names])
-        table = self.memo[f]
+        if f.op == "not":
+            return -self.formula(f.args[0], env)
+        table, key = self._entry(f, env)
         found = table.get(key)
         if found is None:
             found = table[key] = self._formula(f, env)
@@ -147,6 +175,8 @@ class Grounder:
     def _formula(self, f: Term, env: dict[str, int]) -> int:
         c = self.circuit
         match f.op:
+            case "true" | "false":
+                return YES if f.op == "true" else NO
             case "and":
                 return self._junction(f.args, env, 1)
             case "or":
@@ -226,7 +256,7 @@ class Grounder:
             x = self.truths.get(key)
             if x is None:
                 x = self.truths[key] = self.circuit.fresh()
-            found.append(self.circuit.all_of([guard, x]))
+            found.append(x if guard == YES else self.circuit.all_of([guard, x]))
         return self.circuit.any_of(found)
 
     def _free_truth(self, f: Term) -> int:
@@ -246,14 +276,10 @@ class Grounder:
         if x.sort == t.BOOL:
             truth = self.formula(x, env)
             return {1: truth, 0: -truth} if truth not in (YES, NO) else {int(truth == YES): YES}
-        names = self.order.get(x)
-        if names is None:
-            names = self.order[x] = tuple(sorted(x.free))
-            self.memo[x] = {}
-        key = tuple([env.get(n, -1) for n in names])
-        found = self.memo[x].get(key)
+        table, key = self._entry(x, env)
+        found = table.get(key)
         if found is None:
-            found = self.memo[x][key] = self._scalar(x, env)
+            found = table[key] = self._scalar(x, env)
         assert isinstance(found, dict)
         return found
 

@@ -25,12 +25,13 @@ class Vocabulary:
     """The orders and enums of a spec; all other sorts are uninterpreted.
 
     `orders`: whether each order has a named least element. `enums`: the number of values of each enum. `stepped`: the
-    orders for which the spec uses `next` or `previous`.
+    orders for which the spec uses `next` or `previous`. `quorums`: the quorum families.
     """
 
     orders: Mapping[str, bool]
     enums: Mapping[str, int]
     stepped: frozenset[str]
+    quorums: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)
@@ -39,13 +40,15 @@ class Style:
 
     `orders`: as uninterpreted total orders, or as integers. `marks`: use marks for variables that occur in no other
     atom. `witnesses`: also mark the witnesses of existential hypotheses. `generous`: also instantiate the universal
-    formulas of guards and the goal with every closed term, including integers.
+    formulas of guards and the goal with every closed term, including integers. `thorough`: also mark the quorums
+    that the state has for marked terms, and choose some triggers (see `_trigger`).
     """
 
     orders: Literal["free", "int"] = "free"
     marks: bool = True
     witnesses: bool = True
     generous: bool = False
+    thorough: bool = False
 
 
 @dataclass(frozen=True)
@@ -87,6 +90,8 @@ class Writer:
         terms = sorted({x: name for piece in pieces for x, name in piece.terms.items()}.items(), key=lambda x: x[1])
         if self.style.marks:
             lines += [("marks", text.term(text.mark(x))) for x, _ in terms]
+        if self.style.thorough:
+            lines += [("marks", line) for line in text.stored_quorums()]
         pairs = itertools.combinations([x for x, _ in terms], 2) if splits else ()
         cases = tuple(text.cases(a, b) for a, b in pairs if text.comparable(a, b))
         axioms = text.axioms()
@@ -105,7 +110,9 @@ class Writer:
         """The text of one fact. The name makes its witnesses different from those of other facts."""
         found = self.pieces.get((name, formula))
         if found is None:
-            found = self.pieces[name, formula] = _Text(self.vocabulary, self.style).piece(name, formula)
+            same = t.renamed(formula)  # the paths of an action often have equal goals
+            found = self.pieces.get((name, same)) or _Text(self.vocabulary, self.style).piece(name, formula)
+            self.pieces[name, formula] = self.pieces[name, same] = found
         return found
 
 
@@ -149,6 +156,15 @@ class _Text:
     def mark(self, x: Term) -> Term:
         return t.app(f"mark {x.sort}", (x,), t.BOOL)
 
+    def stored_quorums(self) -> Iterable[str]:
+        """Marks for the quorums that functions return. A proof may need one that is not among the closed terms."""
+        for name, (sorts, result) in sorted(self.symbols.items()):
+            if sorts and result in self.vocabulary.quorums:
+                variables = tuple(t.var(f"x{i}", sort) for i, sort in enumerate(sorts))
+                marked = t.forall(variables, self.mark(t.app(name, variables, result)))
+                yield self.term(marked)
+                yield self.term(_everywhere(marked))
+
     def interesting(self, parts: Iterable[Term]) -> Iterable[Term]:
         """The closed terms of the step, the goal and witnesses, which get marks."""
         found: dict[Term, None] = {}
@@ -164,7 +180,7 @@ class _Text:
         memo: dict[Term, Term] = {}
 
         def walk(f: Term) -> Term:
-            if not f.args or not t.has_quantifier(f):
+            if not f.quantified:
                 return f
             if f not in memo:
                 args = tuple(map(walk, f.args))
@@ -261,6 +277,8 @@ class _Text:
             body = f"(=> (and {inside}) {body})" if kind == "forall" else f"(and {inside} {body})"
         if x.name == _MARKED:
             body = f"(! {body} :pattern ({' '.join(self.term(self.mark(v)) for v in x.bound)}))"
+        elif self.style.thorough and (trigger := _trigger(x)) is not None:
+            body = f"(! {body} :pattern ({self.term(trigger)}))"
         return f"({kind} ({variables}) {body})"
 
     def domain(self, text: str, sort: str) -> str:
@@ -375,12 +393,27 @@ def _is_short(name: str, f: Term) -> bool:
     return f.op == "forall" and len(f.bound) <= 2 and (name == "goal" or name.startswith("guard"))
 
 
+def _trigger(f: Term) -> Term | None:
+    """A premise whose arguments are the variables of a clause, if another premise gives the value of one of them.
+
+    Without a trigger, Z3 replaces the variable by its value. If that contains `ite`, the premise never matches.
+    """
+    if f.op != "forall" or f.args[0].op != "or":
+        return None
+    premises, variables = [a.args[0] for a in f.args[0].args if a.op == "not"], set(f.bound)
+    if not any(p.op == "eq" and variables.intersection(p.args) for p in premises):
+        return None
+    return next((p for p in premises if p.op == "app" and len(p.args) > 1 and set(p.args) == variables), None)
+
+
 def _everywhere(f: Term) -> Term:
     return replace(f, name=_MARKED)
 
 
 def _distinct(names: Sequence[str]) -> list[str]:
     """The names, with a number for repeated ones, so that facts with the same name have different witnesses."""
+    if len(set(names)) == len(names):
+        return list(names)
     seen: Counter[str] = Counter()
     found = []
     for name in names:
