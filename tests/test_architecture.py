@@ -13,12 +13,13 @@ import pytest
 ROOT = Path(__file__).parent.parent
 CHECKER = ROOT / "checker" / "quorate"
 
-# The packages of `quorate` that each package may import, besides itself.
+# The packages of `quorate` that each package may import, besides itself and `frozen`.
 MAY_IMPORT = {
     "source": set(),
     "record": set(),
     "units": set(),
     "host": set(),
+    "frozen": set(),
     "cache_directory": {"processes"},
     "processes": set(),
     "verdict": set(),
@@ -106,7 +107,7 @@ def test_imports_have_one_direction(path: Path) -> None:
     for name in imported(path):
         top, *rest = name.split(".")
         if top == "quorate" and rest and here not in ("__init__", "__main__"):
-            assert rest[0] in MAY_IMPORT[here] | {here}, f"{label(path)} imports {name}"
+            assert rest[0] in MAY_IMPORT[here] | {here, "frozen"}, f"{label(path)} imports {name}"
         if top in OUTSIDE:
             assert here in OUTSIDE[top], f"{label(path)} imports {name}"
         assert top not in ("tests", "models"), f"{label(path)} imports {name}"

@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.load import Loaded, load_source
 from quorate.language.load import load as load_file
@@ -46,7 +47,7 @@ def _spec(loaded: Loaded) -> Spec:
     return Spec(loaded.spec.name, loaded.warnings, loaded.spec)
 
 
-@dataclass(frozen=True)
+@frozen
 class Spec:
     """A spec without errors. `warnings` are those of `quorate lint`."""
 

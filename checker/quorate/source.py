@@ -12,6 +12,8 @@ from dataclasses import dataclass, field
 from enum import Enum
 from functools import cached_property
 
+from quorate.frozen import frozen
+
 SUFFIXES = (".spec", ".quorate")
 """The suffixes of spec files. Unrelated programs also use `.spec`."""
 
@@ -90,7 +92,7 @@ class Span:
         return self
 
 
-@dataclass(frozen=True)
+@frozen
 class Edit:
     """The replacement of a span by a text."""
 
@@ -98,7 +100,7 @@ class Edit:
     text: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Fix:
     """A correction that an editor can apply. Its edits are in one source, and do not overlap."""
 
@@ -127,7 +129,7 @@ def edited(source: Source, edits: Iterable[Edit]) -> Source:
     return Source(source.name, "\n".join(lines))
 
 
-@dataclass(frozen=True)
+@frozen
 class Diagnostic:
     """An error or warning: a `message` of one sentence, its position `span`, and a `hint` for a fix.
 

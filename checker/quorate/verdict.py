@@ -6,14 +6,16 @@ reports can display and compare them without the spec.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 from typing import Any, Literal, TypeAlias, assert_never
+
+from quorate.frozen import frozen
 
 # --- values ------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class RecordValue:
     """A record or message: the name of its type, and its fields in order of declaration."""
 
@@ -21,21 +23,21 @@ class RecordValue:
     fields: tuple[tuple[str, ShownValue], ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class SetValue:
     """A set, its elements in the order of their type."""
 
     items: tuple[ShownValue, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class BagValue:
     """A multiset: each distinct element with its number of copies."""
 
     items: tuple[tuple[ShownValue, int], ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class SeqValue:
     """A sequence; `first` is the index shown for its first element."""
 
@@ -43,7 +45,7 @@ class SeqValue:
     first: int = 1
 
 
-@dataclass(frozen=True)
+@frozen
 class MapValue:
     """A total map, its entries in the order of the key type."""
 
@@ -80,7 +82,7 @@ def show(value: ShownValue) -> str:
 # --- traces -----------------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Place:
     """A position in a spec. Lines and columns count from 1. `text` is the text of the line."""
 
@@ -90,7 +92,7 @@ class Place:
     text: str = ""
 
 
-@dataclass(frozen=True)
+@frozen
 class Step:
     """One step of a run: the action and its arguments, the node, and the messages received and sent."""
 
@@ -103,7 +105,7 @@ class Step:
     place: Place | None = None
 
 
-@dataclass(frozen=True)
+@frozen
 class Variable:
     """The name of a state variable, and its role if it is a field of nodes.
 
@@ -129,7 +131,7 @@ class Variable:
         return self.name if self.role is None else self.name.removeprefix(f"{self.role}.")
 
 
-@dataclass(frozen=True)
+@frozen
 class Trace:
     """A run from an initial state: `states` has one more element than `steps`.
 
@@ -153,7 +155,7 @@ class Trace:
         return range((last if self.loop_from is None else self.loop_from) + 1, last + 1)
 
 
-@dataclass(frozen=True)
+@frozen
 class Clause:
     """A clause of a property that failed: its text, and the values of its quantified names.
 
@@ -170,7 +172,7 @@ class Clause:
 # --- graphs -----------------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Edge:
     """A step from one state of a graph to another, by number. `violates` has the step properties that it violates."""
 
@@ -180,7 +182,7 @@ class Edge:
     violates: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class StateGraph:
     """All states of an instance in order of discovery, breadth first, and all steps between them.
 
@@ -249,7 +251,7 @@ class Outcome(Enum):
 Cut: TypeAlias = Literal["", "time", "memory", "disk", "states", "interrupted"]
 
 
-@dataclass(frozen=True)
+@frozen
 class PropertyResult:
     """The result for one property: its status, and a trace (a counterexample or a witness).
 
@@ -268,7 +270,7 @@ class PropertyResult:
     code: str = ""
 
 
-@dataclass(frozen=True)
+@frozen
 class ActionCount:
     """How often an action was taken, and how often that led to a new state."""
 
@@ -278,7 +280,7 @@ class ActionCount:
     place: Place | None = None
 
 
-@dataclass(frozen=True)
+@frozen
 class Census:
     """Statistics of a search: distinct states, steps, depth, and states not yet expanded (`frontier`).
 
@@ -298,7 +300,7 @@ class Census:
     symmetry: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class Expectation:
     """An `expect` line of an instance, and whether it was met (None if unknown).
 
@@ -312,7 +314,7 @@ class Expectation:
     about: str | None = None
 
 
-@dataclass(frozen=True)
+@frozen
 class InductionFailure:
     """A counterexample to induction: a step from a state in which all hypotheses hold to one in which the goal fails.
 
@@ -333,7 +335,7 @@ class InductionFailure:
     excluded_by: str = ""
 
 
-@dataclass(frozen=True)
+@frozen
 class ObligationResult:
     """The result for one proof obligation.
 
@@ -357,7 +359,7 @@ class ObligationResult:
     failure: InductionFailure | None = None
 
 
-@dataclass(frozen=True)
+@frozen
 class ProofGraph:
     """The dependencies between properties in a proof, and the lemmas that no other proof uses."""
 
@@ -365,7 +367,7 @@ class ProofGraph:
     unused: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class Verdict:
     """The result of one engine for one instance of a spec.
 
@@ -423,7 +425,7 @@ class Verdict:
 # --- recorded runs ----------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Obstacle:
     """The reason why a step of the spec does not match a recorded event.
 
@@ -443,7 +445,7 @@ class Obstacle:
     fields: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class EventAtFault:
     """A recorded event that the spec does not allow after the events before it. `code` is its place in the program."""
 
@@ -456,7 +458,7 @@ class EventAtFault:
     code: str | None = None
 
 
-@dataclass(frozen=True)
+@frozen
 class Deviation:
     """The `count` events of one action that were rejected for the same `cause`.
 
@@ -481,7 +483,7 @@ class Conforms(Enum):
     UNKNOWN = "inconclusive"
 
 
-@dataclass(frozen=True)
+@frozen
 class Conformance:
     """The result of a conformance check: the number of `events` accepted, and the first that was not.
 
@@ -516,7 +518,7 @@ class Conformance:
 # --- histories -----------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Answered:
     """One operation of a client. `begin` and `end` are numbers of events; `end` is None if there was no response."""
 
@@ -527,7 +529,7 @@ class Answered:
     at_fault: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class Anomaly:
     """An example of an anomaly that was found `count` times. The `reasons` call the `transactions` T1, T2 and so on."""
 
@@ -538,7 +540,7 @@ class Anomaly:
     reasons: tuple[str, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Consistency:
     """The result of checking a history for the consistency level `level`.
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.ci.jobs import Job
+from quorate.frozen import frozen
 from quorate.source import SpecError
 from quorate.verdict import Verdict
 
@@ -13,21 +13,21 @@ if TYPE_CHECKING:
     from quorate.explore.search import Progress
 
 
-@dataclass(frozen=True)
+@frozen
 class Crash:
     """The job ended without an answer. `message` is the reason."""
 
     message: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Overrun:
     """The job exceeded its time or memory before it had an answer."""
 
     message: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Interrupted:
     """The job was interrupted before it had an answer."""
 
@@ -35,18 +35,18 @@ class Interrupted:
 JobAnswer: TypeAlias = "Verdict | SpecError | Crash | Overrun | Interrupted"
 
 
-@dataclass(frozen=True)
+@frozen
 class Started:
     job: Job
 
 
-@dataclass(frozen=True)
+@frozen
 class Advanced:
     job: Job
     progress: Progress
 
 
-@dataclass(frozen=True)
+@frozen
 class Finished:
     job: Job
     answer: JobAnswer

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from typing import Literal
 
 from quorate.ci.digests import digest, digest_of
 from quorate.ci.settings import JobLimits
+from quorate.frozen import frozen
 from quorate.source import Diagnostic
 from quorate.verdict import Place
 
 
-@dataclass(frozen=True)
+@frozen
 class Outline:
     """The instances of a spec with their positions, and whether it has lemmas or proofs.
 
@@ -34,7 +35,7 @@ class Outline:
         return all(digest_of(name) == value for name, value in self.sources)
 
 
-@dataclass(frozen=True)
+@frozen
 class Job:
     """The exploration of an instance of a file, or the proof of the file. `key` is the key of its verdict in the cache.
 

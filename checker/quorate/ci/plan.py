@@ -9,7 +9,6 @@ import os
 import sys
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal
 
@@ -20,6 +19,7 @@ from quorate.ci.jobs import Job, Outline
 from quorate.ci.settings import ProjectSettings, matches
 from quorate.ci.spec_files import specs_at
 from quorate.explore.resource_limits import Exceeded, ResourceGuard
+from quorate.frozen import frozen
 from quorate.report.results import Result, invalid, unknown
 from quorate.source import SUFFIXES, Diagnostic, SpecError
 from quorate.verdict import Place
@@ -28,7 +28,7 @@ PROOF = "proof"
 """The name of the job that proves a spec. Other jobs have the name of their instance."""
 
 
-@dataclass(frozen=True)
+@frozen
 class JobPlan:
     """The jobs of all files in order, the results of files that cannot be read, and the warnings of the others."""
 

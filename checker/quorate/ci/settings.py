@@ -7,11 +7,12 @@ from __future__ import annotations
 
 import tomllib
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field, fields, replace
+from dataclasses import field, fields, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, Literal, get_args
 
+from quorate.frozen import frozen
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.units import bytes_of, seconds_of
 
@@ -20,7 +21,7 @@ Required = Literal["bounded", "exhaustive", "proved"]
 FILES = ("quorate.toml", "pyproject.toml")
 
 
-@dataclass(frozen=True)
+@frozen
 class JobLimits:
     """Limits and requirements for an instance or proof.
 
@@ -34,7 +35,7 @@ class JobLimits:
     assurance: Required = "exhaustive"
 
 
-@dataclass(frozen=True)
+@frozen
 class Override:
     """Limits for the instances that match a pattern, `FILE` or `FILE:INSTANCE`."""
 
@@ -42,7 +43,7 @@ class Override:
     values: Mapping[str, Any]
 
 
-@dataclass(frozen=True)
+@frozen
 class ProjectSettings:
     """The settings of a project. Paths and patterns are relative to `root`.
 

@@ -10,10 +10,10 @@ import os
 import shutil
 import sys
 from collections.abc import Iterable
-from dataclasses import dataclass
 from io import TextIOWrapper
 from typing import Literal, TextIO
 
+from quorate.frozen import frozen
 from quorate.report.text_style import Look, Tone, clean, inert
 from quorate.source import Diagnostic, Severity, SpecError
 
@@ -21,7 +21,7 @@ PIPED_WIDTH = 120
 """The width of text if the output is not a terminal."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Console:
     """Writes to the current standard streams of the process."""
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, TypeAlias
 
@@ -15,6 +15,7 @@ from quorate.cli.load_specs import LoadedSpecs, read
 from quorate.cli.progress import SearchProgress
 from quorate.cli.report_files import Formats, report_of
 from quorate.explore.resource_limits import Exceeded, ResourceGuard
+from quorate.frozen import frozen
 from quorate.source import Diagnostic, SpecError, did_you_mean
 
 if TYPE_CHECKING:
@@ -28,7 +29,7 @@ Explore: TypeAlias = "Callable[[Spec, InstanceDecl, Callable[[Progress], None]],
 _RULE = "-" * 72
 
 
-@dataclass(frozen=True)
+@frozen
 class Exploration:
     """The arguments of a command that explores: files, instances, overrides, and output options."""
 

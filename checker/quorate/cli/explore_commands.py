@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
 
 from quorate.cli.console import Console
 from quorate.cli.errors import usage as _usage
@@ -14,6 +13,7 @@ from quorate.debugger.session import NamedStep, Session
 from quorate.explore.instance import selected_instances
 from quorate.explore.problem import shallow
 from quorate.explore.search import FAULT, Answer, End
+from quorate.frozen import frozen
 from quorate.language.elaborate.instances import LIMITS
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import load
@@ -27,7 +27,7 @@ from quorate.source import SpecError, did_you_mean
 from quorate.verdict import PropertyResult, Status, Trace, Verdict
 
 
-@dataclass(frozen=True)
+@frozen
 class Setup:
     """The subject of a session: a file, and an instance (None: the first) with overrides. `states` limits `until`.
 
@@ -306,7 +306,7 @@ class Commands:
             self.console.out(text)
 
 
-@dataclass(frozen=True)
+@frozen
 class _Command:
     """A command: its `argument` as the help shows it, in brackets if it is optional, and the method that runs it."""
 

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from quorate.cli.console import Console
 from quorate.cli.errors import usage
+from quorate.frozen import frozen
 from quorate.source import SpecError, did_you_mean
 
 if TYPE_CHECKING:
@@ -20,7 +20,7 @@ VISITED = 20_000
 """The maximal number of states that are merged into nodes."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Graphs:
     """The requested graphs: files for DOT and HTML, and the variables by which states are merged."""
 

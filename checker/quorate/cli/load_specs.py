@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal
 
+from quorate.frozen import frozen
 from quorate.source import Diagnostic, SpecError
 
 if TYPE_CHECKING:
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from quorate.report.results import Result
 
 
-@dataclass(frozen=True)
+@frozen
 class LoadedSpecs:
     """The specs of files that could be loaded, and the errors of the others, in the order of the command line."""
 

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import Any
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.types import Type, show
 from quorate.report.text_style import Look
 
 
-@dataclass(frozen=True)
+@frozen
 class Entry:
     """One declaration: its kind, name, signature (`rest`), line number, and role."""
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -16,6 +16,7 @@ from quorate.cli.errors import exceeded, usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.options import console_options, duration
 from quorate.cli.report_files import Formats, JsonCommand, format_options, output_file, report_of
+from quorate.frozen import frozen
 
 if TYPE_CHECKING:
     from quorate.cli.load_specs import LoadedSpecs
@@ -134,7 +135,7 @@ def _results(found: LoadedSpecs, request: ProofRequest, console: Console) -> Ite
             return
 
 
-@dataclass(frozen=True)
+@frozen
 class ProofRequest:
     """The options for the proof of each file, and for its output. `solver`: those of the solver, by name."""
 

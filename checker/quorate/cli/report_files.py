@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 import os
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -15,6 +15,7 @@ import click
 from quorate.cli.console import Console
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
+from quorate.frozen import frozen
 from quorate.source import SUFFIXES
 
 if TYPE_CHECKING:
@@ -37,7 +38,7 @@ _ANY_FILE = ("itf",)
 """Options that may name a directory."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Formats:
     """The requested formats, each with its target: `-` for stdout, or a file. The target of `itf` can be a directory.
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable
-from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -12,12 +11,13 @@ import click
 from quorate.cli.console import Console
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import duration, set_option
+from quorate.frozen import frozen
 
 if TYPE_CHECKING:
     from quorate.language.ir import Spec
 
 
-@dataclass(frozen=True)
+@frozen
 class SpecTask:
     path: str
     overrides: dict[str, str]

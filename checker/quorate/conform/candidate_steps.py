@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from functools import cached_property
 from typing import Final, Literal, NamedTuple
 
@@ -12,6 +12,7 @@ from quorate.conform.events import Event, EventSource, Header, Json, Nth, TraceF
 from quorate.conform.folding import same
 from quorate.conform.trace_values import InvalidValue, ValueReader, as_integer, parts
 from quorate.explore.domains import Value
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import did_you_mean
@@ -20,7 +21,7 @@ END: Final = "the end"
 """Stands for the value at a position past the end of a sequence."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Selector:
     """A part of a value: a key of a map or a field of a record (`place`), or a position in a sequence."""
 
@@ -41,7 +42,7 @@ class KnownValue(NamedTuple):
     value: Value
 
 
-@dataclass(frozen=True)
+@frozen
 class Pattern:
     """The known fields of a message.
 
@@ -64,7 +65,7 @@ class Pattern:
         return min(alike, key=lambda m: sum(not same(m[i], value) for i, value in self.places), default=None)
 
 
-@dataclass(frozen=True)
+@frozen
 class Candidate:
     """An action that the event can be, by number, with the parameters (by uid) and picks (by name) that it gives."""
 

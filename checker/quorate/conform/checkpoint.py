@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
 from quorate.conform.events import EventSource
 from quorate.conform.messages import GONE, AwaitedMessages, Copy, Hypothesis, MessageMatcher, Posted
@@ -11,11 +11,12 @@ from quorate.conform.portable_values import Exporter, Importer
 from quorate.conform.trace_instance import Earlier, Survey
 from quorate.explore.bags_and_queues import without
 from quorate.explore.domains import Value
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 
 
-@dataclass(frozen=True)
+@frozen
 class Mail:
     """The messages that the events from `first` up to `end` sent, as values of the instance of their piece.
 
@@ -32,7 +33,7 @@ class Mail:
     received: Collection[tuple[str, EventSource]]
 
 
-@dataclass(frozen=True)
+@frozen
 class Checkpoint:
     """The end of a piece.
 
@@ -51,7 +52,7 @@ class Checkpoint:
     doubt: str = ""
 
 
-@dataclass(frozen=True)
+@frozen
 class Arrival:
     """The part of a checkpoint that one piece needs. `unread` has the messages that a lost step may have handled."""
 

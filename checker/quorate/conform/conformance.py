@@ -8,7 +8,7 @@ from __future__ import annotations
 import time
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
 from quorate.conform.events import Event, open_trace
 from quorate.conform.foldable import Foldable
@@ -19,6 +19,7 @@ from quorate.conform.pieces import Pieces
 from quorate.conform.search import GivenUp
 from quorate.conform.trace_instance import without_properties
 from quorate.explore.instance import MOST_ELEMENTS
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError
 from quorate.verdict import Conformance, Conforms, Deviation
@@ -27,7 +28,7 @@ ProgressCallback = Callable[[int, int], None]
 """Called with the number of checked events, and the number of all events or 0 if it is unknown."""
 
 
-@dataclass(frozen=True)
+@frozen
 class ConformanceOptions:
     """The limits of the search, and `overrides` for sizes and constants.
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
 from functools import cached_property
 
 from quorate.conform.action_bodies import sends, writes
@@ -15,6 +14,7 @@ from quorate.explore.display import to_value
 from quorate.explore.domains import Domains, Value
 from quorate.explore.interpreter import State
 from quorate.explore.replay import TraceWriter
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.verdict import MapValue, ShownValue, show
@@ -28,7 +28,7 @@ _Difference = tuple[str, Value, Value, ty.Type]
 """The name of a part of the state, its value in the spec, its value in the trace, and its type."""
 
 
-@dataclass(frozen=True)
+@frozen
 class EventMatcher:
     """Compares steps with events of one trace."""
 

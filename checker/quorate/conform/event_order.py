@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from quorate.conform.candidate_steps import ResolvedEvent
 from quorate.conform.events import Event, EventSource, Header, Nth, TraceFiles
 from quorate.conform.map_file import Renaming
+from quorate.frozen import frozen
 
 
 class Lines:
@@ -172,7 +173,7 @@ class _Merge:
 # --- other orders -----------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class OrderedEvent:
     """An event on the tape. `after` has the positions of the events of other nodes that must come before it.
 

@@ -8,11 +8,12 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import reduce
 from typing import Any, Protocol
 
 from quorate.conform.log_files import LogFile
+from quorate.frozen import frozen
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean
 
 Json = Any
@@ -28,7 +29,7 @@ _HEADER = ("trace", "spec", "nodes", "complete", "messages", "ordered", "feature
 _MESSAGE = ("id", "type", "from", "to", "fields")
 
 
-@dataclass(frozen=True)
+@frozen
 class TraceLine:
     """A line of a trace."""
 
@@ -64,7 +65,7 @@ Nth = tuple[EventSource, int]
 """The position of an event: its source (lane), and the number of earlier events of this source."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Event:
     """One line: one step of one node. `sent` is None if the line does not mention sent messages.
 
@@ -101,7 +102,7 @@ class Event:
         return (self.where.file,) if self.node is None else self.node
 
 
-@dataclass(frozen=True)
+@frozen
 class Header:
     """The header of a file or of a whole trace. `where` is its line, in the last file that has a header.
 
@@ -149,7 +150,7 @@ class Header:
         )
 
 
-@dataclass(frozen=True)
+@frozen
 class TraceFiles:
     """The logs of a trace, with their headers. `follow`: they are still being written."""
 

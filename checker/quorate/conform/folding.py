@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
 from functools import cached_property
 from typing import Final, NoReturn
 
@@ -17,6 +16,7 @@ from quorate.explore.display import Opaque
 from quorate.explore.domains import Value
 from quorate.explore.evaluation_errors import Fault
 from quorate.explore.instance import MOST_ELEMENTS
+from quorate.frozen import frozen
 from quorate.source import Source, Span
 
 ENDLESS: Final = 1 << 80
@@ -85,7 +85,7 @@ def same(one: Value, other: Value) -> bool:
         return False
 
 
-@dataclass(frozen=True)
+@frozen
 class Axis:
     """The elements of an order: element `i` represents the numbers from `bounds[i]` up to the next bound."""
 

@@ -9,11 +9,12 @@ from __future__ import annotations
 import math
 import tomllib
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from functools import cached_property
 
 from quorate.conform.events import Event, Header, Json, TraceFiles, is_name
 from quorate.conform.trace_values import InvalidValue, parts
+from quorate.frozen import frozen
 from quorate.source import Diagnostic, SpecError, did_you_mean, unreadable
 
 _TABLES = {
@@ -33,7 +34,7 @@ _TABLES = {
 }
 
 
-@dataclass(frozen=True)
+@frozen
 class Renaming:
     """The content of a map file. The keys are names in the trace.
 

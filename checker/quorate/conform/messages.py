@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from itertools import combinations, islice
 from typing import Final, NamedTuple, TypeAlias, TypeVar
 
@@ -28,6 +28,7 @@ from quorate.conform.trace_instance import Survey
 from quorate.explore.bags_and_queues import without
 from quorate.explore.domains import Value
 from quorate.explore.interpreter import State
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
@@ -68,7 +69,7 @@ class Posted(NamedTuple):
     sent: SentMessages
 
 
-@dataclass(frozen=True)
+@frozen
 class Hypothesis:
     """A possible state of the run. `past` has the last steps before it, `steps` the number of steps of each action, and
     `unseen` the number of hidden and missing steps. `lost` counts the steps that a kill kept out of the trace. `posted`

@@ -6,13 +6,13 @@ unless they use the same link, or compete for a message. Actions at top level ma
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import TypeAlias
 
 from quorate.conform.action_bodies import statements
 from quorate.conform.candidate_steps import ResolvedEvent, message_parameter
 from quorate.conform.events import EventSource
 from quorate.conform.trace_instance import EventKind, Survey, kind_of
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
@@ -22,7 +22,7 @@ VariableNames: TypeAlias = frozenset[str]
 _NONE: VariableNames = frozenset()
 
 
-@dataclass(frozen=True)
+@frozen
 class Footprint:
     """The variables that a step reads and writes. Of the `own` ones it uses only the part of its own node."""
 

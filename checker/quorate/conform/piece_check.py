@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
 from quorate.conform.candidate_steps import EventResolver, Pattern
 from quorate.conform.checkpoint import Arrival, Checkpoint, arrival, checkpoint
@@ -29,6 +29,7 @@ from quorate.conform.single_step import Driver
 from quorate.conform.trace_instance import Earlier, Survey, Surveyor, chosen_at_first, instance, open_sorts, received_by
 from quorate.conform.trace_values import ElementNames, ValueReader
 from quorate.explore.instance import MOST_ELEMENTS
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.verdict import Deviation, EventAtFault, Obstacle, Trace
@@ -47,7 +48,7 @@ CUT_OFF = "the earlier events allow several states or orders, and only one was k
 _UNCHECKED = "an earlier event could not be checked, and the trace does not determine the state after it"
 
 
-@dataclass(frozen=True)
+@frozen
 class PieceJob:
     """The settings for all pieces of a trace. `progress` gets the number of checked events, and that of all or 0."""
 
@@ -68,7 +69,7 @@ class PieceJob:
         return max(1, self.window // 20)
 
 
-@dataclass(frozen=True)
+@frozen
 class Shown:
     """The rejected event that a report shows in full, with the number of events and steps before it."""
 
@@ -78,7 +79,7 @@ class Shown:
     trace: Trace | None
 
 
-@dataclass(frozen=True)
+@frozen
 class Findings:
     """The results of all pieces so far.
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import random
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from quorate.conform.action_bodies import statements
 from quorate.conform.single_step import Blocked, Done, Driver
@@ -17,13 +17,14 @@ from quorate.conform.trace_instance import without_properties
 from quorate.explore.evaluation_errors import CutOff
 from quorate.explore.instance import instantiate
 from quorate.explore.interpreter import State
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.control_paths import Branch, paths
 from quorate.language.specialise import for_instance
 from quorate.source import Span, SpecError
 
 
-@dataclass(frozen=True)
+@frozen
 class CoverageGoal:
     """A goal: its kind, and a name that is unique for this kind."""
 
@@ -34,7 +35,7 @@ class CoverageGoal:
         return f"{self.kind} {self.name}"
 
 
-@dataclass(frozen=True)
+@frozen
 class Scenario:
     """A run, and the goals that it covers. `steps` has the step from each state to the next one."""
 
@@ -43,7 +44,7 @@ class Scenario:
     covers: tuple[CoverageGoal, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Suite:
     """All scenarios of one instance.
 
@@ -90,7 +91,7 @@ def generate(
     return Suite(driver, search.labels, decl.name, scenarios, missed, len(search.links), exhausted, interrupted)
 
 
-@dataclass(frozen=True)
+@frozen
 class _Link:
     """The first step found that leads to a state, with the state before it."""
 
@@ -260,7 +261,7 @@ def _goals(spec: ir.Spec, labels: Labels) -> Iterator[CoverageGoal]:
 # --- all instances ---------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Scenarios:
     """The suites of a spec, one for each instance, and the reasons why some goals are not covered.
 

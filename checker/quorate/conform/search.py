@@ -27,6 +27,7 @@ from quorate.conform.trace_values import sorts_in
 from quorate.explore.domains import Value
 from quorate.explore.evaluation_errors import CutOff
 from quorate.explore.interpreter import State
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.elaborate.rounds import NEXT_ROUND
@@ -44,7 +45,7 @@ class GivenUp(Exception):
     """The search stopped early; the message is the reason."""
 
 
-@dataclass(frozen=True)
+@frozen
 class SearchPoint:
     """A point of the search: the events before the position `next` and those in `ahead` are taken.
 
@@ -81,7 +82,7 @@ class Rejection:
         return self.point.accepted
 
 
-@dataclass(frozen=True)
+@frozen
 class Unseen:
     """The hidden actions, by number, and how many hidden steps there may be between two events."""
 

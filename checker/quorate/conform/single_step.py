@@ -7,7 +7,6 @@ have the same semantics, but are compiled so that they also record false conditi
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Final
 
 from quorate.conform.foldable import names_in
@@ -21,6 +20,7 @@ from quorate.explore.evaluation_errors import CutOff, Fault
 from quorate.explore.execute import CompiledBody, Executor, Straight, WorkingState, ends, preceded
 from quorate.explore.instance import Instance
 from quorate.explore.interpreter import Interpreter, Machine, State, Taken, reads
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Branch
@@ -44,7 +44,7 @@ _UNGUARDED: Final = OLD + 6
 Transmissions = tuple[tuple[int, Value], ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Done:
     """A step that was taken.
 
@@ -58,7 +58,7 @@ class Done:
     transit_changes: tuple[tuple[int, Value, Value], ...] = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class Blocked:
     """A disabled step: the number of the action, the names bound so far, and the reason.
 

@@ -8,20 +8,20 @@ value, only the values in existing messages are tried. A map that consists of sl
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import TypeAlias
 
 from quorate.conform.trace_values import sorts_in
 from quorate.explore.closures import Env, Eval, StateValues
 from quorate.explore.domains import MOST_VALUES, Domains, Value
 from quorate.explore.evaluate import Evaluator
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import free
 from quorate.source import Span
 
 
-@dataclass(frozen=True)
+@frozen
 class Interval:
     """The first and the last position at which a condition can be true.
 
@@ -32,7 +32,7 @@ class Interval:
     bounded: bool
 
 
-@dataclass(frozen=True)
+@frozen
 class Among:
     """All values for which a condition can be true."""
 

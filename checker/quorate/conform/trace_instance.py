@@ -16,6 +16,7 @@ from quorate.conform.map_file import Renaming
 from quorate.conform.trace_values import ElementNames, InvalidValue, ValueReader, as_integer, sorts_in
 from quorate.explore.domains import Value
 from quorate.explore.instance import Computed, Instance, World, instantiate
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.specialise import for_instance
@@ -40,7 +41,7 @@ def kind_of(spec: ir.Spec, resolved: ResolvedEvent) -> EventKind:
     return tuple(c.action for c in resolved.candidates), names[0], names[1]
 
 
-@dataclass(frozen=True)
+@frozen
 class Gap:
     """Missing events: how many, and the role and number of their node, if the spec has this node."""
 
@@ -48,7 +49,7 @@ class Gap:
     node: tuple[str, int] | None
 
 
-@dataclass(frozen=True)
+@frozen
 class Earlier:
     """The pieces before this one: the number of their events, in all and by node, and the nodes as in `EventResolver`.
 
@@ -90,7 +91,7 @@ class Survey:
     breaks_known: bool = False  # `after` has all constraints on restarts that break channels
     side_by_side: bool = True  # no node has events in two files
     is_piece: bool = False
-    earlier: Earlier = Earlier()
+    earlier: Earlier = field(default_factory=Earlier)
     started: bool = False  # the trace gives a first state
     numbered: bool = False  # an event has `seq`
     nodes: Counter[EventSource] = field(default_factory=Counter)  # like `lanes`, for the nodes of the spec

@@ -6,7 +6,7 @@ A `Session` does not read commands or print. So tests and editors can use it in 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cached_property
 from itertools import islice
 
@@ -21,6 +21,7 @@ from quorate.explore.problem import first_state
 from quorate.explore.replay import TraceWriter, place, trace_of_steps
 from quorate.explore.search import Answer, Expansion, Limits, Progress, Watch, search
 from quorate.explore.witness import why_false, why_true
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.liveness import without_liveness
@@ -32,7 +33,7 @@ from quorate.source import Diagnostic, SpecError
 from quorate.verdict import Clause, PropertyResult, ShownValue, Status, Trace
 
 
-@dataclass(frozen=True)
+@frozen
 class NamedStep:
     """An enabled step and its name, as reports print it."""
 
@@ -40,7 +41,7 @@ class NamedStep:
     taken: Taken
 
 
-@dataclass(frozen=True)
+@frozen
 class Disabled:
     """The steps that are disabled by bounds of the instance, by name of the bound, and the faults of undefined ones."""
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 
+from quorate.frozen import frozen
 from quorate.language import ir
 
 _ARGUMENT = re.compile(r"(\w+)[:=](?!=)(.*)", re.DOTALL)
@@ -32,7 +32,7 @@ def actions_named(spec: ir.Spec, text: str) -> list[int]:
     return [i for i, action in enumerate(spec.actions) if _words(action) <= words]
 
 
-@dataclass(frozen=True)
+@frozen
 class _StepName:
     """The words of a name, and its arguments: each with its own name, which may be empty, and its value as text."""
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Literal
 
 from quorate.conform.obstacles import is_for_another, obstacle
@@ -14,6 +14,7 @@ from quorate.explore.evaluate import PICKS
 from quorate.explore.evaluation_errors import Fault
 from quorate.explore.interpreter import State, Taken
 from quorate.explore.replay import TraceWriter
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.traverse import everything
 from quorate.report.trace_text import event
@@ -21,7 +22,7 @@ from quorate.source import Diagnostic, SpecError
 from quorate.verdict import Obstacle
 
 
-@dataclass(frozen=True)
+@frozen
 class Reasons:
     """The names of the steps that are `enabled`, and the obstacles of the others.
 
@@ -54,7 +55,7 @@ def why(driver: Driver, state: State, action: int, text: str = "") -> Reasons:
     return Reasons(tuple(enabled), _obstacles(driver, possible if possible or enabled else blocked))
 
 
-@dataclass(frozen=True)
+@frozen
 class _Attempt:
     """An attempt to take a step. `blocked` is None if the step is enabled."""
 
@@ -62,7 +63,7 @@ class _Attempt:
     blocked: Blocked | None
 
 
-@dataclass(frozen=True)
+@frozen
 class _Steps:
     """The steps of an action in a state, enabled or not, and the text that their names should fit."""
 

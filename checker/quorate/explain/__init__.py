@@ -6,11 +6,12 @@ Each page is a Markdown file in this folder. A new error code needs a page, and 
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
 from importlib.resources import files
 
+from quorate.frozen import frozen
 
-@dataclass(frozen=True)
+
+@frozen
 class Page:
     """A page: its code or the name of its topic, its title, and its whole text in Markdown."""
 

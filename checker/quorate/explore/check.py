@@ -6,7 +6,7 @@ The interpreter replays each run that an engine reports. A verdict never claims 
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from quorate.explore.expectations import expectations, notes
 from quorate.explore.instance import instantiate
@@ -16,6 +16,7 @@ from quorate.explore.problem import Goal, Options, Problem, problem, shallow
 from quorate.explore.replay import NotARun, place, text, trace_from_states
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, Progress
 from quorate.explore.witness import fault_at, why_false, why_true
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.liveness import without_liveness
 from quorate.language.specialise import for_instance
@@ -68,7 +69,7 @@ def _liveness_results(
 # --- coverage ---------------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Extent:
     """The part of the state space that a search covered.
 

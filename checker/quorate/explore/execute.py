@@ -6,13 +6,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
 from typing import TypeAlias, assert_never
 
 from quorate.explore.closures import Env, Eval, StateValues
 from quorate.explore.domains import Value
 from quorate.explore.evaluate import PICKS, Evaluator
 from quorate.explore.evaluation_errors import CutOff, Fault
+from quorate.frozen import frozen
 from quorate.language import ir
 
 # The state while a body runs: a copy that the statements change in place.
@@ -22,14 +22,14 @@ WorkingState: TypeAlias = list[Value]
 BodyEnd: TypeAlias = tuple[WorkingState, Env] | CutOff | Fault
 
 
-@dataclass(frozen=True)
+@frozen
 class Straight:
     """A statement with one outcome. `run` returns False if the step is disabled; it may raise CutOff or Fault."""
 
     run: Callable[[WorkingState, Env], bool]
 
 
-@dataclass(frozen=True)
+@frozen
 class Branching:
     """A statement that contains a `pick`, and so may have several outcomes. `run` yields exceptions as outcomes."""
 

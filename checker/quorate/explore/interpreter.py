@@ -8,7 +8,6 @@ from __future__ import annotations
 import itertools
 import operator
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Any, TypeAlias
 
 from quorate.explore.closures import Env, Eval
@@ -18,6 +17,7 @@ from quorate.explore.evaluation_errors import CutOff, Fault
 from quorate.explore.execute import CompiledBody, Executor, Straight, ends, range_fault
 from quorate.explore.instance import Instance
 from quorate.explore.search import Expansion
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.source import SpecError
@@ -26,7 +26,7 @@ from quorate.source import SpecError
 State: TypeAlias = tuple[Value, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Taken:
     """A step: the number of its action, its choices (parameters, then `pick`s in order), and the new state."""
 
@@ -35,7 +35,7 @@ class Taken:
     state: State
 
 
-@dataclass(frozen=True)
+@frozen
 class CutStep:
     """A step that a bound of the instance disables: the number of its action, and the parameters chosen so far."""
 
@@ -44,7 +44,7 @@ class CutStep:
     bound: str
 
 
-@dataclass(frozen=True)
+@frozen
 class FailedStep:
     """An undefined step: the number of its action, the parameters chosen so far, and the fault."""
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal
 
@@ -19,11 +18,12 @@ from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.explore.search import DEADLOCK, FAULT, Answer, Limits, Progress, Watch, search
 from quorate.explore.vacuity import probes
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.source import Diagnostic, Span, SpecError
 
 
-@dataclass(frozen=True)
+@frozen
 class Goal:
     """Something to find: a violation of an invariant, lemma or step property, a witness of a `reachable`, or a state in
     which the premise of an implication is true (`probe`).
@@ -42,7 +42,7 @@ class Goal:
         return self.kind in ("invariant", "lemma", "step")
 
 
-@dataclass(frozen=True)
+@frozen
 class Problem:
     """The input of one search. A *subject* is something to find: an index into `goals`, `DEADLOCK` or `FAULT`.
 
@@ -76,7 +76,7 @@ def reference_runs(
     return ReferenceRuns(fair_steps, SearchBudget(end, options.memory), progress)
 
 
-@dataclass(frozen=True)
+@frozen
 class Engine:
     """An exploration engine: its name, and the function that solves a problem.
 
@@ -123,7 +123,7 @@ INTERPRETER = Engine("interpreter", explore)
 """The reference engine. It is always available, and all others must agree with it."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Options:
     """The engine and its limits: `depth` in steps, `memory` in bytes, `timeout` in seconds.
 
@@ -144,7 +144,7 @@ class Options:
     hash_compact: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class Storage:
     """The options of a search on disk. `space`: the most bytes on each machine. `interval`: the seconds between two
     checkpoints. `cluster`: the address of a Ray cluster, with a number of `shards` (None: one on each machine)."""

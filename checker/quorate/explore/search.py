@@ -14,6 +14,7 @@ from enum import Enum
 from typing import Any, Protocol
 
 from quorate.explore.evaluation_errors import Fault
+from quorate.frozen import frozen
 from quorate.host import thread_time
 
 
@@ -42,7 +43,7 @@ class Model(Protocol):
         ...
 
 
-@dataclass(frozen=True)
+@frozen
 class Watch:
     """A predicate on states (`on_state`) or steps (`on_step`) to search for until it is true. It may raise Fault."""
 
@@ -50,7 +51,7 @@ class Watch:
     on_step: Callable[[Any, Any], bool] | None = None
 
 
-@dataclass(frozen=True)
+@frozen
 class Limits:
     """Limits of a search: `depth` in steps, `memory` of the process in bytes, `seconds` of elapsed time, `work` in
     seconds of CPU time of this thread, and an approximate number of `states`. None means no limit.
@@ -82,7 +83,7 @@ class End(Enum):
     INTERRUPTED = "interrupted"
 
 
-@dataclass(frozen=True)
+@frozen
 class DiskProgress:
     """The `bytes` of a search on disk, the states that it has `inherited` from a checkpoint, and two estimates.
 
@@ -95,7 +96,7 @@ class DiskProgress:
     left: float | None
 
 
-@dataclass(frozen=True)
+@frozen
 class Progress:
     """The progress of a running search."""
 
@@ -112,7 +113,7 @@ DEADLOCK = -1
 FAULT = -2
 
 
-@dataclass(frozen=True)
+@frozen
 class Found:
     """A finding. `subject` is the position of a watch, `DEADLOCK` or `FAULT`; `run` is a shortest run that shows it.
 
@@ -124,7 +125,7 @@ class Found:
     run: tuple[Any, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Answer:
     """The result of a search. `frontier`: states found but not expanded. `depth`: the depth of the deepest state.
 

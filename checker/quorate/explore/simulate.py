@@ -17,6 +17,7 @@ from quorate.explore.interpreter import Interpreter, State
 from quorate.explore.problem import Options, Problem, problem, shallow, watch
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Ended, Expansion, Found, Progress, Watch, memory_used
 from quorate.explore.unchecked import with_unchecked_liveness
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.specialise import for_instance
 from quorate.verdict import Assurance, Cut, Verdict
@@ -26,7 +27,7 @@ _PROGRESS_EVERY = 0.25  # seconds
 _MEMORY_EVERY = 256  # steps between two checks of the memory in use
 
 
-@dataclass(frozen=True)
+@frozen
 class Walks:
     """The number of walks, and the most steps of each. The same seed gives the same walks."""
 

@@ -7,16 +7,17 @@ the property holds vacuously, and the report warns about it.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import TypeAlias
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.source import Span
 
 
-@dataclass(frozen=True)
+@frozen
 class Probe:
     """A test of whether an implication is vacuous.
 

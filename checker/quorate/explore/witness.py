@@ -13,6 +13,7 @@ from quorate.explore.display import to_value
 from quorate.explore.evaluation_errors import Fault
 from quorate.explore.interpreter import FailedStep, Interpreter, State
 from quorate.explore.replay import place, text
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.traverse import free, subterms
 from quorate.verdict import Clause, ShownValue, show
@@ -114,7 +115,7 @@ _FLAGS = (ir.Read, ir.At, ir.FieldOf)
 """The expressions that read a value of type Bool from the state."""
 
 
-@dataclass(frozen=True)
+@frozen
 class _Reasons:
     """Explains formulas in a state, or for the step from `old`. `flags`: also mention conditions that are variables."""
 

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Literal, TypeAlias, assert_never
 
 from quorate.export.expressions import TlaExpressions, TlaScope
 from quorate.export.order_bounds import LIMIT
 from quorate.export.terms import AND, OR, Tla, after, bullets, call, indented, tuple_of
 from quorate.export.unsupported import unsupported
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, Update, paths
@@ -20,7 +21,7 @@ Formula: TypeAlias = list[str]
 """The lines of a formula."""
 
 
-@dataclass(frozen=True)
+@frozen
 class PathPosition:
     """A place in the body of an action that several paths share.
 

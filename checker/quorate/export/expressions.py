@@ -9,13 +9,14 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from typing import assert_never
 
 from quorate.export.names import Names
 from quorate.export.order_bounds import LAST, LIMIT, OrderBounds
 from quorate.export.terms import AND, LEVELS, OPEN, OR, Tla, after, bullets, call, indented, infix, junction
 from quorate.export.unsupported import unsupported
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
@@ -54,7 +55,7 @@ _OPPOSITES: Mapping[str, ir.BinaryOperator] = {
 }
 
 
-@dataclass(frozen=True)
+@frozen
 class TlaScope:
     """The visible bound names, by uid.
 

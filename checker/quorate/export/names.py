@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from functools import cached_property
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.syntax.keywords import words
 
@@ -29,7 +29,7 @@ OWN = words("Init Next Spec Fairness TypeOK Terminated AtBound Unreached PastBou
 RESERVED = KEYWORDS | STANDARD | OWN
 
 
-@dataclass(frozen=True)
+@frozen
 class Names:
     """The name of each declaration, by its kind and its name in the spec.
 

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
 from functools import cache
 from typing import Literal
 
+from quorate.frozen import frozen
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, words
 from quorate.language.syntax.parser import all_keywords, keywords
 
@@ -21,7 +21,7 @@ Kind = Literal[
 ]  # fmt: skip
 
 
-@dataclass(frozen=True)
+@frozen
 class TokenRule:
     """A regular expression. Its groups cover the whole match, and `kinds` has the kind of each."""
 

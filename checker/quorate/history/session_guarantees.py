@@ -10,17 +10,17 @@ unknown which write a read saw.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from graphlib import CycleError, TopologicalSorter
 from itertools import pairwise
 
+from quorate.frozen import frozen
 from quorate.history.objects import KeyedValue, place_made, place_needed
 from quorate.history.operations import Operation
 from quorate.history.undecided import NotDecidable
 from quorate.history.values import shown
 
 
-@dataclass(frozen=True)
+@frozen
 class Inconsistency:
     """Operations that are inconsistent together. The last one is reported as the fault."""
 

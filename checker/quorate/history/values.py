@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import json
 from collections.abc import Hashable
-from dataclasses import dataclass
 from enum import Enum
 from typing import Any
+
+from quorate.frozen import frozen
 
 _DEEPEST = 100
 _WIDEST = 60
@@ -21,7 +22,7 @@ class Truth(Enum):
     TRUE = "true"
 
 
-@dataclass(frozen=True)
+@frozen
 class Dictionary:
     items: frozenset[tuple[Hashable, Hashable]]
 

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from typing import TypeAlias, assert_never
 
+from quorate.frozen import frozen
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
 from quorate.language.ir import (
@@ -44,7 +45,7 @@ from quorate.language.traverse import bottom_up, children, free, rebuild, subter
 from quorate.source import Span
 
 
-@dataclass(frozen=True)
+@frozen
 class Guard:
     """A condition for taking the path. For `history`, see `Path`."""
 
@@ -53,7 +54,7 @@ class Guard:
     history: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class Bound:
     """Like a guard, but steps that it disables are counted under the instance's limit `bound`."""
 
@@ -62,7 +63,7 @@ class Bound:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Define:
     """A local name for a value, which is evaluated here even if it is not used. For `history`, see `Path`."""
 
@@ -72,7 +73,7 @@ class Define:
     history: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class Choose:
     """One step for each value of the binder for which `where` holds."""
 
@@ -81,7 +82,7 @@ class Choose:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Check:
     """The value assigned to `variable` must be defined and in range before the next item is evaluated.
 
@@ -101,7 +102,7 @@ Branch: TypeAlias = tuple[str, Span]
 Item: TypeAlias = Guard | Bound | Define | Choose | Check
 
 
-@dataclass(frozen=True)
+@frozen
 class Update:
     """The change of one variable in a step.
 
@@ -114,7 +115,7 @@ class Update:
     history: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class Path:
     """A path through the body of an action, which `action` names by its qualified name.
 
@@ -167,7 +168,7 @@ def paths(spec: Spec, action: ActionDecl) -> tuple[Path, ...]:
 # --- lowering ---------------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class _Progress:
     """The symbolic state at one point of a path: values of names and written variables, and the items so far.
 

@@ -6,9 +6,10 @@ variables, and handlers and faults are actions. All nodes are immutable, and com
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import Literal, TypeAlias, get_args
 
+from quorate.frozen import frozen
 from quorate.source import Source, Span
 
 # --- types ------------------------------------------------------------------------------------------
@@ -16,17 +17,17 @@ from quorate.source import Source, Span
 # Types compare by structure. A named type contains only its name. Its declaration is in the `Spec`.
 
 
-@dataclass(frozen=True)
+@frozen
 class Bool:
     pass
 
 
-@dataclass(frozen=True)
+@frozen
 class Int:
     """Unbounded integers, the type of integer expressions. Variables have the type `Range` instead."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Range:
     """Integers from `low` to `high`, both included; the bounds are constant expressions of type Int.
 
@@ -37,52 +38,52 @@ class Range:
     high: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Sort:
     """Interchangeable elements without literals."""
 
     name: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Order:
     """Totally ordered elements."""
 
     name: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Quorum:
     """A quorum of a family. It can be iterated and tested for membership like a set."""
 
     name: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Enum:
     name: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Record:
     name: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Message:
     """A message of one kind: its declared fields, then `from` and `to` where the kind has them."""
 
     name: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Option:
     """A value of `item` or none. Options are not nested. None is less than all values of an ordered type."""
 
     item: Type
 
 
-@dataclass(frozen=True)
+@frozen
 class Map:
     """A total function."""
 
@@ -90,12 +91,12 @@ class Map:
     value: Type
 
 
-@dataclass(frozen=True)
+@frozen
 class Set:
     item: Type
 
 
-@dataclass(frozen=True)
+@frozen
 class Seq:
     """A sequence whose positions and length are values of `index`: an order from zero, or a range from 0.
 
@@ -106,14 +107,14 @@ class Seq:
     item: Type
 
 
-@dataclass(frozen=True)
+@frozen
 class Bag:
     """A multiset of messages in transit. Only variables of networks have this type."""
 
     item: Type
 
 
-@dataclass(frozen=True)
+@frozen
 class Queue:
     """A queue of messages of several kinds. Only variables of networks have this type."""
 
@@ -129,13 +130,13 @@ Type: TypeAlias = (
 # Operations marked "partial" are undefined for some operands. Engines then report an error at `span`.
 
 
-@dataclass(frozen=True, kw_only=True)
+@frozen
 class Node:
-    type: Type
-    span: Span = field(compare=False, repr=False)
+    type: Type = field(kw_only=True)
+    span: Span = field(kw_only=True, compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Binder:
     """A name bound by a parameter, quantifier, comprehension, let or pick; `uid` is unique in the spec.
 
@@ -149,19 +150,19 @@ class Binder:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Const(Node):
     """A literal of type `type`: a bool, an int, or the position of an enumerator or element (`zero` is 0)."""
 
     value: bool | int
 
 
-@dataclass(frozen=True)
+@frozen
 class NoneValue(Node):
     """The empty option."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Local(Node):
     """A bound name."""
 
@@ -169,35 +170,35 @@ class Local(Node):
     uid: int
 
 
-@dataclass(frozen=True)
+@frozen
 class Read(Node):
     """The value of a state variable or constant."""
 
     name: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Old(Node):
     """The operand in the state before the step. Occurs only in `step` properties and `after` blocks."""
 
     operand: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Lift(Node):
     """The option that contains a value."""
 
     operand: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Unwrap(Node):
     """The value in an option. Partial: undefined for none."""
 
     operand: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class FieldOf(Node):
     """A field of a record or message; for messages also `from` and `to`."""
 
@@ -205,14 +206,14 @@ class FieldOf(Node):
     field: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Construct(Node):
     """A record or message with all its fields in order of declaration. Messages then have `from` and `to`."""
 
     fields: tuple[Expr, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class WithField(Node):
     """A record with one field replaced."""
 
@@ -221,7 +222,7 @@ class WithField(Node):
     value: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class At(Node):
     """A map at a key, or a sequence at a position. Partial for sequences: positions run from 1 to the length."""
 
@@ -229,7 +230,7 @@ class At(Node):
     key: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class WithAt(Node):
     """A map or sequence with one entry replaced. Partial for sequences, like `At`."""
 
@@ -238,7 +239,7 @@ class WithAt(Node):
     value: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Call(Node):
     """The value of a definition for these arguments. Definitions are not recursive."""
 
@@ -246,19 +247,19 @@ class Call(Node):
     arguments: tuple[Expr, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Not(Node):
     operand: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class And(Node):
     """Evaluated from left to right up to the first false item."""
 
     items: tuple[Expr, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Or(Node):
     """Evaluated from left to right up to the first true item."""
 
@@ -270,7 +271,7 @@ BinaryOperator: TypeAlias = Literal[
 ]
 
 
-@dataclass(frozen=True)
+@frozen
 class Binary(Node):
     """`=>` does not evaluate its right side when the left is false. `in` takes a set or quorum on the right.
 
@@ -283,14 +284,14 @@ class Binary(Node):
     right: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class If(Node):
     condition: Expr
     then: Expr
     otherwise: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Quantified(Node):
     """`forall binders where w: body` is `w => body` for each choice, `exists` is `w and body` for one."""
 
@@ -300,7 +301,7 @@ class Quantified(Node):
     body: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class SetOf(Node):
     """The set of `item` for each choice of the binders for which `where` holds."""
 
@@ -309,7 +310,7 @@ class SetOf(Node):
     item: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class MapOf(Node):
     """The map from each value of the binder's type to `body`."""
 
@@ -317,19 +318,19 @@ class MapOf(Node):
     body: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class SetLiteral(Node):
     items: tuple[Expr, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class SeqLiteral(Node):
     """A sequence of these items. Partial: undefined if there are more items than positions (see `Next`)."""
 
     items: tuple[Expr, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Extreme(Node):
     """The element with the greatest or least `key` among those for which `where` holds.
 
@@ -342,7 +343,7 @@ class Extreme(Node):
     key: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Next(Node):
     """The next element of an order. After the last element, the step is disabled, and counted in an instance.
 
@@ -352,35 +353,35 @@ class Next(Node):
     operand: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Previous(Node):
     """The previous element of an order. Partial: undefined for zero."""
 
     operand: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Size(Node):
     """The number of elements of a set or quorum; an Int."""
 
     operand: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class SizeOf(Node):
     """The number of elements of a sort, order or enum; a constant Int."""
 
     of: Type
 
 
-@dataclass(frozen=True)
+@frozen
 class Length(Node):
     """The length of a sequence: a value of its index type."""
 
     operand: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Append(Node):
     """A sequence with one more item.
 
@@ -391,7 +392,7 @@ class Append(Node):
     item: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Prefix(Node):
     """The items of a sequence up to position `end`, which can be zero. Partial: `end` is at most the length."""
 
@@ -399,7 +400,7 @@ class Prefix(Node):
     end: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class SentMatch(Node):
     """Whether a set of messages contains one with these fields. None matches any value."""
 
@@ -410,7 +411,7 @@ class SentMatch(Node):
 # Operations on networks without duplication, which the elaborator generates.
 
 
-@dataclass(frozen=True)
+@frozen
 class BagWith(Node):
     """A bag with one more copy of the message."""
 
@@ -418,7 +419,7 @@ class BagWith(Node):
     message: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class BagWithAll(Node):
     """A bag with one more copy of each message of the set."""
 
@@ -426,7 +427,7 @@ class BagWithAll(Node):
     messages: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class BagWithout(Node):
     """A bag with one copy less of the message, which it must contain."""
 
@@ -434,14 +435,14 @@ class BagWithout(Node):
     message: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class BagItems(Node):
     """The set of messages in a bag."""
 
     bag: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Heads(Node):
     """The messages of kind `kind` at the head of a queue to `receiver`: a set with at most one for each sender.
 
@@ -453,7 +454,7 @@ class Heads(Node):
     receiver: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Enqueue(Node):
     """A queue with the message at its end."""
 
@@ -461,21 +462,21 @@ class Enqueue(Node):
     message: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Dequeue(Node):
     """A queue without its head. The queue must not be empty."""
 
     queue: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class QueueLength(Node):
     """The number of messages in a queue, a bag, or a (nested) map of queues; an Int."""
 
     operand: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Empty(Node):
     """The empty bag or queue of type `type`."""
 
@@ -493,13 +494,13 @@ Expr: TypeAlias = (
 # action, cannot disable it.
 
 
-@dataclass(frozen=True)
+@frozen
 class Require:
     condition: Expr
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Within:
     """A bound of the instance: like `Require`, but disabled steps are counted under `bound` and reported."""
 
@@ -508,14 +509,14 @@ class Within:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Let:
     binder: Binder
     value: Expr
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Pick:
     """One step for each choice of the binder for which `where` holds."""
 
@@ -524,7 +525,7 @@ class Pick:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Assign:
     """`variable := value`. An update of a part is a `WithAt` or `WithField` of the current value.
 
@@ -536,7 +537,7 @@ class Assign:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Choice:
     """The branches `if` and `elif`, and `else` (empty if missing)."""
 
@@ -545,7 +546,7 @@ class Choice:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Invoke:
     """The body of a procedure, with its parameters bound to these values."""
 
@@ -559,18 +560,18 @@ Statement: TypeAlias = Require | Within | Let | Pick | Assign | Choice | Invoke
 # --- declarations -----------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Declared:
     name: str
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class SortDecl(Declared):
     pass
 
 
-@dataclass(frozen=True)
+@frozen
 class OrderDecl(Declared):
     """The declaration of an order.
 
@@ -580,7 +581,7 @@ class OrderDecl(Declared):
     from_zero: bool
 
 
-@dataclass(frozen=True)
+@frozen
 class QuorumDecl(Declared):
     """A family of sets of elements of `of`, a Sort or Order. Each intersects every quorum of each family in `meets`."""
 
@@ -588,17 +589,17 @@ class QuorumDecl(Declared):
     meets: tuple[str, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class EnumDecl(Declared):
     values: tuple[str, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class RecordDecl(Declared):
     fields: tuple[tuple[str, Type], ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class MessageDecl(Declared):
     """A kind of messages. `sender` and `receiver` are types of nodes, or None if the declaration has none.
 
@@ -615,7 +616,7 @@ class MessageDecl(Declared):
         return self.fields + tuple((name, type_) for name, type_ in ends if type_ is not None)
 
 
-@dataclass(frozen=True)
+@frozen
 class Network:
     """The properties of the network.
 
@@ -636,7 +637,7 @@ class Network:
     abstract: bool = field(compare=False, default=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class ConstantDecl(Declared):
     type: Type
 
@@ -646,7 +647,7 @@ MessagesKind: TypeAlias = Literal["sent", "flying", "channels"]
 NetworkKind: TypeAlias = Literal[MessagesKind, "cut", "moved"]
 
 
-@dataclass(frozen=True)
+@frozen
 class VariableDecl(Declared):
     """A state variable. If `initial` is None, it starts with any value of its type.
 
@@ -681,7 +682,7 @@ class VariableDecl(Declared):
         return self.kind in get_args(NetworkKind)
 
 
-@dataclass(frozen=True)
+@frozen
 class Fairness:
     """The fairness of an action, separately for each choice of its parameters.
 
@@ -698,7 +699,7 @@ class Fairness:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class ActionDecl(Declared):
     """A family of atomic steps, one for each choice of the parameters.
 
@@ -730,13 +731,13 @@ class ActionDecl(Declared):
         return f"{self.role}.{self.label}" if self.role else self.label
 
 
-@dataclass(frozen=True)
+@frozen
 class ProcedureDecl(Declared):
     parameters: tuple[Binder, ...]
     body: tuple[Statement, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class DefinitionDecl(Declared):
     """A named expression; the binders of the parameters have no domain."""
 
@@ -745,7 +746,7 @@ class DefinitionDecl(Declared):
     body: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Property(Declared):
     """A property. `clauses` are its conjuncts, one for each line.
 
@@ -757,7 +758,7 @@ class Property(Declared):
     clauses: tuple[Expr, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class LeadsTo:
     """For each choice of the binders: whenever `premise` is true, `goal` is true then or later.
 
@@ -771,7 +772,7 @@ class LeadsTo:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Liveness(Declared):
     """A liveness property: all clauses are true in each fair run that satisfies the assumptions.
 
@@ -788,7 +789,7 @@ class Liveness(Declared):
         return "liveness"
 
 
-@dataclass(frozen=True)
+@frozen
 class RankingSet:
     """The set of all choices of the binders for which `where` holds. It must be finite."""
 
@@ -797,7 +798,7 @@ class RankingSet:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Least:
     """A hint for the solver: some choice for `least`, if there is any, satisfies `order` for every choice of `other`.
 
@@ -810,7 +811,7 @@ class Least:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class StrongStep:
     """Use of strong fairness: the liveness property `source` shows that the action is enabled infinitely often."""
 
@@ -820,7 +821,7 @@ class StrongStep:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Ranking(Declared):
     """The proof of the liveness property `name`, which has a single clause. Its binders are free in the formulas here.
 
@@ -834,7 +835,7 @@ class Ranking(Declared):
     strong: StrongStep | None = None
 
 
-@dataclass(frozen=True)
+@frozen
 class Proof(Declared):
     """The property `name` follows from those in `premises` in the same state.
 
@@ -845,26 +846,26 @@ class Proof(Declared):
     action: str = ""
 
 
-@dataclass(frozen=True)
+@frozen
 class Majorities:
     """All minimal majorities."""
 
 
-@dataclass(frozen=True)
+@frozen
 class OfSize:
     """All subsets with exactly this number of elements."""
 
     size: Expr
 
 
-@dataclass(frozen=True)
+@frozen
 class Listed:
     """The listed subsets, by the positions of their elements."""
 
     members: tuple[tuple[int, ...], ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Entries:
     """A map as the value of a constant. Each key must occur exactly once."""
 
@@ -872,13 +873,13 @@ class Entries:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class ExpectStates:
     count: int
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class ExpectViolated:
     """An `expect violated` line.
 
@@ -890,7 +891,7 @@ class ExpectViolated:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class ExpectUnreachable:
     name: str
     span: Span = field(compare=False, repr=False)
@@ -899,7 +900,7 @@ class ExpectUnreachable:
 Expected: TypeAlias = ExpectStates | ExpectViolated | ExpectUnreachable
 
 
-@dataclass(frozen=True)
+@frozen
 class InstanceDecl(Declared):
     """Sizes of sorts and orders, quorum families, values of constants, limits and expectations.
 
@@ -917,14 +918,14 @@ class InstanceDecl(Declared):
     allow_deadlock: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class RoleDecl(Declared):
     """A role. Each element of the sort or order of the same name is a node with its own fields and steps."""
 
     type: Type
 
 
-@dataclass(frozen=True)
+@frozen
 class Spec(Declared):
     """A whole specification, in order of declaration.
 

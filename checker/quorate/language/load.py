@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 from typing import Literal
 
+from quorate.frozen import frozen
 from quorate.language.elaborate.spec import elaborate, elaborate_expressions
 from quorate.language.expanded_size import too_large
 from quorate.language.ir import Expr, Spec
@@ -19,7 +20,7 @@ from quorate.language.types import Type
 from quorate.source import Diagnostic, Source, SpecError
 
 
-@dataclass(frozen=True)
+@frozen
 class Loaded:
     """A spec without errors, and the warnings about it."""
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 import string
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
 
+from quorate.frozen import frozen
 from quorate.language.elaborate.collections import BUILTIN_FUNCTIONS
 from quorate.language.name_uses import Alternatives, Entity
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, VALUES, words
@@ -26,7 +26,7 @@ _OPERATORS = BINARY | CONDITIONAL - {"if"} | words("not where by for from to of 
 _ENDINGS = ("", " := 0", ": true", " = any", " = 1", "\nskip", " then 0 else 0", " else 0", " leads to true", " from A")
 
 
-@dataclass(frozen=True)
+@frozen
 class Completion:
     """A word, the kind of its declaration (or `local`, or `keyword`), and its signature."""
 

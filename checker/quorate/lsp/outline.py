@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
 from itertools import takewhile
 from pathlib import Path
 from typing import assert_never
 
+from quorate.frozen import frozen
 from quorate.language.name_uses import Entity, Namespace
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
 
-@dataclass(frozen=True)
+@frozen
 class OutlineEntry:
     """A declaration with its members. `kind` is its keyword, `field` or `value`.
 

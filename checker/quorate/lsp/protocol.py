@@ -5,13 +5,13 @@ from __future__ import annotations
 import os
 from bisect import bisect_right
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
 from itertools import accumulate
 
 from lsprotocol import types as lsp
 from pygls.uris import from_fs_path, to_fs_path
 from pygls.workspace import PositionCodec
 
+from quorate.frozen import frozen
 from quorate.lsp.completion import Completion
 from quorate.lsp.outline import OutlineEntry
 from quorate.lsp.rename import by_file
@@ -52,7 +52,7 @@ def completion_item(completion: Completion) -> lsp.CompletionItem:
     return lsp.CompletionItem(completion.text, kind=kind, detail=completion.signature or None, sort_text=order)
 
 
-@dataclass(frozen=True)
+@frozen
 class Converter:
     """The conversions that depend on the editor: how it counts columns, and how it spells the URIs of open files."""
 

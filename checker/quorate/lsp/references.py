@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import TypeAlias
 
+from quorate.frozen import frozen
 from quorate.lsp.index import Index
 from quorate.lsp.workspace import Workspace
 from quorate.source import Span
@@ -12,7 +12,7 @@ from quorate.source import Span
 Start: TypeAlias = tuple[str, int, int]
 
 
-@dataclass(frozen=True)
+@frozen
 class References:
     """All occurrences of a name in order, and the indexes of all specs that contain or inherit one of them."""
 

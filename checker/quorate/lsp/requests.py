@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
 from lsprotocol import types as lsp
 
 from quorate.formatting.formatter import formatted
+from quorate.frozen import frozen
 from quorate.language.name_uses import Entity
 from quorate.lsp.completion import completions
 from quorate.lsp.index import Index
@@ -22,7 +22,7 @@ from quorate.lsp.workspace import Workspace
 from quorate.source import Edit, Source, Span, SpecError
 
 
-@dataclass(frozen=True)
+@frozen
 class Document:
     """A document, and the state of the server when a request about it arrived."""
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
 from os.path import abspath, commonpath
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 from quorate import processes
+from quorate.frozen import frozen
 from quorate.lsp.index import Index
 from quorate.source import Span
 from quorate.verdict import Outcome
@@ -32,7 +32,7 @@ class Target(NamedTuple):
         return f"{Path(self.file).name} {self.instance or 'proof'}"
 
 
-@dataclass(frozen=True)
+@frozen
 class CommandResult:
     """A verdict with its scope, or the reason why there is none. `page` is the HTML report of a verdict."""
 
@@ -116,7 +116,7 @@ def _copy(index: Index, directory: Path) -> Path:
     return paths[index.source].relative_to(root)
 
 
-@dataclass(frozen=True)
+@frozen
 class Lens:
     """A command that the editor shows above a declaration. `span` is the head of the declaration."""
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import lru_cache
 from pathlib import Path
 
+from quorate.frozen import frozen
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import base_file, chain
 from quorate.language.syntax.parser import parse_head, read_source, source_of
@@ -21,7 +22,7 @@ _shared = lru_cache(256)(Source)
 _head = lru_cache(256)(parse_head)
 
 
-@dataclass(frozen=True)
+@frozen
 class Workspace:
     """`texts` has the open documents by name: the absolute path of a file, or else a URI."""
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import partial
 from typing import Any, Literal
 
@@ -12,6 +12,7 @@ from quorate.explore.check import check
 from quorate.explore.instance import default_instance
 from quorate.explore.problem import Engine, Options, explore
 from quorate.explore.search import Progress
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import source_of
@@ -28,7 +29,7 @@ _EXPLORE = 10.0  # seconds in which a proof that may fail searches the instances
 Notify = Callable[[dict[str, Any]], None]
 
 
-@dataclass(frozen=True)
+@frozen
 class Request:
     """A task for the spec `text` with the file name `name`.
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from quorate.explore.display import to_value
 from quorate.explore.evaluation_errors import Fault
@@ -17,6 +17,7 @@ from quorate.explore.interpreter import FailedStep, Interpreter, State, Taken
 from quorate.explore.replay import NotARun, place, trace_from_states
 from quorate.explore.search import End, Limits, Watch, search
 from quorate.explore.witness import why_false
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.prove.lemma_suggestions import suggestions
 from quorate.prove.liveness.claim import claims
@@ -32,7 +33,7 @@ from quorate.source import SpecError
 from quorate.verdict import Clause, InductionFailure, Trace, show
 
 
-@dataclass(frozen=True)
+@frozen
 class Budget:
     """Seconds of work for shrinking one counterexample, exploring its instance, and suggesting lemmas."""
 
@@ -41,7 +42,7 @@ class Budget:
     suggest: float = 0.0
 
 
-@dataclass(frozen=True)
+@frozen
 class StateFact:
     """A fact about a state, as text. `general` has variables in place of elements."""
 
@@ -49,7 +50,7 @@ class StateFact:
     general: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Counterexample:
     """A counterexample that the interpreter confirmed. `after` is None if the goal fails in `before` itself."""
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass
 from itertools import chain, islice
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.control_paths import Path
 from quorate.prove.logic import terms as t
@@ -29,7 +29,7 @@ PathName = tuple[str, str]
 _FIRST = 3  # the number of quick attempts to use; the others are for obligations with many premises
 
 
-@dataclass(frozen=True)
+@frozen
 class Excluded:
     """Paths that are not enabled in any state that satisfies the invariants. `proved`: the cache has a proof of all
     invariants."""

@@ -6,10 +6,11 @@ Goals and facts are formulas over one symbolic state. This module does not call 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from functools import cached_property
 from typing import Literal
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Path, paths
@@ -32,7 +33,7 @@ from quorate.prove.transitions import (
 from quorate.source import Diagnostic, Span, SpecError
 
 
-@dataclass(frozen=True)
+@frozen
 class Obligation:
     """The claim that `goal` follows from `givens` and `hypotheses`.
 
@@ -61,7 +62,7 @@ class Obligation:
         return self.path.action if self.path else ""
 
 
-@dataclass(frozen=True)
+@frozen
 class ProofPlan:
     """All obligations of a spec, with the formulas and symbols that they are made of.
 

@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.load import reload
 from quorate.prove.liveness.plan import with_liveness
@@ -27,7 +28,7 @@ from quorate.source import Diagnostic, Span, SpecError
 from quorate.verdict import Assurance, ObligationResult, Place, ProofGraph, PropertyResult, Status, Verdict
 
 
-@dataclass(frozen=True)
+@frozen
 class ProofProgress:
     """The progress of a proof: the number of decided obligations, and the latest result, if there is a new one."""
 

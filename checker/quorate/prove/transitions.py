@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Literal
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
 from quorate.prove.logic import terms as t
@@ -30,7 +31,7 @@ ObligationKind = Literal[
 """The kinds in the second line belong to liveness properties."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Assumption:
     """A formula that may be assumed. `source`: the property that it comes from, or empty for axioms and guards.
 
@@ -43,7 +44,7 @@ class Assumption:
     source: str = ""
 
 
-@dataclass(frozen=True)
+@frozen
 class Condition:
     """A condition that must be proved for a path: an expression is defined, or a value is in range (of `owner`)."""
 
@@ -58,7 +59,7 @@ class Condition:
         return f"line {self.span.line} {'is defined' if self.kind == 'defined' else 'is in range'}"
 
 
-@dataclass(frozen=True)
+@frozen
 class Transition:
     """A path with constants for its parameters: its guards, and the state after it.
 

@@ -6,8 +6,8 @@ Contradictory premises would prove everything, so such a spec is reported instea
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 
+from quorate.frozen import frozen
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, further_scopes
 from quorate.prove.transitions import Assumption
@@ -15,7 +15,7 @@ from quorate.prove.transitions import Assumption
 _SECONDS = 10.0
 
 
-@dataclass(frozen=True)
+@frozen
 class Vacuity:
     """The result of checking whether a proof is vacuous.
 

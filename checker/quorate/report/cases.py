@@ -7,9 +7,10 @@ that is not a success has at least one case that is not a success.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Literal
 
+from quorate.frozen import frozen
 from quorate.report import proof
 from quorate.report.exploration import headline, render_result
 from quorate.report.results import PLAIN, Result
@@ -22,7 +23,7 @@ NOT_DECIDED = "not decided"
 """The type of cases that are undecided because the search ended with the violation of another property."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Case:
     """One test case: a property, an expectation, or the result as a whole. `answer` is empty for success."""
 

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 
+from quorate.frozen import frozen
 from quorate.report.text_style import printable
 from quorate.report.trace_text import message
 from quorate.verdict import BagValue, Clause, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, show
@@ -37,7 +38,7 @@ _STUB = 0.36  # the length of the arrow of a message that never arrives
 Fate: TypeAlias = Literal["received", "again", "lost", "next", "waiting", "open"]
 
 
-@dataclass(frozen=True)
+@frozen
 class Journey:
     """The path of a message from the row in which it was sent (0: before the run) to the row in which it ended.
 
@@ -54,7 +55,7 @@ class Journey:
     fate: Fate
 
 
-@dataclass(frozen=True)
+@frozen
 class Lane:
     """One lane: the name of its node, the role or parameter of that name, its position, and whether it has no event."""
 
@@ -64,7 +65,7 @@ class Lane:
     quiet: bool
 
 
-@dataclass(frozen=True)
+@frozen
 class Mark:
     """An event on a lane, by the kind of its step. `note` has the witnesses of the failing clause."""
 
@@ -73,7 +74,7 @@ class Mark:
     note: str = ""
 
 
-@dataclass(frozen=True)
+@frozen
 class Strand:
     """The segment of a message's path in one slice, from one point to another."""
 
@@ -88,7 +89,7 @@ class Strand:
     journey: int
 
 
-@dataclass(frozen=True)
+@frozen
 class DiagramRow:
     """The drawing beside one row. `broken` has the positions of lanes that a crash interrupts."""
 
@@ -97,7 +98,7 @@ class DiagramRow:
     broken: frozenset[float] = frozenset()
 
 
-@dataclass(frozen=True)
+@frozen
 class Diagram:
     """The complete diagram: lanes, a slice for each row, nodes without a lane, and the colour of each message kind."""
 

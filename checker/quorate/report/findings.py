@@ -6,10 +6,10 @@ SARIF files, annotations and code-quality reports are lists of findings. A resul
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
 from hashlib import blake2b
 from typing import Literal, TypeVar
 
+from quorate.frozen import frozen
 from quorate.report import proof
 from quorate.report.exploration import headline, render_result
 from quorate.report.results import PLAIN, Report, Result
@@ -20,7 +20,7 @@ Level = Literal["error", "warning", "note"]
 _T = TypeVar("_T")
 
 
-@dataclass(frozen=True)
+@frozen
 class Rule:
     """A kind of finding: its name, which never changes, and one sentence about it."""
 
@@ -79,7 +79,7 @@ _BY_OUTCOME = {
 """The rules for results as a whole. Other outcomes are not findings."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Finding:
     """One finding.
 

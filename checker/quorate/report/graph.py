@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
-from dataclasses import dataclass
 
+from quorate.frozen import frozen
 from quorate.report.diagram import COLORS
 from quorate.report.graph_layout import Point, layout
 from quorate.report.html import render
@@ -24,7 +24,7 @@ _FEW = 60
 _PALETTE = ("#1f6fc4", "#b3541e", "#2e7d4f", "#8a3fa8", "#a8326b", "#00757d", "#6d6a1c", "#565b9c")
 
 
-@dataclass(frozen=True)
+@frozen
 class GraphNode:
     """One node: the common values of its states, and their number.
 
@@ -42,7 +42,7 @@ class GraphNode:
     inner: int
 
 
-@dataclass(frozen=True)
+@frozen
 class Arc:
     """The steps of one action, by its number, from one node to another. `violates` has the step properties violated."""
 
@@ -53,7 +53,7 @@ class Arc:
     violates: tuple[str, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Drawing:
     """Nodes in the order of their first states, arcs in the order of their first steps, actions, and variable names."""
 

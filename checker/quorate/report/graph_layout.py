@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from dataclasses import dataclass
+
+from quorate.frozen import frozen
 
 _ACROSS = 56  # pixels between neighbours
 _DOWN = 74  # pixels between layers
@@ -12,7 +13,7 @@ _WITHIN = 44  # pixels between the rows of one layer
 _SWEEPS = 4
 
 
-@dataclass(frozen=True)
+@frozen
 class Point:
     """A position in pixels from the upper left corner."""
 

@@ -11,11 +11,11 @@ import hashlib
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from quorate.frozen import frozen
 from quorate.report import exploration, proof
 from quorate.report.diagram import NOWHERE, Diagram, DiagramRow, diagram
 from quorate.report.results import Report, Result
@@ -47,7 +47,7 @@ if TYPE_CHECKING:
 _WIDE = Look(width=1_000_000)  # the browser wraps lines
 
 
-@dataclass(frozen=True)
+@frozen
 class StoryRow:
     """One step of a run: its number, the event, changes (variable, text) and sent messages (text, colour)."""
 
@@ -60,7 +60,7 @@ class StoryRow:
     color: int | None = None  # the colour of the received message
 
 
-@dataclass(frozen=True)
+@frozen
 class RelevantFact:
     """A variable that the failing clause mentions: its last value, and the step that assigned it (0: none)."""
 
@@ -70,7 +70,7 @@ class RelevantFact:
     variable: int
 
 
-@dataclass(frozen=True)
+@frozen
 class Summary:
     """A summary of one verdict: its subject, its sentence, and the status of each property."""
 
@@ -80,7 +80,7 @@ class Summary:
     properties: tuple[tuple[str, str, str, str], ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class _Run:
     """A run and its texts, before it is drawn.
 
@@ -102,7 +102,7 @@ class _Run:
     given: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class RunSection:
     """One run with everything that the page shows about it.
 

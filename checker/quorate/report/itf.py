@@ -11,10 +11,10 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
 from hashlib import blake2b
 from typing import Any, assert_never
 
+from quorate.frozen import frozen
 from quorate.report.json import JsonObject
 from quorate.report.results import Report, Result
 from quorate.report.trace_text import event
@@ -40,7 +40,7 @@ _LONGEST_NAME = 200  # most systems allow 255 bytes
 _ENDS = {"from": "sender", "to": "receiver"}
 
 
-@dataclass(frozen=True)
+@frozen
 class ExportedTrace:
     """A trace and the property that it is `about`, as a violation, a witness, or a counterexample to induction."""
 

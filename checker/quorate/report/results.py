@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterable
-from dataclasses import dataclass
 from typing import Literal
 
+from quorate.frozen import frozen
 from quorate.report.text_style import Look
 from quorate.source import Diagnostic
 from quorate.verdict import Outcome, Place, PropertyResult, Verdict
@@ -18,7 +18,7 @@ PLAIN = Look(100)
 """The style of text in files: no colours."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Result:
     """The result for one instance, one proof, or one file with errors.
 
@@ -55,7 +55,7 @@ class Result:
         return violation.name not in self.known
 
 
-@dataclass(frozen=True)
+@frozen
 class Report:
     """All results of one command in order, and warnings about its files.
 

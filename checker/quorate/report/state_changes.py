@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-
+from quorate.frozen import frozen
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, show
 
 SHORT = 28
 """A value of at most this number of characters is shown in full instead of as a difference."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Change:
     """One change: its path within the variable (`[n2]`, `.term`), and its text (`[] → [(1, x)]`)."""
 

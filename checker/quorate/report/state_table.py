@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass
 
+from quorate.frozen import frozen
 from quorate.report.diagram import messages
 from quorate.report.state_changes import brief
 from quorate.report.text_style import printable
@@ -18,7 +18,7 @@ from quorate.verdict import MapValue, ShownValue, Trace, Variable, show
 _MANY = 6  # if there are more nodes than this and than variables, each node has a row
 
 
-@dataclass(frozen=True)
+@frozen
 class Head:
     """The heading of a row or column, and the number of its variable if it has one."""
 
@@ -26,7 +26,7 @@ class Head:
     variable: int | None = None
 
 
-@dataclass(frozen=True)
+@frozen
 class TableCell:
     """One cell of a table: a variable, by its number, or one entry of it."""
 
@@ -47,13 +47,13 @@ class TableCell:
         return printable(brief(value))
 
 
-@dataclass(frozen=True)
+@frozen
 class TableRow:
     head: Head
     cells: tuple[TableCell, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Table:
     """Rows and columns of cells. A table of plain variables has no column heads."""
 

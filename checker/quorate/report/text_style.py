@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
 from typing import Literal, TypeAlias
 
+from quorate.frozen import frozen
 from quorate.source import printable as printable
 
 Tone: TypeAlias = Literal["plain", "strong", "good", "bad", "warn", "soft", "name"]
@@ -19,7 +19,7 @@ Cell: TypeAlias = tuple[str, Tone]
 _ESCAPES: dict[Tone, str] = {"strong": "1", "good": "32;1", "bad": "31;1", "warn": "33", "soft": "2", "name": "36"}
 
 
-@dataclass(frozen=True)
+@frozen
 class Look:
     """The capabilities of the output: `width` in characters, colours, and characters beyond ASCII."""
 

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 
+from quorate.frozen import frozen
 from quorate.report.state_changes import brief, changes
 from quorate.report.text_style import Look, count, flow, printable, wrap
 from quorate.verdict import MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
 
 
-@dataclass(frozen=True)
+@frozen
 class View:
     """The parts of a trace to show: complete states or only changes, and which variables (by short or full name)."""
 
@@ -35,7 +35,7 @@ class View:
         return variable.ghost and re.search(rf"\b{re.escape(variable.short_name)}\b", mentioned) is not None
 
 
-@dataclass(frozen=True)
+@frozen
 class _Row:
     """One step before layout: number or range, event, changes, messages sent, and the state after it."""
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import NamedTuple
 
 from quorate.conform.events import Json, TraceLine
+from quorate.frozen import frozen
 from quorate.source import SpecError
 
 _MODES = {
@@ -46,7 +46,7 @@ class EtcdState(NamedTuple):
         return {**self._asdict(), "members": list(self.members)}
 
 
-@dataclass(frozen=True)
+@frozen
 class Message:
     """A message with the names of the spec. A request for votes has no receiver there."""
 
@@ -65,7 +65,7 @@ class Message:
         return {"id": self.id, "type": self.type, "from": self.sender, "to": self.receiver, "fields": self.fields}
 
 
-@dataclass(frozen=True)
+@frozen
 class Record:
     """One line. `change` is the proposal of a `ChangeConf`, and `members` the result of an `ApplyConfChange`."""
 
@@ -156,7 +156,7 @@ def _change(proposal: _Object) -> tuple[str, bool]:
     return change.get("nid", str), action == "AddNewServer"
 
 
-@dataclass(frozen=True)
+@frozen
 class _Object:
     """A JSON object whose members are checked when they are read."""
 

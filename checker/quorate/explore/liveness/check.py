@@ -19,12 +19,13 @@ from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns, FoundRun, OutOfBudget, Question, Undefined
 from quorate.explore.liveness.replay import Violation, loop_of
 from quorate.explore.replay import place, text, trace_from_states
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.specialise import for_instance
 from quorate.verdict import Clause, Cut, PropertyResult, Status
 
 
-@dataclass(frozen=True)
+@frozen
 class LivenessResults:
     """The results in order of declaration. `vacuous` has clauses whose premise is never true. If a limit was reached,
     `cut` is the limit, and some results are unknown. `notes` are additional sentences."""

@@ -6,8 +6,10 @@ States, actions and fairness groups are numbers here. A run can also stop: then 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import NamedTuple
+
+from quorate.frozen import frozen
 
 
 class GraphStep(NamedTuple):
@@ -18,7 +20,7 @@ class GraphStep(NamedTuple):
     group: int | None
 
 
-@dataclass(frozen=True)
+@frozen
 class FairGraph:
     """For each state, its steps to other states, and the groups enabled in it. `strong` has the strongly fair groups.
 

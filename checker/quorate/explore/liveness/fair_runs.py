@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Collection, Iterable
-from dataclasses import dataclass
 
 from quorate.explore.liveness.fair_graph import FairGraph, GraphStep, fair_components
+from quorate.frozen import frozen
 
 
-@dataclass(frozen=True)
+@frozen
 class Wanted:
     """The runs to look for: from some state on that satisfies `begin`, `during` is always true. From some point on,
     `finally_` is true too, and no action in `excluded` is taken."""
@@ -20,7 +20,7 @@ class Wanted:
     excluded: frozenset[int] = frozenset()
 
 
-@dataclass(frozen=True)
+@frozen
 class Run:
     """A run. Its last state is equal to `states[loop_from]`, and the states from there on repeat forever.
 

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 from typing import NamedTuple, TypeAlias
 
 from quorate.explore.domains import Value
 from quorate.explore.evaluation_errors import Fault
 from quorate.explore.interpreter import CutStep, FailedStep, Interpreter, State, Taken
+from quorate.frozen import frozen
 
 Group: TypeAlias = tuple[int, tuple[Value, ...]]
 """A fairness group: the number of an action, and the values of its parameters. Where a bound disables the step before
@@ -22,7 +22,7 @@ class FairStep(NamedTuple):
     group: Group | None
 
 
-@dataclass(frozen=True)
+@frozen
 class Enabled:
     """The steps from a state that change it, and the fairness groups that only a bound of the instance disables."""
 

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import Protocol
 
 from quorate.explore.closures import Env
 from quorate.explore.evaluation_errors import Fault
 from quorate.explore.interpreter import State
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.verdict import Cut
 
 
-@dataclass(frozen=True)
+@frozen
 class Question:
     """Fair runs that satisfy the assumptions of a property. With a `clause`, only those that violate it.
 
@@ -24,7 +24,7 @@ class Question:
     within_bounds: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class FoundRun:
     """A run, with the values of the names that the clause binds. `loop_from` is as in `Trace`."""
 

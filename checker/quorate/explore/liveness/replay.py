@@ -6,15 +6,15 @@ It does not use the state graph in which the run was found.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
 from itertools import pairwise
 
 from quorate.explore.interpreter import State
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.explore.replay import NotARun
+from quorate.frozen import frozen
 
 
-@dataclass(frozen=True)
+@frozen
 class Violation:
     """The runs that violate a property: `premise` is true in some state (None: in the first), and `goal` is false from
     there on. In the loop, `assumed` is true and no action in `excluded` is taken."""
@@ -25,7 +25,7 @@ class Violation:
     excluded: frozenset[int]
 
 
-@dataclass(frozen=True)
+@frozen
 class Loop:
     """The states that a run repeats forever, the first one again at the end, with the steps enabled in each."""
 

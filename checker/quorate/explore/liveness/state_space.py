@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 
 from quorate.explore.evaluation_errors import Fault
 from quorate.explore.interpreter import State
@@ -13,11 +12,12 @@ from quorate.explore.liveness.fair_runs import Wanted, shortest
 from quorate.explore.liveness.fair_steps import FairSteps, Group
 from quorate.explore.liveness.questions import OutOfBudget, Undefined
 from quorate.explore.search import Progress, memory_used
+from quorate.frozen import frozen
 
 _EVERY = 256  # states between two checks of the limits
 
 
-@dataclass(frozen=True)
+@frozen
 class SearchBudget:
     """Limits: `end` is a time of `time.monotonic`, `memory` a number of bytes."""
 
@@ -32,7 +32,7 @@ class SearchBudget:
             raise OutOfBudget("memory")
 
 
-@dataclass(frozen=True)
+@frozen
 class StateSpace:
     """All reachable states, in breadth-first order.
 

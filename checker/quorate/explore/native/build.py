@@ -17,13 +17,13 @@ import sys
 import tempfile
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
 from functools import cache
 from importlib import metadata
 from pathlib import Path
 
 from quorate import processes
 from quorate.cache_directory import directory
+from quorate.frozen import frozen
 
 HERE = Path(__file__).parent
 RUNTIME = "runtime.c"
@@ -37,7 +37,7 @@ class BuildError(Exception):
     """The compiler is missing or reported an error. The message is one sentence."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Compiler:
     """The command of a C compiler, and a text that identifies the compiler and its version."""
 
@@ -80,7 +80,7 @@ def _version(command: tuple[str, ...]) -> str | None:
     return " ".join(command) + "\n" + run.stdout if run.returncode == 0 else None
 
 
-@dataclass(frozen=True)
+@frozen
 class Work:
     """A program to compile: its C text, the macros to define, and the optimisation level, such as `-O2`.
 

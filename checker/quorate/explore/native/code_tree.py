@@ -14,6 +14,8 @@ from functools import cache, reduce
 from operator import is_
 from typing import Any, TypeAlias, TypeVar
 
+from quorate.frozen import frozen
+
 BOOL, WORD, SIGNED, ROW = "bool", "uint64_t", "int64_t", "const uint64_t *"
 """C types of values: a condition, a code, an integer, and a row (a value of more than 62 bits, passed as the position
 of its first bit)."""
@@ -57,13 +59,13 @@ class Name(Node):
     type: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Constant(Node):
     value: int
     type: str = WORD
 
 
-@dataclass(frozen=True)
+@frozen
 class Table(Node):
     """A constant row of `width` bits, given as a number."""
 
@@ -72,14 +74,14 @@ class Table(Node):
     width: int
 
 
-@dataclass(frozen=True)
+@frozen
 class Bound(Node):
     """The index of a bound of the instance."""
 
     name: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Operation(Node):
     """A C operator, a cast (the name of a type), or a function of runtime.h or values.h."""
 
@@ -87,7 +89,7 @@ class Operation(Node):
     operands: tuple[Term, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Bits(Node):
     """The bits [at, at + width) of a row, a state or a word, at most 64."""
 
@@ -96,7 +98,7 @@ class Bits(Node):
     width: int
 
 
-@dataclass(frozen=True)
+@frozen
 class Part(Node):
     """The row that begins at bit `at` of another row or a state."""
 
@@ -104,7 +106,7 @@ class Part(Node):
     at: Term
 
 
-@dataclass(frozen=True)
+@frozen
 class Select(Node):
     """One of two words, depending on a condition. The other word is not evaluated."""
 
@@ -113,7 +115,7 @@ class Select(Node):
     otherwise: Term
 
 
-@dataclass(frozen=True)
+@frozen
 class Exists(Node):
     """Whether the condition holds for some value of the name. `every`: do not stop at the first such value."""
 
@@ -123,7 +125,7 @@ class Exists(Node):
     every: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class Filter(Node):
     """The numbers for which the condition holds, as a bit mask."""
 
@@ -132,7 +134,7 @@ class Filter(Node):
     condition: Term
 
 
-@dataclass(frozen=True)
+@frozen
 class Block(Node):
     """A value that is computed after some statements."""
 
@@ -140,7 +142,7 @@ class Block(Node):
     value: Term
 
 
-@dataclass(frozen=True)
+@frozen
 class Kept(Node):
     """A costly value. It is computed once, and read by its name wherever the name is visible.
 
@@ -161,7 +163,7 @@ Operand: TypeAlias = "Node | int"
 # --- sources of loops -------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Range(Node):
     """The numbers from `start` to `end`, exclusive."""
 
@@ -169,7 +171,7 @@ class Range(Node):
     end: Term
 
 
-@dataclass(frozen=True)
+@frozen
 class Members(Node):
     """The positions of the bits that are set, in a word or in a row of `width` bits."""
 
@@ -182,7 +184,7 @@ Source: TypeAlias = Range | Members
 # --- statements -------------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Let(Node):
     """Definition of a constant."""
 
@@ -190,7 +192,7 @@ class Let(Node):
     value: Term
 
 
-@dataclass(frozen=True)
+@frozen
 class Declare(Node):
     """Declaration of a variable with the initial value `start`: a word, or a row of `width` bits."""
 
@@ -199,7 +201,7 @@ class Declare(Node):
     width: int = 0
 
 
-@dataclass(frozen=True)
+@frozen
 class Next(Node):
     """Declaration of a state as a copy of another state or of a row."""
 
@@ -207,13 +209,13 @@ class Next(Node):
     start: Term
 
 
-@dataclass(frozen=True)
+@frozen
 class Assign(Node):
     name: Name
     value: Term
 
 
-@dataclass(frozen=True)
+@frozen
 class Put(Node):
     """Replacement of the bits [at, at + width) of a variable or a state. `blank`: these bits are zero before."""
 
@@ -224,40 +226,40 @@ class Put(Node):
     blank: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class Do(Node):
     """Call of a function for its side effects."""
 
     call: Term
 
 
-@dataclass(frozen=True)
+@frozen
 class When(Node):
     condition: Term
     then: Body
     otherwise: Body = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class Loop(Node):
     name: Name
     source: Source
     body: Body
 
 
-@dataclass(frozen=True)
+@frozen
 class Attempt(Node):
     """Statements that `Leave` can exit."""
 
     body: Body
 
 
-@dataclass(frozen=True)
+@frozen
 class Leave(Node):
     """Jump to the end of the innermost `Attempt`, or to the end of the function if there is none."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Return(Node):
     value: Term
 
@@ -266,7 +268,7 @@ Statement: TypeAlias = Let | Declare | Next | Assign | Put | Do | When | Loop | 
 Body: TypeAlias = tuple[Statement, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Function:
     """A C function. `name` is used unchanged. `comment` names the part of the spec that the function implements."""
 

@@ -32,6 +32,7 @@ from quorate.explore.native.program import Program, generate
 from quorate.explore.native.shapes import Unsupported, bits
 from quorate.explore.problem import Goal, Options, Problem
 from quorate.explore.search import Progress
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.verdict import Cut
@@ -49,7 +50,7 @@ _CUTS: dict[SearchEnd, Cut] = {
 }
 
 
-@dataclass(frozen=True)
+@frozen
 class _Choice:
     """A clause for one choice of its names, with the bits of its goals. `premise` also includes the domains of the
     names, and `assumed` the assumptions of the property."""

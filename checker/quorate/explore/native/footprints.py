@@ -7,7 +7,6 @@ for them again (footprints.h).
 from __future__ import annotations
 
 from collections.abc import Iterable, Set
-from dataclasses import dataclass
 
 from quorate.explore.native import shapes as sh
 from quorate.explore.native.affected_properties import MOST_NODES, SHARED_BIT, Touch
@@ -15,13 +14,14 @@ from quorate.explore.native.local_properties import SENDER
 from quorate.explore.native.lower.encoding import WORLD, Encoding
 from quorate.explore.native.lower.values import stride
 from quorate.explore.native.state_packing import Field
+from quorate.frozen import frozen
 from quorate.language import types as ty
 
 WORDS_PER_GOAL = 4
 """To look up the footprint in a state of this many words takes about as long as to evaluate a simple property."""
 
 
-@dataclass(frozen=True)
+@frozen
 class GoalFootprint:
     """Goals, as bits, with masks of the bits that they read: for all nodes, then for each node if they are local."""
 

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from quorate.explore.domains import Value
 from quorate.explore.native.lower.encoding import Encoding
 from quorate.explore.native.shapes import Finite, Shape, parts
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 
@@ -21,7 +22,7 @@ MOST_SORTS, MOST_ELEMENTS, MOST_LISTED = 8, 16, 7
 allowed."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Permuted:
     """A sort whose elements can be permuted. `rows`: the allowed permutations, or None for all.
 

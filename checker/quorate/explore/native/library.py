@@ -8,9 +8,10 @@ from __future__ import annotations
 import ctypes
 import threading
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from enum import IntEnum
 from typing import TypeVar
+
+from quorate.frozen import frozen
 
 CONTRACT = 2
 
@@ -82,7 +83,7 @@ class _Shape(ctypes.Structure):
     )
 
 
-@dataclass(frozen=True)
+@frozen
 class Settings:
     """The limits of a search, see `Options` in runtime.h. `stop_on`: whether each finding ends the search."""
 
@@ -94,7 +95,7 @@ class Settings:
     slots: int = 0
 
 
-@dataclass(frozen=True)
+@frozen
 class Counts:
     """The current counts of a search, or the final ones."""
 
@@ -273,7 +274,7 @@ class _Question(ctypes.Structure):
     )
 
 
-@dataclass(frozen=True)
+@frozen
 class NativeQuestion:
     """A kind of run, as `FairQuestion` in fairness.h. Sets of goals are given as bits."""
 

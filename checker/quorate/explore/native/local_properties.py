@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from quorate.explore.problem import Goal
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
@@ -21,7 +22,7 @@ SENDER = "from"
 """The field of a message with the node that sent it."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Local:
     """A local property. For each clause, `nodes` has the binder of the node, and `conditions` the condition for it.
 

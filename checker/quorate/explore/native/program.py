@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from quorate.explore.native import code_tree as c
 from quorate.explore.native.affected_properties import NODE_AT, SHARED_BIT, Touch
@@ -30,6 +30,7 @@ from quorate.explore.native.print_c import program_text
 from quorate.explore.native.shapes import Unsupported, bits
 from quorate.explore.native.state_packing import Layout
 from quorate.explore.problem import Problem
+from quorate.frozen import frozen
 
 MOST_BOUNDS = 64
 """The limit in runtime.h."""
@@ -38,7 +39,7 @@ TOUCHED = c.Name("touched", c.WORD)
 """A parameter: one bit for each goal that a step may affect."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Program:
     """C source text, with the layout of its states, the names of its bounds, the sorts that it permutes, and the
     capacity of its lists."""

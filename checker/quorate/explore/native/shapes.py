@@ -11,11 +11,12 @@ bit masks over the codes of their items. Sequences have their length in the high
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cached_property
 from typing import TypeAlias, assert_never, cast
 
 from quorate.explore.domains import Domains
+from quorate.frozen import frozen
 from quorate.language import types as ty
 
 MOST_CODES = 1 << 62
@@ -41,12 +42,12 @@ class Sized:
         return _row_bits(cast(Shape, self)) if self.codes is None else max(0, self.codes - 1).bit_length()
 
 
-@dataclass(frozen=True)
+@frozen
 class Nothing(Sized):
     """The shape without values, for the items of an empty collection and the content of `none`."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Finite(Sized):
     """Elements that are numbered from 0: booleans, sorts, orders, enumerators, members of a quorum family."""
 
@@ -54,7 +55,7 @@ class Finite(Sized):
     size: int
 
 
-@dataclass(frozen=True)
+@frozen
 class Integer(Sized):
     """Integers from `low` to `high`. A C variable contains the integer, a row or state its distance from `low`."""
 
@@ -66,12 +67,12 @@ class Integer(Sized):
             raise Unsupported("an integer may need more than 62 bits")
 
 
-@dataclass(frozen=True)
+@frozen
 class Optional(Sized):
     item: Shape
 
 
-@dataclass(frozen=True)
+@frozen
 class Tuple(Sized):
     """A record or message: its fields by name, in order."""
 
@@ -83,7 +84,7 @@ class Tuple(Sized):
         return [field for field, _ in self.fields].index(name)
 
 
-@dataclass(frozen=True)
+@frozen
 class Mapping(Sized):
     """A total map: the values of all keys, in order of their codes."""
 
@@ -91,7 +92,7 @@ class Mapping(Sized):
     value: Shape
 
 
-@dataclass(frozen=True)
+@frozen
 class Collection(Sized):
     """A set. If `room` is None, it has one bit for each code of an item, else it is a sorted list of at most `room`
     items."""
@@ -100,7 +101,7 @@ class Collection(Sized):
     room: int | None
 
 
-@dataclass(frozen=True)
+@frozen
 class Sequence(Sized):
     """A sequence of at most `longest` items whose positions are values of `index`."""
 
@@ -109,7 +110,7 @@ class Sequence(Sized):
     longest: int
 
 
-@dataclass(frozen=True)
+@frozen
 class Multiset(Sized):
     """A bag: a sorted list in which items can be repeated."""
 
@@ -117,7 +118,7 @@ class Multiset(Sized):
     room: int
 
 
-@dataclass(frozen=True)
+@frozen
 class Line(Sized):
     """A queue of messages of several kinds. The head comes first."""
 
@@ -129,7 +130,7 @@ class Line(Sized):
         return Tagged(self.kinds)
 
 
-@dataclass(frozen=True)
+@frozen
 class Tagged(Sized):
     """A message of one of several kinds. The low bits are the message, and the high bits the index of its kind."""
 
@@ -275,7 +276,7 @@ def is_dense(shape: Shape) -> bool:
 # --- from types -------------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Shapes:
     """The shapes of types. `room`: the capacity of lists."""
 

@@ -7,16 +7,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from collections.abc import Mapping as Dictionary
-from dataclasses import dataclass
 from functools import cached_property
 from typing import assert_never
 
 from quorate.explore.domains import Value
 from quorate.explore.native import shapes as sh
+from quorate.frozen import frozen
 from quorate.language import types as ty
 
 
-@dataclass(frozen=True)
+@frozen
 class Field:
     """A variable, or the index of the world: its shape, and its first bit in the state."""
 
@@ -25,7 +25,7 @@ class Field:
     at: int
 
 
-@dataclass(frozen=True)
+@frozen
 class Layout:
     """The fields of a state in order of declaration."""
 

@@ -5,9 +5,10 @@ An assignment to a part is translated to an assignment of the whole variable, wi
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import NoReturn
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import name_resolution
@@ -19,7 +20,7 @@ from quorate.language.syntax import tree as s
 from quorate.source import Span
 
 
-@dataclass(frozen=True)
+@frozen
 class AssignmentTarget:
     """A variable or a part of it, with its type and current value.
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import NoReturn
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import operators
@@ -145,7 +146,7 @@ def extremum(ex: Expressions, tree: s.Extremum, scope: Scope) -> ir.Expr:
 # --- built-in functions -----------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Use:
     """A call of a built-in function."""
 

@@ -6,8 +6,7 @@ receive its messages. Variables are created on demand, by handlers and by formul
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
@@ -16,7 +15,7 @@ from quorate.language.syntax import tree as s
 from quorate.source import Span
 
 
-@dataclass(frozen=True)
+@frozen
 class Links:
     """The links of one file. They have no state if the file declares no partitions or link faults."""
 

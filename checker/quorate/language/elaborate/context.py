@@ -11,6 +11,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, fields, replace
 from typing import Literal, NoReturn, TypeVar
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.name_uses import Alternatives, NameUses
@@ -160,7 +161,7 @@ class Reads:
                 setattr(self, part.name, Access(at, access.origin))
 
 
-@dataclass(frozen=True)
+@frozen
 class Access:
     """An access to state: its position in the body, and its origin, which may be in a definition that the body uses."""
 
@@ -172,20 +173,20 @@ class Access:
         return () if self.at == self.origin else (("the state is read here", self.origin),)
 
 
-@dataclass(frozen=True)
+@frozen
 class EnumValue:
     type: t.Enum
     position: int
     span: Span
 
 
-@dataclass(frozen=True)
+@frozen
 class TypeName:
     type: t.Type
     span: Span
 
 
-@dataclass(frozen=True)
+@frozen
 class Broken:
     """A name whose declaration has an error. Its uses are not reported."""
 
@@ -340,7 +341,7 @@ RESERVED = BINARY | PREFIX | CONDITIONAL | VALUES | TYPES | words("old let pick 
 COUNTERS = ("crashes", "timeouts", "partitions")
 
 
-@dataclass(frozen=True)
+@frozen
 class BoundName:
     """The value of a bound name, or None if its elaboration failed."""
 
@@ -348,7 +349,7 @@ class BoundName:
     span: Span
 
 
-@dataclass(frozen=True)
+@frozen
 class Scope:
     """The bound names at one point of a body, and the accesses of the body to state.
 

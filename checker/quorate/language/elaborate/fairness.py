@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.elaborate.context import Reads, Scope, Symbols
 from quorate.language.elaborate.expressions import Expressions
 from quorate.language.syntax import tree as s
 
 
-@dataclass(frozen=True)
+@frozen
 class StepFairness:
     """The fairness of the steps of one file."""
 

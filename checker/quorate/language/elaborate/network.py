@@ -8,9 +8,9 @@ messages in transit, each of which may be in transit more than once.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
 from typing import assert_never, cast
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
@@ -22,7 +22,7 @@ LinkCondition = Callable[[ir.Expr, ir.Expr], ir.Expr]
 """The condition that the channel from one node to another breaks."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Each:
     """The receivers of a broadcast: a binder for the receiver, and a condition on it."""
 

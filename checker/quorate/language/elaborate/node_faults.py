@@ -6,9 +6,9 @@ Generated actions have the same form as those that users write, so engines need 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
 from typing import Literal
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
@@ -51,7 +51,7 @@ def allowed(bodies: Bodies, fault: s.FaultItem | None, scope: Scope) -> ir.Expr 
     return condition
 
 
-@dataclass(frozen=True)
+@frozen
 class Failures:
     """Generates the fault actions of one file."""
 

@@ -7,9 +7,10 @@ Generated actions have the same form as those that users write, so engines need 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Literal
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
@@ -26,7 +27,7 @@ from quorate.source import Span
 Pair = tuple[NodeType, NodeType]
 
 
-@dataclass(frozen=True)
+@frozen
 class Partitions:
     """Generates the actions of one file in which links fail and recover."""
 

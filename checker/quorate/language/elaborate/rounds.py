@@ -7,8 +7,7 @@ are Byzantine. Messages of Byzantine nodes may or may not arrive.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
@@ -22,7 +21,7 @@ NEXT_ROUND = "next round"
 """The name of the action that ends a round."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Rounds:
     """Generates the state, guards and actions of rounds in one file. Without a synchronous network there are none."""
 

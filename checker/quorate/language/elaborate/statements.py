@@ -9,6 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import assert_never
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.elaborate import assignment_targets, messages
 from quorate.language.elaborate.binders import bind_all, poisoned, self_binder, unshadowed, value_parameters
@@ -36,7 +37,7 @@ class BodyProgress:
     effect: Span | None = None
 
 
-@dataclass(frozen=True)
+@frozen
 class BodyKind:
     """The kind of a body, ghost updates (`after`) or a step, and the progress on the current path."""
 

@@ -15,6 +15,7 @@ from os.path import normpath
 from pathlib import Path
 from typing import TypeAlias, cast
 
+from quorate.frozen import frozen
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.parser import parse, parse_head, read_source
 from quorate.source import SUFFIXES, Diagnostic, Source, Span, SpecError
@@ -201,7 +202,7 @@ AnyDeclaration: TypeAlias = s.Declaration | s.RoleDeclaration
 Key: TypeAlias = tuple[str, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class _Extension:
     """The `extends` clause of a file, and the paths of the file itself and all its bases."""
 

@@ -23,6 +23,7 @@ import lark
 from lark import Lark, Token, UnexpectedToken
 
 from quorate.cache_directory import directory
+from quorate.frozen import frozen
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.errors import Failure, explain
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, words
@@ -355,7 +356,7 @@ _RESERVED = BINARY | PREFIX | CONDITIONAL | words("elif where")
 _AFTER_OPERANDS = BINARY | words("not then else where by from to for of")
 
 
-@dataclass(frozen=True)
+@frozen
 class _Grammar:
     """The parser of `grammar.lark`, its terminals by their text, and their texts by terminal."""
 

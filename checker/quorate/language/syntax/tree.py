@@ -6,18 +6,19 @@ Every node has a span. The parser creates the tree and the elaborator reads it.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import Literal, TypeAlias
 
+from quorate.frozen import frozen
 from quorate.source import Source, Span
 
 
-@dataclass(frozen=True)
+@frozen
 class Tree:
     span: Span = field(compare=False, repr=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Word(Tree):
     """A name as written."""
 
@@ -27,14 +28,14 @@ class Word(Tree):
 # --- types ------------------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class NamedType(Tree):
     """`Ballot`, `Bool`, `Int`."""
 
     name: str
 
 
-@dataclass(frozen=True)
+@frozen
 class GenericType(Tree):
     """`Map[K, V]`, `Set[T]`, `Seq[I, T]`; any name and any number of arguments."""
 
@@ -42,14 +43,14 @@ class GenericType(Tree):
     arguments: tuple[TypeTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class OptionType(Tree):
     """`T?`"""
 
     item: TypeTree
 
 
-@dataclass(frozen=True)
+@frozen
 class RangeType(Tree):
     """`low..high`"""
 
@@ -62,19 +63,19 @@ TypeTree: TypeAlias = NamedType | GenericType | OptionType | RangeType
 # --- expressions ------------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Number(Tree):
     value: int
 
 
-@dataclass(frozen=True)
+@frozen
 class Name(Tree):
     """A bare name, also `none`, `zero`, `true`, `false`, `self`."""
 
     text: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Dot(Tree):
     """`operand.name`: a field, or `.next`, `.prev`, `.from`, `.to`."""
 
@@ -82,7 +83,7 @@ class Dot(Tree):
     name: Word
 
 
-@dataclass(frozen=True)
+@frozen
 class Apply(Tree):
     """`name(arguments)`: a definition, record constructor or built-in function."""
 
@@ -90,7 +91,7 @@ class Apply(Tree):
     arguments: tuple[ExprTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Method(Tree):
     """`operand.name(arguments)`: a role's definition at a node."""
 
@@ -99,7 +100,7 @@ class Method(Tree):
     arguments: tuple[ExprTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Subscript(Tree):
     """`operand[key]`"""
 
@@ -107,7 +108,7 @@ class Subscript(Tree):
     key: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class Slice(Tree):
     """`operand[..end]`: the prefix up to and including position `end`."""
 
@@ -115,7 +116,7 @@ class Slice(Tree):
     end: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class Unary(Tree):
     """`not x`, `-x`, `the x` (the value in an option)."""
 
@@ -123,7 +124,7 @@ class Unary(Tree):
     operand: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class BinaryOperation(Tree):
     """A binary operation. `operator` is one of `=>`, `<=>`, `+`, `-`, `*`, `union`, `intersect`, `minus`."""
 
@@ -132,7 +133,7 @@ class BinaryOperation(Tree):
     right: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class Connective(Tree):
     """A flat chain of `and` or of `or`, at least two items."""
 
@@ -140,7 +141,7 @@ class Connective(Tree):
     items: tuple[ExprTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Comparison(Tree):
     """`a < b <= c`: operands (at least two) and the operators between them.
 
@@ -151,7 +152,7 @@ class Comparison(Tree):
     operators: tuple[str, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Conditional(Tree):
     """`if condition then a else b`"""
 
@@ -160,7 +161,7 @@ class Conditional(Tree):
     otherwise: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class SentDomain(Tree):
     """`sent M` as a set: all messages of kind M sent so far; `flying M`: those in transit."""
 
@@ -171,7 +172,7 @@ class SentDomain(Tree):
 DomainTree: TypeAlias = "TypeTree | ExprTree"  # `in Ballot`, `in Set[Vote]`, `in 1..N`, `in q`, `in sent M`
 
 
-@dataclass(frozen=True)
+@frozen
 class Binding(Tree):
     """`a, b in domain`. A name as domain is a `Name`, for types and values alike; `low..high` is a RangeType."""
 
@@ -179,7 +180,7 @@ class Binding(Tree):
     domain: DomainTree
 
 
-@dataclass(frozen=True)
+@frozen
 class Quantifier(Tree):
     """`forall b in B, q in Q where w: body`"""
 
@@ -189,7 +190,7 @@ class Quantifier(Tree):
     body: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class SetFilter(Tree):
     """`{x in D | condition}`"""
 
@@ -197,7 +198,7 @@ class SetFilter(Tree):
     condition: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class SetImage(Tree):
     """`{item for x in D, y in E where condition}`"""
 
@@ -206,7 +207,7 @@ class SetImage(Tree):
     where: ExprTree | None
 
 
-@dataclass(frozen=True)
+@frozen
 class MapImage(Tree):
     """`[k in K -> value]`"""
 
@@ -214,21 +215,21 @@ class MapImage(Tree):
     value: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class SetDisplay(Tree):
     """`{a, b}`, `{}`"""
 
     items: tuple[ExprTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class SeqDisplay(Tree):
     """`[a, b]`, `[]`"""
 
     items: tuple[ExprTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Extremum(Tree):
     """`max x in D where w by key`. Without `by`, the elements themselves are compared."""
 
@@ -238,12 +239,12 @@ class Extremum(Tree):
     key: ExprTree | None
 
 
-@dataclass(frozen=True)
+@frozen
 class Wildcard(Tree):
     """`_` in a `sent` pattern."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Sent(Tree):
     """`sent M(a, _) from x to y`, or `flying M(a, _)`; `arguments` is None if there are no parentheses."""
 
@@ -263,7 +264,7 @@ ExprTree: TypeAlias = (
 # --- statements -------------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class FairStatement(Tree):
     """`fair`, `strongly fair` or `fair where e`, the first line of a step."""
 
@@ -271,18 +272,18 @@ class FairStatement(Tree):
     where: ExprTree | None
 
 
-@dataclass(frozen=True)
+@frozen
 class RequireStatement(Tree):
     condition: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class LetStatement(Tree):
     name: Word
     value: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class PickStatement(Tree):
     """`pick x in D where w`"""
 
@@ -290,7 +291,7 @@ class PickStatement(Tree):
     where: ExprTree | None
 
 
-@dataclass(frozen=True)
+@frozen
 class AssignStatement(Tree):
     """`target := value`; the target is a Name with Dots and Subscripts."""
 
@@ -298,7 +299,7 @@ class AssignStatement(Tree):
     value: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class SendStatement(Tree):
     """`send M(arguments) from x to y`, or `… to each p in D where w`."""
 
@@ -310,7 +311,7 @@ class SendStatement(Tree):
     where: ExprTree | None = None
 
 
-@dataclass(frozen=True)
+@frozen
 class IfStatement(Tree):
     """The branches `if` and `elif` with their bodies, and `else` (empty if missing)."""
 
@@ -318,7 +319,7 @@ class IfStatement(Tree):
     otherwise: tuple[StatementTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class CallStatement(Tree):
     """`procedure(arguments)`"""
 
@@ -326,7 +327,7 @@ class CallStatement(Tree):
     arguments: tuple[ExprTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class SkipStatement(Tree):
     """`skip`"""
 
@@ -339,7 +340,7 @@ StatementTree: TypeAlias = (
 # --- declarations -----------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+@frozen
 class Parameter(Tree):
     """`b: Ballot`, a field of a record or message."""
 
@@ -347,7 +348,7 @@ class Parameter(Tree):
     type: TypeTree
 
 
-@dataclass(frozen=True)
+@frozen
 class Extends(Tree):
     """`extends base, another`, or `extends base without proof`, which does not inherit lemmas and proofs."""
 
@@ -355,24 +356,24 @@ class Extends(Tree):
     with_proof: bool
 
 
-@dataclass(frozen=True)
+@frozen
 class SpecHead(Tree):
     name: Word
     extends: Extends | None
 
 
-@dataclass(frozen=True)
+@frozen
 class SortItem(Tree):
     name: Word
 
 
-@dataclass(frozen=True)
+@frozen
 class OrderItem(Tree):
     name: Word
     from_zero: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class QuorumItem(Tree):
     """`quorum Q of S meets P, R`; `meets` is empty if it is missing."""
 
@@ -381,7 +382,7 @@ class QuorumItem(Tree):
     meets: tuple[Word, ...] = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class EnumItem(Tree):
     """`enum Phase = idle, waiting`"""
 
@@ -389,13 +390,13 @@ class EnumItem(Tree):
     values: tuple[Word, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class RecordItem(Tree):
     name: Word
     fields: tuple[Parameter, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class MessageItem(Tree):
     """`message M(f: T) from R to S`; the parentheses are optional."""
 
@@ -405,20 +406,20 @@ class MessageItem(Tree):
     receiver: Word | None
 
 
-@dataclass(frozen=True)
+@frozen
 class NetworkItem(Tree):
     """`network lossy, reordering`"""
 
     flags: tuple[Word, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class ConstantItem(Tree):
     name: Word
     type: TypeTree
 
 
-@dataclass(frozen=True)
+@frozen
 class VariableItem(Tree):
     """`state`/`durable`/`volatile`/`ghost x: T = e`; `initial` is None for `= any`."""
 
@@ -428,7 +429,7 @@ class VariableItem(Tree):
     initial: ExprTree | None = None
 
 
-@dataclass(frozen=True)
+@frozen
 class ActionItem(Tree):
     kind: Literal["action", "timeout", "procedure"]
     name: Word
@@ -436,7 +437,7 @@ class ActionItem(Tree):
     body: tuple[StatementTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class HandlerItem(Tree):
     """`on M(m)`; `parameter` is None for `on M`."""
 
@@ -445,14 +446,14 @@ class HandlerItem(Tree):
     body: tuple[StatementTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class DefineItem(Tree):
     name: Word
     parameters: tuple[Binding, ...]
     body: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class FaultItem(Tree):
     """`fault stop where e`, a member of a role."""
 
@@ -460,7 +461,7 @@ class FaultItem(Tree):
     where: ExprTree | None
 
 
-@dataclass(frozen=True)
+@frozen
 class RoleItem(Tree):
     """The declaration of a role.
 
@@ -471,7 +472,7 @@ class RoleItem(Tree):
     members: tuple[RoleDeclaration | ReplaceItem, ...] = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class AfterItem(Tree):
     """`after action(p, q)`, `after Role.action(self_name, …)` or `after Role.on M(node, m)`: ghost updates.
 
@@ -485,7 +486,7 @@ class AfterItem(Tree):
     body: tuple[StatementTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class FairItem(Tree):
     """`fair Server.on Vote(s, m) where e`, the fairness of a step that is declared elsewhere.
 
@@ -498,7 +499,7 @@ class FairItem(Tree):
     where: ExprTree | None
 
 
-@dataclass(frozen=True)
+@frozen
 class PropertyItem(Tree):
     """A property with its clauses, one for each line. `name` is None for an unnamed `assume` or `terminal`."""
 
@@ -507,7 +508,7 @@ class PropertyItem(Tree):
     clauses: tuple[ExprTree, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class TemporalClause(Tree):
     """`forall bindings where conditions: premise leads to goal`. The other operators have no premise."""
 
@@ -518,27 +519,27 @@ class TemporalClause(Tree):
     conditions: tuple[ExprTree, ...] = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class AssumingLine(Tree):
     """`assuming condition`"""
 
     condition: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class AssumingNoLine(Tree):
     """`assuming no Server.crash`; `step` is as in `FairItem`."""
 
     step: tuple[Word, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class LivenessItem(Tree):
     name: Word
     lines: tuple[TemporalClause | AssumingLine | AssumingNoLine, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Choices(Tree):
     """`{x in D, y in E | condition}`, a set of pairs in a `decreases` line."""
 
@@ -546,21 +547,21 @@ class Choices(Tree):
     condition: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class DecreasesLine(Tree):
     """`decreases SET, SET`"""
 
     sets: tuple[ExprTree | Choices, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class WhileLine(Tree):
     """`while condition`"""
 
     condition: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class LeastLine(Tree):
     """`least m, n in SET by R(m, n)`"""
 
@@ -568,7 +569,7 @@ class LeastLine(Tree):
     order: ExprTree
 
 
-@dataclass(frozen=True)
+@frozen
 class ByStrongLine(Tree):
     """`by strong step(arguments) from property`"""
 
@@ -580,7 +581,7 @@ class ByStrongLine(Tree):
 RankingLine: TypeAlias = DecreasesLine | WhileLine | LeastLine | ByStrongLine
 
 
-@dataclass(frozen=True)
+@frozen
 class ProofItem(Tree):
     """`proof P from A, B`, or `proof P by Role.step from A, B`. `step` has the words of the step's name.
 
@@ -593,7 +594,7 @@ class ProofItem(Tree):
     ranking: tuple[RankingLine, ...] = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class MapEntry(Tree):
     """`n0 -> 1`"""
 
@@ -601,14 +602,14 @@ class MapEntry(Tree):
     value: ExprTree | MapDisplay
 
 
-@dataclass(frozen=True)
+@frozen
 class MapDisplay(Tree):
     """`[n0 -> 1, n1 -> 2]`, as the value of a constant"""
 
     entries: tuple[MapEntry, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Setting(Tree):
     """`Acceptor = 3`, `N = 3`. The right side is an expression; in `Quorum = majority` it is a Name."""
 
@@ -616,7 +617,7 @@ class Setting(Tree):
     value: ExprTree | MapDisplay
 
 
-@dataclass(frozen=True)
+@frozen
 class QuorumOfSize(Tree):
     """`Quorum = 2 of Acceptor`: all sets with this number of elements. Also for constants."""
 
@@ -625,7 +626,7 @@ class QuorumOfSize(Tree):
     of: Word
 
 
-@dataclass(frozen=True)
+@frozen
 class QuorumListed(Tree):
     """`Quorum = {a0, a1}, {a1, a2}`, where elements of an order are numbers; or one set as the value of a constant."""
 
@@ -633,7 +634,7 @@ class QuorumListed(Tree):
     members: tuple[tuple[Word, ...], ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class Limit(Tree):
     """`crashes <= 1`"""
 
@@ -641,7 +642,7 @@ class Limit(Tree):
     value: int
 
 
-@dataclass(frozen=True)
+@frozen
 class ExpectLine(Tree):
     """`expect states 3921`, `expect violated P after 12 steps`, `expect unreachable R`."""
 
@@ -650,25 +651,25 @@ class ExpectLine(Tree):
     number: int | None
 
 
-@dataclass(frozen=True)
+@frozen
 class CheckLine(Tree):
     """`check P, Q`: only these properties."""
 
     names: tuple[Word, ...]
 
 
-@dataclass(frozen=True)
+@frozen
 class AllowDeadlock(Tree):
     """`allow deadlock`"""
 
 
-@dataclass(frozen=True)
+@frozen
 class InstanceItem(Tree):
     name: Word
     lines: tuple[Setting | QuorumOfSize | QuorumListed | Limit | ExpectLine | CheckLine | AllowDeadlock, ...] = ()
 
 
-@dataclass(frozen=True)
+@frozen
 class ReplaceItem(Tree):
     """`replace DECLARATION`, which replaces the inherited declaration of the same name."""
 
@@ -683,7 +684,7 @@ Declaration: TypeAlias = (
 )  # fmt: skip
 
 
-@dataclass(frozen=True)
+@frozen
 class File:
     """A parsed file with its items in order. `broken` has the identifiers in the parts that could not be parsed.
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from quorate.explore.check import undefined
 from quorate.explore.evaluation_errors import Fault
@@ -17,6 +17,7 @@ from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.replay import NotARun, place, trace_from_states
 from quorate.explore.unchecked import with_unchecked_liveness
 from quorate.explore.witness import why_false
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.specialise import for_instance
 from quorate.prove.instance.unrolling import Unrolling
@@ -38,7 +39,7 @@ from quorate.verdict import (
 )
 
 
-@dataclass(frozen=True)
+@frozen
 class InductionClaim:
     """A claim to prove: a clause of a property, or without a clause, that all steps are defined.
 

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-
+from quorate.frozen import frozen
 from quorate.language import ir
 
 
-@dataclass(frozen=True)
+@frozen
 class Claim:
     """A liveness property with its only clause and its proof."""
 

@@ -6,7 +6,7 @@ This computes the sets and the helpful steps of concrete states, without the for
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cached_property
 
 from quorate.explore.closures import Env
@@ -15,6 +15,7 @@ from quorate.explore.domains import Value
 from quorate.explore.evaluation_errors import CutOff
 from quorate.explore.interpreter import Interpreter, State, Taken
 from quorate.explore.replay import place, text
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.control_paths import paths
@@ -29,7 +30,7 @@ Refutation = tuple[State | None, Clause]
 """The state after the step that violates an obligation, if it is about a step, and why it is violated."""
 
 
-@dataclass(frozen=True)
+@frozen
 class RankingInState:
     """The ranking of one property in concrete states. `names` has the values of the names that the property binds."""
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, paths
 from quorate.prove.liveness.ranking import FiniteSets
@@ -22,7 +23,7 @@ ProgressFormula = Callable[[Path, Environment, Environment], Term]
 """The formula stating that a step on a path makes progress, for the environments before and after it."""
 
 
-@dataclass(frozen=True)
+@frozen
 class FairAction:
     """A fair action, with its control paths. Ghost updates are left out: they do not influence whether it helps."""
 
@@ -43,7 +44,7 @@ def fair_step(spec: ir.Spec, action: ir.ActionDecl) -> FairAction | None:
     return FairAction(action, action.fairness, paths(spec, replace(action, history=())))
 
 
-@dataclass(frozen=True)
+@frozen
 class HelpfulSteps:
     """Conditions for steps to be helpful.
 

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from collections.abc import Set as AbstractSet
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.liveness.simplify import simplified
@@ -15,7 +16,7 @@ from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 from quorate.prove.logic.terms import Term
 
 
-@dataclass(frozen=True)
+@frozen
 class _Condition:
     """One of the conditions for an element to be in a set, and the variables that it reads."""
 
@@ -23,7 +24,7 @@ class _Condition:
     holds: Callable[[Environment], Term]
 
 
-@dataclass(frozen=True)
+@frozen
 class FiniteSets:
     """Formulas about sets of tuples. `writes` are the variables that a step changes: only these can differ after it."""
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 from itertools import islice
 from random import Random
 
@@ -12,6 +11,7 @@ from quorate.explore.domains import Value
 from quorate.explore.interpreter import Interpreter, State
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.explore.liveness.state_space import SearchBudget
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.prove.liveness.claim import Claim
@@ -21,7 +21,7 @@ Point = tuple[tuple[Value, ...], State]
 """The values of the names that the property binds, and a state."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Move:
     """A step between two points, which are given by their numbers. `arrives`: it reaches the goal."""
 
@@ -32,7 +32,7 @@ class Move:
     arrives: bool
 
 
-@dataclass(frozen=True)
+@frozen
 class Measured:
     """A set of a ranking: its text, its variables, and the moves in which it gains and loses elements."""
 

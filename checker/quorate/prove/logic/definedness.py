@@ -6,10 +6,11 @@ The conditions follow the order of evaluation, so a guard protects the expressio
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import reduce
 from typing import assert_never
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import Binder, Expr
@@ -42,7 +43,7 @@ def has_value(expr: Expr, env: Environment, e: SymbolicEvaluator) -> Term:
     return t.and_(course.defined, course.inside)
 
 
-@dataclass(frozen=True)
+@frozen
 class _Course:
     """The two conditions of an evaluation; see the functions `defined` and `inside`."""
 

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import TypeAlias, TypeVar, assert_never
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
@@ -46,7 +47,7 @@ class Environment:
         return Environment({**self.locals, uid: value}, self.state, self.before)
 
 
-@dataclass(frozen=True)
+@frozen
 class Witness:
     """Variables for a value that `definition` determines uniquely if the value exists, such as a greatest element."""
 

@@ -8,10 +8,11 @@ compares the interpreter's value or fault with the prover's formulas. The test f
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+
+from quorate.frozen import frozen
 
 
-@dataclass(frozen=True)
+@frozen
 class Meaning:
     """The meaning of one operation in the interpreter and in proofs.
 

@@ -6,16 +6,17 @@ The text is derived from the names of symbols. Symbols that are not part of the 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from quorate.explore.display import element
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
 from quorate.prove.solver.grounding import FiniteScope
 
 
-@dataclass(frozen=True)
+@frozen
 class FactWriter:
     """Writes facts as text. `general`: with variables (`acceptor_0`) in place of element names.
 

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
 
 from quorate.explore.domains import Domains, Value
 from quorate.explore.instance import Instance, World
 from quorate.explore.interpreter import State
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
@@ -98,7 +98,7 @@ class Structure:
         return literal in self.true if literal > 0 else -literal not in self.true
 
 
-@dataclass(frozen=True)
+@frozen
 class Decoder:
     """Converts values over terms to values of the interpreter, for one structure."""
 

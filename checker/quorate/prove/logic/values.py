@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import TypeAlias, assert_never
 
+from quorate.frozen import frozen
 from quorate.language import types as ty
 from quorate.language.ir import Expr, Spec
 from quorate.prove.logic import terms as t
@@ -62,7 +63,7 @@ class NotInLogic(Exception):
     """The prover does not support a construct. The message is a sentence."""
 
 
-@dataclass(frozen=True)
+@frozen
 class ValuePattern:
     """A pattern for values of a type: variables, and the value over them. Integer ranges are not taken into account."""
 

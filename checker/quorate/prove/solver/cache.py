@@ -8,18 +8,18 @@ from __future__ import annotations
 
 import json
 import os
-from dataclasses import dataclass
 from functools import cache
 from hashlib import blake2b
 from importlib.metadata import version
 from pathlib import Path
 
 from quorate.cache_directory import directory
+from quorate.frozen import frozen
 
 _MOST = 20_000  # entries kept; the oldest are removed first
 
 
-@dataclass(frozen=True)
+@frozen
 class Hint:
     """`hypotheses`: the facts that the query had. `used`: those in its unsat core. `proved`: the seal of its text."""
 

@@ -17,6 +17,7 @@ from itertools import chain
 from pathlib import Path
 from typing import Any, Literal, assert_never
 
+from quorate.frozen import frozen
 from quorate.language.syntax.parser import parse_head
 from quorate.prove.counterexample import Budget, failure
 from quorate.prove.logic.alternation import cycle
@@ -53,7 +54,7 @@ _LEAST = 0.02  # the least seconds that a query counts for, which limits the num
 _DOUBTFUL = 5.0  # seconds for an obligation that fails in a finite scope, but only in structures that are not states
 
 
-@dataclass(frozen=True)
+@frozen
 class ProofOptions:
     """Options of a proof. `timeout`: seconds of work for each obligation (see `budget`), independent of machine load.
 
@@ -74,7 +75,7 @@ class ProofOptions:
     profile: Profile = field(default_factory=Profile, repr=False, compare=False)
 
 
-@dataclass(frozen=True)
+@frozen
 class Discharged:
     """The result of one obligation.
 

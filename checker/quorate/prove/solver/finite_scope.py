@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Any
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
@@ -27,7 +28,7 @@ _MOST_LITERALS = 8
 _MOST_INSTANCES = 500_000  # of subformulas, which takes a few seconds
 
 
-@dataclass(frozen=True)
+@frozen
 class Core:
     """An unsat core: the positions of facts that contradict the negated goal, or each other.
 
@@ -39,7 +40,7 @@ class Core:
     seconds: float
 
 
-@dataclass(frozen=True)
+@frozen
 class FiniteModel:
     """A finite structure in which the facts hold and the goal does not, by the true variables of its symbols."""
 
@@ -48,7 +49,7 @@ class FiniteModel:
     seconds: float = 0.0
 
 
-@dataclass(frozen=True)
+@frozen
 class FiniteUnknown:
     reason: str
     seconds: float

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from math import prod
 
+from quorate.frozen import frozen
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
 
@@ -105,7 +106,7 @@ Cases = dict[int, int]  # for each element, the literal that the scalar equals i
 _Table = dict[tuple[int | None, ...], int | Cases]  # the results for one term, by the values of its free variables
 
 
-@dataclass(frozen=True)
+@frozen
 class FiniteScope:
     """The number of elements of each sort, and the integers that symbols can have."""
 

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
 from functools import partial
 
+from quorate.frozen import frozen
 from quorate.prove.solver.discharge import Discharged
 from quorate.prove.solver.smtlib import comment
 from quorate.prove.solver.threads import Threads
 from quorate.prove.solver.worker_pool import Child
 
 
-@dataclass(frozen=True)
+@frozen
 class Opinion:
     """The answer of cvc5 for an obligation: `unsat` agrees, `sat` contradicts, and anything else is undecided."""
 

@@ -15,12 +15,13 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Literal
 
+from quorate.frozen import frozen
 from quorate.prove.logic import normal_forms
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
 
 
-@dataclass(frozen=True)
+@frozen
 class Vocabulary:
     """The orders and enums of a spec; all other sorts are uninterpreted.
 
@@ -34,7 +35,7 @@ class Vocabulary:
     quorums: frozenset[str] = frozenset()
 
 
-@dataclass(frozen=True)
+@frozen
 class Style:
     """The form in which formulas are written for the solver.
 
@@ -51,7 +52,7 @@ class Style:
     thorough: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class Script:
     """Declarations and named assertions. They are unsatisfiable exactly if the obligation holds.
 
@@ -116,7 +117,7 @@ class Writer:
         return found
 
 
-@dataclass(frozen=True)
+@frozen
 class _Piece:
     """The contribution of one fact to a script: assertions, closed terms with their text, symbols and sorts."""
 

@@ -7,10 +7,11 @@ splits only weaken or instantiate the assumptions.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 from itertools import chain
 from typing import Any, Literal, get_args
 
+from quorate.frozen import frozen
 from quorate.prove.solver.budget import steps
 from quorate.prove.solver.smtlib import Style
 
@@ -28,7 +29,7 @@ Selection = Literal["own", "universal", "core", "wide", "scope", "siblings", "ki
 """
 
 
-@dataclass(frozen=True)
+@frozen
 class Strategy:
     """The style of the formulas, the selection of hypotheses, and the solver's settings."""
 
@@ -54,7 +55,7 @@ class Strategy:
         }
 
 
-@dataclass(frozen=True)
+@frozen
 class Query:
     """One query with a limit of `steps`.
 

@@ -15,8 +15,10 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import Any, get_args, get_origin, get_type_hints
 
+from quorate.frozen import frozen
 
-@dataclass(frozen=True)
+
+@frozen
 class StateFile:
     """The sorted states from `first` to `last` of one part. `depths`: the lowest and the highest of their levels."""
 
@@ -28,7 +30,7 @@ class StateFile:
     last: str
 
 
-@dataclass(frozen=True)
+@frozen
 class RowRange:
     """The rows of a file from `start` to before `end`."""
 
@@ -53,7 +55,7 @@ def sums(a: Iterable[int], b: Iterable[int]) -> tuple[int, ...]:
     return tuple(x + y for x, y in zip_longest(a, b, fillvalue=0))
 
 
-@dataclass(frozen=True)
+@frozen
 class StepTotals:
     """The result of expanding some states. It does not depend on the order in which totals are added."""
 
@@ -68,7 +70,7 @@ class StepTotals:
         return StepTotals(self.expanded + other.expanded, taken, bounds, tuple(least.values()))
 
 
-@dataclass(frozen=True)
+@frozen
 class OpenLevel:
     """Work on the frontier: the states that are `waiting`, and the successors and totals of the others."""
 
@@ -83,7 +85,7 @@ class OpenLevel:
 NOT_BEGUN = OpenLevel()
 
 
-@dataclass(frozen=True)
+@frozen
 class SearchIdentity:
     """All that the files of a search depend on: the digest of the engine, options, and the digest of the program."""
 
@@ -92,7 +94,7 @@ class SearchIdentity:
     program: str
 
 
-@dataclass(frozen=True)
+@frozen
 class Manifest:
     """A search whose `files` have the levels up to `depth`. The last of them is the frontier, and may be empty.
 

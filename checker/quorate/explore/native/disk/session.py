@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from contextlib import closing, suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from quorate.explore.native import engine as native
 from quorate.explore.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, digest, engine_digest, rows_of
@@ -18,11 +18,12 @@ from quorate.explore.native.library import Library, OutOfMemory, SearchEnd, in_t
 from quorate.explore.native.program import Program
 from quorate.explore.problem import Options, Problem, Storage
 from quorate.explore.search import Answer, End
+from quorate.frozen import frozen
 
 _EVERY = 0.25  # seconds between two reports of progress
 
 
-@dataclass(frozen=True)
+@frozen
 class _Task:
     """The arguments of a `Searcher`."""
 

@@ -10,7 +10,7 @@ import threading
 import time
 from collections.abc import Collection, Sequence
 from contextlib import closing, suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 
 from quorate.explore.native.build import BuildError, Work, build
@@ -21,6 +21,7 @@ from quorate.explore.native.disk.operations import DiskOperations, ShardControl,
 from quorate.explore.native.engine import PATIENCE, THOROUGH, libraries
 from quorate.explore.native.library import Library, OutOfMemory, Search, Settings
 from quorate.explore.search import End, memory_used
+from quorate.frozen import frozen
 
 SMALLEST_TABLE = 1 << 20
 BUFFERS, BUFFERS_OF_PART = 3 << 20, 300 << 10
@@ -29,7 +30,7 @@ BUFFERS, BUFFERS_OF_PART = 3 << 20, 300 << 10
 _SAMPLES = 16  # states for each range of a merge
 
 
-@dataclass(frozen=True)
+@frozen
 class ShardSettings:
     """`memory` and `space` are limits for the machine, which has `sharing` shards. `engine` is the digest that the
     shard's engine must have. `patience`: the seconds to wait for the lock."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import assert_never
 
 from quorate.explore.native import code_tree as c
@@ -16,6 +16,7 @@ from quorate.explore.native.lower.guards import Fork, fork, schedule, without_de
 from quorate.explore.native.lower.updates import assign
 from quorate.explore.native.lower.values import THE_WORKER, Lowered, fits, named
 from quorate.explore.native.shapes import Shape, Unsupported, codes, size
+from quorate.frozen import frozen
 from quorate.language import control_paths as cp
 from quorate.language import ir
 
@@ -86,7 +87,7 @@ def parameter_shapes(encoding: Encoding, action: ir.ActionDecl) -> list[Shape]:
     return [lower.names[binder.uid].shape for binder in action.parameters]
 
 
-@dataclass(frozen=True)
+@frozen
 class _Steps:
     """The steps of one action."""
 

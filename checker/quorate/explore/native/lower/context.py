@@ -4,17 +4,18 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from quorate.explore.native import code_tree as c
 from quorate.explore.native.lower.encoding import Encoding
 from quorate.explore.native.lower.values import Lowered, after, convert, fits, named
 from quorate.explore.native.shapes import Finite, Shape
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 
 
-@dataclass(frozen=True)
+@frozen
 class Escape:
     """The code to run when an operation is undefined, and when a bound of the instance disables the step."""
 
@@ -22,7 +23,7 @@ class Escape:
     cut: Callable[[str], c.Body]
 
 
-@dataclass(frozen=True)
+@frozen
 class Lowering(ABC):
     """Translates the expressions of one function to terms. They read `state` and, in `old(…)`, the state `old`.
 

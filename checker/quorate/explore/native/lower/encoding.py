@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from quorate.explore.domains import Domains, Value
 from quorate.explore.instance import Instance
@@ -13,6 +13,7 @@ from quorate.explore.native import shapes as sh
 from quorate.explore.native.lower.values import Lowered, lookup
 from quorate.explore.native.shapes import Sequence as SequenceShape
 from quorate.explore.native.state_packing import Layout, encode, lay_out
+from quorate.frozen import frozen
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 
@@ -20,7 +21,7 @@ WORLD = "world"
 """The field for the index of the world, which is an interpretation of the constants. No variable has this name."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Encoding:
     """An instance, and the representation of its values and states in C."""
 

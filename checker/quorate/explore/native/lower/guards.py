@@ -7,16 +7,17 @@ move before earlier items. So native code reports the same errors and bounds as 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import assert_never
 
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
 from quorate.language.traverse import free, substitute
 
 
-@dataclass(frozen=True)
+@frozen
 class Fork:
     """The common items of several paths, and how the paths continue: as one path, or as one fork for each branch."""
 

@@ -6,7 +6,6 @@ The key of an element is the same for all renamings of a state, see "Symmetry" i
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
 from functools import cached_property
 
 from quorate.explore.native import code_tree as c
@@ -26,6 +25,7 @@ from quorate.explore.native.lower.values import (
     of_code,
     put,
 )
+from quorate.frozen import frozen
 from quorate.language import types as ty
 
 STATE_READ, RENAMING, RENAMED = c.Name("s", c.STATE), c.Name("to", "const Renaming *"), c.Name("out", c.IMAGE)
@@ -58,7 +58,7 @@ def group_function(encoding: Encoding, sorts: tuple[Permuted, ...]) -> c.Functio
     return c.Function("permute_group", c.WORD, (action, group, RENAMING), (*each, c.Return(group)))
 
 
-@dataclass(frozen=True)
+@frozen
 class _Walk:
     """Common parts of these functions. `numbers`: the index of each permuted sort."""
 
@@ -74,7 +74,7 @@ class _Walk:
         return c.operation("renamed", renaming, self.numbers[sort], element)
 
 
-@dataclass(frozen=True)
+@frozen
 class _Renaming(_Walk):
     def function(self) -> c.Function:
         width = 64 * self.encoding.layout.state_words
@@ -138,7 +138,7 @@ def _kind_of(value: Lowered, kinds: tuple[sh.Tuple, ...]) -> c.Term:
     return value.part(c.Constant(value.shape.payload), sh.Integer(0, len(kinds) - 1)).code
 
 
-@dataclass(frozen=True)
+@frozen
 class _Key(_Walk):
     """The function that computes the key of an element of one sort. All renamings of a state have the same keys."""
 

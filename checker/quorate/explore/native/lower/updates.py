@@ -6,7 +6,6 @@ If an expression changes only a part of a value, only this part is written.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
 
 from quorate.explore.native import code_tree as c
 from quorate.explore.native import shapes as sh
@@ -15,13 +14,14 @@ from quorate.explore.native.lower.context import Lowering
 from quorate.explore.native.lower.sequences import before, change, has_place, item_shape, place_of, same_everywhere
 from quorate.explore.native.lower.values import Lowered, add_item, item_at, named, put
 from quorate.explore.native.state_packing import Field
+from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.traverse import free
 
 Unchanged = Callable[[ir.Expr], bool]
 
 
-@dataclass(frozen=True)
+@frozen
 class StateSlice:
     """A part of the next state: its first bit and shape. `unchanged` recognises expressions for its current value."""
 
@@ -47,7 +47,7 @@ def _never(expr: ir.Expr) -> bool:
     return False
 
 
-@dataclass(frozen=True)
+@frozen
 class _Update:
     """Writes to one state."""
 

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from collections.abc import Sequence as Several
-from dataclasses import dataclass
 from math import prod
 
 from quorate.explore.native import code_tree as c
 from quorate.explore.native import shapes as sh
+from quorate.frozen import frozen
 
 THE_WORKER = c.Name("w", c.WORKER)
 """The first argument of the functions of runtime.h."""
@@ -20,7 +20,7 @@ OVERFLOW: c.Body = (c.Do(c.operation("overflow", THE_WORKER)),)
 """The statements for a list that is full: the search ends, and starts again with longer lists."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Lowered:
     """A term and the shape of its value. The term is a row if the shape is wide, an integer, or else a code."""
 

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Any
 
 from quorate.explore.native import code_tree as c
 from quorate.explore.native.optimise.folding import simplified
+from quorate.frozen import frozen
 
 
 def share(body: c.Body) -> c.Body:
@@ -16,7 +17,7 @@ def share(body: c.Body) -> c.Body:
     return _Sharing(Counter(node.name for node in c.inside(whole) if isinstance(node, c.Kept)), set()).body(body)
 
 
-@dataclass(frozen=True)
+@frozen
 class _Sharing:
     """A scope of the C program. `known`: the names that are declared so far in this scope or around it."""
 
