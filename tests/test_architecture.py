@@ -13,7 +13,7 @@ import pytest
 ROOT = Path(__file__).parent.parent
 CHECKER = ROOT / "checker" / "quorate"
 
-# The packages of `quorate` that each package may import, besides itself and `frozen`.
+# The packages of `quorate` that each package may import, besides itself, `frozen` and `host`.
 MAY_IMPORT = {
     "source": set(),
     "record": set(),
@@ -24,8 +24,8 @@ MAY_IMPORT = {
     "processes": set(),
     "verdict": set(),
     "language": {"source", "cache_directory"},
-    "explore": {"source", "host", "cache_directory", "processes", "verdict", "language"},
-    "prove": {"source", "host", "cache_directory", "processes", "verdict", "language", "explore"},
+    "explore": {"source", "cache_directory", "processes", "verdict", "language"},
+    "prove": {"source", "cache_directory", "processes", "verdict", "language", "explore"},
     "conform": {"source", "verdict", "language", "explore", "prove"},
     "export": {"source", "language", "explore"},
     "debugger": {"source", "verdict", "language", "explore", "conform", "report"},
@@ -107,7 +107,7 @@ def test_imports_have_one_direction(path: Path) -> None:
     for name in imported(path):
         top, *rest = name.split(".")
         if top == "quorate" and rest and here not in ("__init__", "__main__"):
-            assert rest[0] in MAY_IMPORT[here] | {here, "frozen"}, f"{label(path)} imports {name}"
+            assert rest[0] in MAY_IMPORT[here] | {here, "frozen", "host"}, f"{label(path)} imports {name}"
         if top in OUTSIDE:
             assert here in OUTSIDE[top], f"{label(path)} imports {name}"
         assert top not in ("tests", "models"), f"{label(path)} imports {name}"

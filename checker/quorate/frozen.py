@@ -19,9 +19,19 @@ _OPTIONS = {"__init__": "init", "__repr__": "repr", "__eq__": "eq", "__hash__": 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
 def frozen(cls: type[T]) -> type[T]:
     """Make a data class whose instances never change, and are compared and hashed by their fields."""
+    return _with_methods(cls, *_OPTIONS)
+
+
+@dataclass_transform(frozen_default=True, eq_default=False, field_specifiers=(field,))
+def frozen_by_identity(cls: type[T]) -> type[T]:
+    """Like `frozen`, but an instance is equal only to itself."""
+    return _with_methods(cls, "__init__", "__repr__")
+
+
+def _with_methods(cls: type[T], *names: str) -> type[T]:
     cls.__doc__ = cls.__doc__ or cls.__name__  # or `dataclass` computes a signature
     dataclass(init=False, repr=False, eq=False)(cls)
-    for name in _OPTIONS:
+    for name in names:
         if vars(cls).get(name) is None:
             setattr(cls, name, _LazyMethod(cls, name))
     return cls

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import sys
 import time
+from importlib.util import find_spec
+from pathlib import Path
 
 IN_BROWSER = sys.platform == "emscripten"
 
@@ -11,3 +13,16 @@ IN_BROWSER = sys.platform == "emscripten"
 def thread_time() -> float:
     """The CPU seconds of this thread, or elapsed seconds in a browser. Only differences have a meaning."""
     return time.perf_counter() if IN_BROWSER else time.thread_time()
+
+
+def solver_version() -> str:
+    """The version of Z3, or an empty text if it is not installed. Avoids slow imports if the layout is that of pip."""
+    module = find_spec("z3")
+    if module is None or module.origin is None:
+        return ""
+    match [*Path(module.origin).parent.parent.glob("z3_solver-*.dist-info")]:
+        case [only]:
+            return only.stem.partition("-")[2]
+    from importlib.metadata import distributions
+
+    return next((each.version for each in distributions(name="z3-solver")), "")

@@ -8,11 +8,11 @@ from __future__ import annotations
 import difflib
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 from functools import cached_property
 
-from quorate.frozen import frozen
+from quorate.frozen import frozen, frozen_by_identity
 
 SUFFIXES = (".spec", ".quorate")
 """The suffixes of spec files. Unrelated programs also use `.spec`."""
@@ -33,7 +33,7 @@ def printable(text: str) -> str:
     return "".join(c if c.isprintable() else "?" for c in text)
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class Source:
     """The text of a file, and the name of the file for messages."""
 
@@ -49,7 +49,7 @@ class Source:
         return self.lines[number - 1] if 0 < number <= len(self.lines) else ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Span:
     """A range of a source. Lines and columns count from 1, and the end column is exclusive."""
 

@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from typing import Any
 from unittest.mock import patch
 
+import z3
 from quorate.prove.solver import discharge, worker
 from quorate.prove.solver.threads import Threads
 from quorate.prove.solver.worker_pool import Child
@@ -21,7 +22,7 @@ prover = worker.Prover()
 def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any]:
     """The answer that a solver process would give."""
     if not hasattr(child, "finite"):
-        child.finite = worker.SatSolver()
+        child.finite = worker.SatSolver(z3.main_ctx())
     finite: worker.SatSolver = child.finite
     arguments = {name: value for name, value in request.items() if name != "op"}
     match request["op"]:

@@ -17,6 +17,7 @@ from typing import Any
 from quorate.cache_directory import Untrusted, directory, trusted
 from quorate.ci.digests import digest, digest_of
 from quorate.ci.jobs import Outline
+from quorate.host import solver_version
 from quorate.source import Diagnostic, Severity
 from quorate.verdict import Assurance, Outcome, Place, Verdict
 
@@ -64,7 +65,7 @@ class VerdictCache:
         It includes the source files, because the version does not change during development.
         """
         sources = sorted(p for p in _PACKAGE.rglob("*") if p.suffix in (".py", ".lark", ".c", ".h"))
-        return digest(_version("quorate-checker"), _version("z3-solver"), *(digest_of(path) for path in sources))
+        return digest(solver_version(), *(digest_of(path) for path in sources))
 
     def verdict(self, key: str) -> Verdict | None:
         """The verdict with this key, or None."""
@@ -128,12 +129,3 @@ class VerdictCache:
             entries = sorted(self.place.glob("*.json"), key=lambda path: path.stat().st_mtime)
             for path in entries[:-_MOST]:
                 path.unlink(missing_ok=True)
-
-
-def _version(name: str) -> str:
-    from importlib.metadata import PackageNotFoundError, version  # slow to import
-
-    try:
-        return version(name)
-    except PackageNotFoundError:
-        return ""

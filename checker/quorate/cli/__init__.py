@@ -16,7 +16,7 @@ def main() -> None:
     """The entry point of the installed command."""
     ignore_working_directory()
     _open_missing_streams()
-    gc.set_threshold(50_000)  # terms and states have no cycles, so frequent collections find nothing
+    gc.set_threshold(200_000)  # terms and states have no cycles, so frequent collections find nothing
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # `timeout` and CI systems send it
     try:
         code = run(sys.argv[1:])

@@ -8,9 +8,10 @@ from __future__ import annotations
 import itertools
 import math
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import Any, TypeAlias, assert_never
 
+from quorate.frozen import frozen_by_identity
 from quorate.language import types as ty
 from quorate.language.ir import Spec
 from quorate.source import Diagnostic, Span, SpecError
@@ -30,7 +31,7 @@ HUGE = 10**18
 _CACHED = 4096  # sorted sets that each `ordered` function keeps
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class Domains:
     """The values of every type of a spec, for given sizes, quorum families and bounds of integer ranges.
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 import itertools
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Any, TypeAlias, assert_never
 
 from quorate.explore.closures import Eval
@@ -17,6 +16,7 @@ from quorate.explore.domains import MOST_VALUES, Domains, Value, shown_size, too
 from quorate.explore.evaluate import Evaluator
 from quorate.explore.evaluation_errors import CutOff, Fault
 from quorate.explore.overrides import with_overrides
+from quorate.frozen import frozen_by_identity
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
@@ -32,7 +32,7 @@ MOST_QUORUMS = 100_000
 _MOST_WORLDS = 100_000
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class World:
     """One interpretation of all constants, with its domains. Worlds with equal domains share them."""
 
@@ -40,7 +40,7 @@ class World:
     domains: Domains
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class Instance:
     """A spec in which everything is finite. `worlds` are the interpretations of the constants that satisfy `assume`, in
     order; there is at least one. `open` names the constants to which the instance gives no value."""

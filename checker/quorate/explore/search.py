@@ -18,7 +18,7 @@ from quorate.frozen import frozen
 from quorate.host import thread_time
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Expansion:
     """All steps from one state.
 

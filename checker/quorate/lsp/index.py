@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import cached_property, lru_cache
 from pathlib import Path
 
+from quorate.frozen import frozen_by_identity
 from quorate.language import types as t
 from quorate.language.ir import Spec
 from quorate.language.load import load_composed
@@ -23,7 +24,7 @@ CACHED = 32
 parsed = lru_cache(CACHED)(parse)
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class Index:
     """`files` has the syntax tree of the spec, followed by those of its bases. `spec` is None if there are errors."""
 

@@ -9,12 +9,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field, fields, replace
+from dataclasses import field, fields, replace
 from functools import cache, reduce
 from operator import is_
 from typing import Any, TypeAlias, TypeVar
 
-from quorate.frozen import frozen
+from quorate.frozen import frozen, frozen_by_identity
 
 BOOL, WORD, SIGNED, ROW = "bool", "uint64_t", "int64_t", "const uint64_t *"
 """C types of values: a condition, a code, an integer, and a row (a value of more than 62 bits, passed as the position
@@ -51,7 +51,7 @@ class Node:
         return operation("<<", self, other)
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class Name(Node):
     """A constant or variable of a C function. Two objects are always different names, even if `wish` is the same."""
 

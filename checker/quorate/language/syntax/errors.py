@@ -7,15 +7,15 @@ mistakes. For all others it lists what was expected, and shows the syntax of the
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 from itertools import pairwise
 
+from quorate.frozen import frozen
 from quorate.language.syntax.keywords import BINARY, PREFIX, words
 from quorate.language.syntax.logical_lines import Lexeme
 from quorate.source import Diagnostic, Span, did_you_mean, most_similar, replacing
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Failure:
     """Where the parser stopped.
 

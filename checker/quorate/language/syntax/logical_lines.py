@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from itertools import islice
 from typing import Literal, cast
 
+from quorate.frozen import frozen
 from quorate.language.syntax.keywords import BINARY, words
 from quorate.source import Diagnostic, Edit, Fix, Source, Span, replacing
 
@@ -24,7 +25,7 @@ MAX_LEXEMES = 20_000  # in one logical line
 LexemeKind = Literal["word", "number", "symbol"]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Lexeme:
     """A word, number or symbol of the text."""
 

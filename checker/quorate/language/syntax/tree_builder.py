@@ -8,16 +8,17 @@ no keywords and no punctuation. A missing optional part is None. Methods check o
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Any, TypeAlias
 
 from lark import Transformer, v_args
 
+from quorate.frozen import frozen
 from quorate.language.syntax import tree as s
 from quorate.source import Diagnostic, Span, SpecError
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Leaf:
     """A token with its position. `type` is its terminal in the grammar."""
 
@@ -26,7 +27,7 @@ class Leaf:
     span: Span
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Part:
     """The result of a rule that is not a tree, such as a tuple of trees."""
 

@@ -6,11 +6,11 @@ Partial operations are translated as if they were defined. Separate obligations 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from typing import TypeAlias, TypeVar, assert_never
 
-from quorate.frozen import frozen
+from quorate.frozen import frozen, frozen_by_identity
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
@@ -35,7 +35,7 @@ SymbolicState: TypeAlias = Callable[[str], SymbolicValue]
 Made = TypeVar("Made")
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class Environment:
     """The values of names: locals by uid, the state, and for a step also the state before it."""
 

@@ -8,24 +8,24 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import TypeAlias, assert_never
 
-from quorate.frozen import frozen
+from quorate.frozen import frozen, frozen_by_identity
 from quorate.language import types as ty
 from quorate.language.ir import Expr, Spec
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class RecordV:
     """A record or message, by its fields in the order of the layout."""
 
     fields: Mapping[str, SymbolicValue]
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class OptionV:
     """An option. `item` only matters if `some` is true."""
 
@@ -33,7 +33,7 @@ class OptionV:
     item: SymbolicValue
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class SetV:
     """A set or quorum, by its membership predicate. `object`: the element that represents the set, if there is one."""
 
@@ -41,13 +41,13 @@ class SetV:
     object: Term | None = None
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class MapV:
     at: Callable[[SymbolicValue], SymbolicValue]
     object: Term | None = None
 
 
-@dataclass(frozen=True, eq=False)
+@frozen_by_identity
 class SeqV:
     """A sequence. `at` only matters for positions from one to the length."""
 

@@ -10,11 +10,11 @@ import json
 import os
 from functools import cache
 from hashlib import blake2b
-from importlib.metadata import version
 from pathlib import Path
 
 from quorate.cache_directory import directory
 from quorate.frozen import frozen
+from quorate.host import solver_version
 
 _MOST = 20_000  # entries kept; the oldest are removed first
 
@@ -39,9 +39,9 @@ def program() -> str:
     """The digest of the solver's version and the prover's source, which a proof depends on besides its text."""
     package = Path(__file__).parents[2]
     sources = sorted(path for folder in ("language", "prove") for path in (package / folder).rglob("*.py"))
-    found = blake2b(version("z3-solver").encode(), digest_size=16)
+    found = blake2b(solver_version().encode(), digest_size=16)
     for path in sources:
-        found.update(digest(path.read_text(encoding="utf-8")).encode())
+        found.update(blake2b(path.read_bytes()).digest())
     return found.hexdigest()
 
 

@@ -10,7 +10,7 @@ import os
 import sys
 import threading
 import time
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from functools import cached_property
 from typing import Any
 
@@ -63,7 +63,7 @@ class Prover:
         before, self.taken = self.taken, answer["steps"]
         answer["steps"] -= before
         if result == z3.unsat:
-            used = (int(x.decl().name().removeprefix("core ")) for x in solver.unsat_core())
+            used = (int(name.removeprefix("core ")) for name in _names_in_core(solver))
             answer["core"] = sorted({assertions[i][0] for i in used})
         return answer
 
@@ -76,8 +76,16 @@ def _answer(solver: z3.Solver, result: z3.CheckSatResult) -> Reply:
 def _taken(solver: z3.Solver) -> int:
     """The total number of steps in the solver's context."""
     statistics = solver.statistics()
-    counted = "rlimit count" in set(statistics.keys())
-    return int(statistics.get_key_value("rlimit count")) if counted else 0
+    entries = (statistics[i] for i in reversed(range(len(statistics))))  # it is among the last
+    return next((int(value) for key, value in entries if key == "rlimit count"), 0)
+
+
+def _names_in_core(solver: z3.Solver) -> Iterator[str]:
+    """It uses the C interface, because Python's objects for the terms take as long as an easy query."""
+    context, core = solver.ctx.ref(), solver.unsat_core()
+    for i in range(len(core)):
+        symbol = z3.Z3_get_app_decl(context, z3.Z3_ast_vector_get(context, core.vector, i))
+        yield z3.Z3_get_symbol_string(context, z3.Z3_get_decl_name(context, symbol))
 
 
 def recheck(request: Mapping[str, Any]) -> Reply:
@@ -100,11 +108,12 @@ def recheck(request: Mapping[str, Any]) -> Reply:
 class SatSolver:
     """An incremental SAT solver: clauses are added in batches and solved under assumptions."""
 
-    def __init__(self, context: z3.Context | None = None) -> None:
+    def __init__(self, context: z3.Context) -> None:
         for name in _SIMPLIFICATIONS:
             z3.set_param(f"sat.{name}", False)
-        self.solver = z3.SolverFor("QF_FD", context)
-        self.context = self.solver.ctx.ref()
+        self.context = context.ref()
+        logic = z3.to_symbol("QF_FD", context)  # `z3.SolverFor` would create another context for this name
+        self.solver = z3.Solver(z3.Z3_mk_solver_for_logic(self.context, logic), context)
         self.literals: dict[int, z3.BoolRef] = {}
 
     def literal(self, number: int) -> z3.BoolRef:
