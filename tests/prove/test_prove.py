@@ -574,3 +574,16 @@ def test_step_proof_uses_the_named_properties() -> None:
 
 def test_step_proof_uses_no_other_properties() -> None:
     assert failed(verdict(STEP_PROOFS + "proof B by go from B\n")) == ["B by go"]
+
+
+def test_a_lemma_is_unused_only_in_the_spec_that_declares_it(tmp_path: Path) -> None:
+    (tmp_path / "counter.spec").write_text(COUNTER.format(guard="N") + "lemma Inherited\n    x == x\n")
+    (tmp_path / "more.spec").write_text("spec More extends counter\nlemma Own\n    x <= x\n")
+    graphs = [prove(load(tmp_path / f"{name}.spec").spec, ProofOptions()).graph for name in ("counter", "more")]
+    assert [graph and graph.unused for graph in graphs] == [("Inherited",), ("Own",)]
+
+
+def test_no_lemma_is_unused_while_a_liveness_property_has_no_proof() -> None:
+    text = COUNTER.format(guard="N").replace("action up", "action up\n    fair")
+    graph = prove(spec(text + "lemma Later\n    x == x\nliveness Full\n    eventually x == N\n"), ProofOptions()).graph
+    assert graph is not None and not graph.unused

@@ -84,8 +84,7 @@ def denied(report: Report) -> Iterator[Result]:
     titles: dict[str, list[str]] = {}
     for finding in findings(report):
         if finding.level == "warning":
-            file = finding.place.file if finding.place is not None else finding.file
-            titles.setdefault(file, []).append(finding.title)
+            titles.setdefault(finding.source, []).append(finding.title)
     for file, found in titles.items():
         yield Result(file, "warnings", "file", Outcome.VIOLATED, message="; ".join(found))
 

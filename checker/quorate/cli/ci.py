@@ -240,7 +240,7 @@ def _print(console: Console, report: Report) -> None:
     look = console.look
     if not console.quiet:
         blocks = [*failures(report, look), overview(report, look)]
-        blocks += ["\n".join(f"warning: {f.title} ({f.file}:{f.line})" for f in remarks(report.results))]
+        blocks += ["\n".join(f"warning: {f.title} ({f.source}:{f.line})" for f in remarks(report.results))]
         if text := "\n\n".join(block for block in blocks if block):
             console.out(text + "\n")
     console.out(tally(report, look))

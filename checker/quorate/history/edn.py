@@ -12,7 +12,7 @@ from contextlib import suppress
 from functools import lru_cache
 from typing import Any
 
-from quorate.history.values import frozen
+from quorate.history.values import immutable
 
 _TOKEN = re.compile(
     r"[\s,]+|;[^\n]*|("
@@ -213,4 +213,4 @@ def _escaped(text: str) -> str:
 
 def _hashable(value: Any) -> Hashable:
     """The form of set elements and map keys; keys of events are strings and stay as they are."""
-    return value if isinstance(value, str) else frozen(value)
+    return value if isinstance(value, str) else immutable(value)

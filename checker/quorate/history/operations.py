@@ -11,7 +11,7 @@ from operator import attrgetter
 from typing import Any
 
 from quorate.history.events import ClientEvent, error_at
-from quorate.history.values import frozen, shown
+from quorate.history.values import immutable, shown
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +94,6 @@ def _key_and_value(event: ClientEvent, keyed: bool) -> tuple[Hashable, Hashable]
 def frozen_at(event: ClientEvent, value: Any) -> Hashable:
     """A value of an event in a hashable form. Raises SpecError."""
     try:
-        return frozen(value)
+        return immutable(value)
     except ValueError as error:
         raise error_at(event, f"the value cannot be read: {error}") from None

@@ -27,7 +27,7 @@ class Dictionary:
     items: frozenset[tuple[Hashable, Hashable]]
 
 
-def frozen(value: Any, depth: int = 0) -> Hashable:
+def immutable(value: Any, depth: int = 0) -> Hashable:
     """The value in a hashable form. Raises ValueError if it is nested too deeply."""
     if depth > _DEEPEST:
         raise ValueError("it is nested too deeply")
@@ -37,11 +37,11 @@ def frozen(value: Any, depth: int = 0) -> Hashable:
         case bool():
             return Truth.TRUE if value else Truth.FALSE
         case list() | tuple():
-            return tuple([item if type(item) in _PLAIN else frozen(item, depth + 1) for item in value])
+            return tuple([item if type(item) in _PLAIN else immutable(item, depth + 1) for item in value])
         case set() | frozenset():
-            return frozenset(frozen(item, depth + 1) for item in value)
+            return frozenset(immutable(item, depth + 1) for item in value)
         case dict():
-            return Dictionary(frozenset((frozen(k, depth + 1), frozen(v, depth + 1)) for k, v in value.items()))
+            return Dictionary(frozenset((immutable(k, depth + 1), immutable(v, depth + 1)) for k, v in value.items()))
         case _:
             assert isinstance(value, Hashable)
             return value

@@ -42,7 +42,8 @@ def proved(spec: ir.Spec, results: Iterable[Discharged]) -> frozenset[str]:
 def proof_graph(spec: ir.Spec, results: Iterable[Discharged]) -> ProofGraph:
     """The dependencies between the properties of the spec, and the unused lemmas.
 
-    A lemma is unused if no other property depends on it. This is only known when everything is proved.
+    A lemma is unused if no other property depends on it. This is only known when everything is proved. An inherited
+    lemma is never unused, because its own spec may need it.
     """
     results = tuple(results)
     rests = needs(results)
@@ -55,6 +56,8 @@ def proof_graph(spec: ir.Spec, results: Iterable[Discharged]) -> ProofGraph:
         if name not in kept:
             kept.add(name)
             todo.extend(rests.get(name, ()))
-    complete = all(r.status == "proved" for r in results)
-    unused = tuple(p.name for p in stated(spec) if complete and p.kind == "lemma" and p.name not in kept)
+    attempted = {r.obligation.about for r in results}
+    complete = all(r.status == "proved" for r in results) and all(p.name in attempted for p in spec.liveness)
+    lemmas = (p.name for p in stated(spec) if p.kind == "lemma" and p.span.source.name == spec.source.name)
+    unused = tuple(name for name in lemmas if complete and name not in kept)
     return ProofGraph(edges, unused)

@@ -100,6 +100,11 @@ class Finding:
     known: bool = False
 
     @property
+    def source(self) -> str:
+        """The file that contains `line`. It can be a base of the checked `file`."""
+        return self.place.file if self.place is not None else self.file
+
+    @property
     def line(self) -> int:
         return self.place.line if self.place is not None else 1
 

@@ -45,7 +45,7 @@ def workflow_commands(report: Report) -> list[str]:
 
 def _annotation(report: Report, finding: Finding) -> str:
     place = finding.place
-    properties = {"file": report.path(place.file if place is not None else finding.file), "line": str(finding.line)}
+    properties = {"file": report.path(finding.source), "line": str(finding.line)}
     if place is not None:
         properties["col"] = str(place.column)
     if finding.end is not None:
@@ -108,7 +108,7 @@ def _cell(text: str) -> str:
 
 
 def _block(report: Report, finding: Finding) -> str:
-    where = report.path(finding.place.file if finding.place is not None else finding.file)
+    where = report.path(finding.source)
     parts = [f"### {_cell(finding.title)}", f"`{finding.rule}`, {_cell(where)}:{finding.line}"]
     if finding.trace is not None and finding.trace.steps:
         parts.append(_fenced(sequence_diagram(finding.trace), "mermaid"))

@@ -21,7 +21,7 @@ def gitlab(report: Report) -> str:
 
 
 def _issue(report: Report, finding: Finding) -> dict[str, Any]:
-    path = report.path(finding.place.file if finding.place is not None else finding.file or ".")
+    path = report.path(finding.source or ".")
     known = " (listed as known)" if finding.known else ""
     return {
         "description": f"{finding.title}{known}",
