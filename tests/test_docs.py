@@ -102,4 +102,4 @@ def _output_of(directory: Path, block: Block) -> str:
 
 def _without_times(text: str) -> str:
     """The text without the engine and the times, which differ from machine to machine."""
-    return re.sub(r"^  engine .*\n|<?[\d.]+ s\b| +(?= )", "", text, flags=re.MULTILINE)
+    return re.sub(r"^  engine .*\n|, slowest .*?\)(?=, seed)|<?[\d.]+ s\b| +(?= )", "", text, flags=re.MULTILINE)

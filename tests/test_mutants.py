@@ -140,7 +140,7 @@ def less_fair(spec: ir.Spec) -> Iterator[tuple[str, ir.Spec]]:
 
 
 def is_violated(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
-    found = check_liveness(spec, decl, lambda steps: native_runs(steps.interpreter, Options(symmetry=False)))
+    found = check_liveness(spec, decl, lambda steps: native_runs(steps.interpreter, Options(symmetry=False, threads=1)))
     return any(result.status is Status.VIOLATED for result in found.properties)
 
 

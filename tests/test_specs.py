@@ -19,11 +19,14 @@ from handwritten import (
     sharded_store,
     two_phase_commit,
 )
+from quorate.ci.cache import VerdictCache
+from quorate.ci.plan import find_specs, plan
+from quorate.ci.run_job import perform
+from quorate.ci.settings import find_settings
 from quorate.explore.check import check
 from quorate.explore.engines import engine
 from quorate.explore.problem import Options
 from quorate.language import ir
-from quorate.language.liveness import without_liveness
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 from quorate.verdict import Assurance, Verdict
@@ -37,9 +40,10 @@ def _name(path: Path) -> str:
 
 
 def _explore(path: Path, name: str) -> Verdict:
-    """The verdict about states and steps. Liveness is left out."""
-    spec = without_liveness(loaded(path).spec)
-    return check(spec, instance(spec, name), Options(engine=engine("auto")))
+    """The verdict of `quorate ci`, from its cache if it has run with the same spec and program."""
+    cache, settings = VerdictCache.default(), find_settings(ROOT)
+    (job,) = (job for job in plan(settings, find_specs(settings, [str(path)]), cache).jobs if job.name == name)
+    return cache.verdict(job.key) or perform(job)
 
 
 @pytest.mark.parametrize(("path", "name"), INSTANCES, ids=[f"{_name(p)}-{n}" for p, n in INSTANCES])

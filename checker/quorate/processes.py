@@ -6,6 +6,7 @@ some tools read files from it. So child processes are started in a way that does
 
 from __future__ import annotations
 
+import gc
 import os
 import signal
 import subprocess
@@ -88,6 +89,12 @@ def safe_paths() -> Iterator[None]:
                 del os.environ[name]
             else:
                 os.environ[name] = value
+
+
+def collect_garbage_rarely() -> None:
+    """Call this when a process starts. Terms and states have no cycles, so frequent collections find nothing."""
+    gc.freeze()
+    gc.set_threshold(200_000)
 
 
 def ignore_working_directory() -> None:

@@ -16,6 +16,7 @@ from quorate.ci.jobs import Job
 from quorate.ci.run_job import perform
 from quorate.explore.resource_limits import Exceeded, ResourceGuard
 from quorate.explore.search import Progress
+from quorate.processes import collect_garbage_rarely
 from quorate.source import SpecError
 
 _EVERY = 0.5  # seconds between progress messages
@@ -23,6 +24,7 @@ _EVERY = 0.5  # seconds between progress messages
 
 def main(pipe: Connection, job: Job, threads: int) -> None:
     """Runs the job and sends the answer through the pipe."""
+    collect_garbage_rarely()
     with suppress(AttributeError, OSError):
         os.setpgid(0, 0)
     signal.signal(signal.SIGINT, signal.default_int_handler)  # shells disable it for background jobs

@@ -9,14 +9,14 @@ import sys
 from collections.abc import Sequence
 
 from quorate.cli.exit_codes import Exit
-from quorate.processes import ignore_working_directory
+from quorate.processes import collect_garbage_rarely, ignore_working_directory
 
 
 def main() -> None:
     """The entry point of the installed command."""
     ignore_working_directory()
     _open_missing_streams()
-    gc.set_threshold(200_000)  # terms and states have no cycles, so frequent collections find nothing
+    collect_garbage_rarely()
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # `timeout` and CI systems send it
     try:
         code = run(sys.argv[1:])

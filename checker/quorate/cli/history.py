@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import gc
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 import click
@@ -66,8 +64,7 @@ def command(
     if merge and concatenate:
         raise usage("Q1040", "`--merge` and `--concatenate` exclude each other", "remove one of them")
     histories = [files] if merge or concatenate else [(file,) for file in files]
-    with _rare_garbage_collection():
-        answers = list(_answers(histories, merge, model, levels or levels_of(model)[:1], timeout))
+    answers = list(_answers(histories, merge, model, levels or levels_of(model)[:1], timeout))
     if json_target != STDOUT:
         console.out("\n\n".join(report(answer, console.look) for answer in answers))
     if json_target is not None:
@@ -92,17 +89,6 @@ def _answers(
             yield answer
             if answer.reason == "interrupted":
                 return
-
-
-@contextmanager
-def _rare_garbage_collection() -> Iterator[None]:
-    """A history is many small objects without cycles, which the collector would visit again and again."""
-    before = gc.get_threshold()
-    gc.set_threshold(200_000)
-    try:
-        yield
-    finally:
-        gc.set_threshold(*before)
 
 
 def _code(answer: str, reason: str) -> Exit:
