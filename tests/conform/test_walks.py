@@ -278,6 +278,6 @@ def test_random_traces_of_small_specs(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", range(1000, 3000, 500))
+@pytest.mark.parametrize("first", range(1000, 6000, 500))
 def test_many_random_traces_of_small_specs(first: int, tmp_path: Path) -> None:
     assert compared(range(first, first + 500), tmp_path) >= 450

@@ -9,7 +9,6 @@ from typing import Any
 import pytest
 from catalogue import one_in
 from proving import SPECS, until_refuted, verdict, without_lemma
-from quorate.prove.counterexample import Budget
 from quorate.prove.solver.worker_pool import Child
 from quorate.verdict import Assurance
 
@@ -63,7 +62,7 @@ def test_missing_lemma_gives_a_small_counterexample(name: str, lemma: str, monke
         return ask(child, request, seconds)
 
     monkeypatch.setattr(Child, "ask", counted)
-    found = until_refuted(without_lemma(TEXTS[name], lemma), FACTS, budget=Budget(explore=0.5))
+    found = until_refuted(without_lemma(TEXTS[name], lemma), FACTS)
     assert len(requests) < QUESTIONS
     assert found.assurance is Assurance.INCONCLUSIVE
     failures = [o.failure for o in found.obligations if o.failure is not None]
