@@ -48,7 +48,7 @@ def sanitized(cache: Path, script: str, *arguments: str) -> subprocess.Completed
         "CC": f"{compiler} {FLAGS}",
         "LD_PRELOAD": f"{library('libasan.so')} {library('libubsan.so')}",
         "ASAN_OPTIONS": "detect_leaks=0",  # of Python itself
-        "XDG_CACHE_HOME": str(cache),
+        "QUORATE_CACHE": str(cache),
         "PYTHONPATH": str(HERE),
     }
     command = [sys.executable, "-c", script, *arguments]
