@@ -9,6 +9,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from math import factorial
 
 from quorate.explore.domains import Value
 from quorate.explore.native.lower.encoding import Encoding
@@ -48,7 +49,7 @@ def permuted_sorts(encoding: Encoding) -> tuple[Permuted, ...]:
         elif size <= MOST_LISTED:
             rows = tuple(row for row in itertools.permutations(range(size)) if _keeps(encoding, decl.name, row))
             if len(rows) > 1:
-                found.append(Permuted(decl.name, size, rows))
+                found.append(Permuted(decl.name, size, None if len(rows) == factorial(size) else rows))
     return tuple(found[:MOST_SORTS])
 
 

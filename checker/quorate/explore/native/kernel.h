@@ -105,12 +105,21 @@ static inline const Segment *segment_at(const Search *search, const char *entry,
     return &search->segments[number];
 }
 
+static inline __attribute__((always_inline)) Segment segment_of(const State *s, unsigned i)
+{
+    Segment segment = {{0}};
+    if (i < STATE_WORDS / SEGMENT_WORDS)
+        memcpy(&segment, &s->w[i * SEGMENT_WORDS], sizeof segment);
+    else
+        memcpy(&segment, &s->w[i * SEGMENT_WORDS], sizeof(State) % sizeof segment);
+    return segment;
+}
+
 /* Store the segments of a state that are new. Returns false if the search must end. */
 static inline bool share_segments(Search *search, const State *s, uint32_t *numbers)
 {
     for (unsigned i = 0; i < SEGMENTS; i++) {
-        Segment segment = {{0}};
-        memcpy(&segment, (const char *)s + i * sizeof(Segment), segment_bytes(i));
+        Segment segment = segment_of(s, i);
         if (!share_segment(search, &segment, &numbers[i])) return false;
     }
     return true;
@@ -351,20 +360,26 @@ static inline void approach(const Search *search, Candidate *c)
 /* After `approach`: prefetch the segments that states will be compared with, and their slots if the states are new. */
 static inline void approach_segments(const Search *search, const Candidate *batch, uint32_t count)
 {
+    const State *fresh[BATCH];
+    uint64_t stored[BATCH];
+    uint32_t fresh_count = 0, stored_count = 0;
+    for (const Candidate *c = batch; c < batch + count; c++) { /* without branches, which would be unpredictable */
+        uint64_t slot = __atomic_load_n(&search->slots[c->at], __ATOMIC_ACQUIRE);
+        fresh[fresh_count] = &c->state;
+        stored[stored_count] = slot;
+        fresh_count += slot == 0;
+        stored_count += slot != 0;
+    }
     for (unsigned i = 0; i < SEGMENTS; i++) {
         const uint64_t *slots[BATCH];
-        uint32_t fresh = 0;
-        for (const Candidate *c = batch; c < batch + count; c++) {
-            uint64_t slot = __atomic_load_n(&search->slots[c->at], __ATOMIC_ACQUIRE);
-            if (slot) {
-                __builtin_prefetch(segment_at(search, entry_at(search, index_in(slot)), i));
-                continue;
-            }
-            Segment segment = {{0}};
-            memcpy(&segment, (const char *)&c->state + i * sizeof(Segment), segment_bytes(i));
-            slots[fresh++] = &search->segment_slots[hash_of_segment(&segment) & search->segment_mask];
+        for (uint32_t k = 0; k < fresh_count; k++) {
+            Segment segment = segment_of(fresh[k], i);
+            slots[k] = &search->segment_slots[hash_of_segment(&segment) & search->segment_mask];
+            __builtin_prefetch(slots[k]);
         }
-        for (uint32_t k = 0; k < fresh; k++) {
+        for (uint32_t k = 0; k < stored_count; k++)
+            __builtin_prefetch(segment_at(search, entry_at(search, index_in(stored[k])), i));
+        for (uint32_t k = 0; k < fresh_count; k++) {
             uint32_t number = (uint32_t)__atomic_load_n(slots[k], __ATOMIC_RELAXED);
             __builtin_prefetch(&search->segments[number - (number > 0)]);
         }

@@ -279,12 +279,10 @@ class _Writer:
                 return self.operation(operator, operands)
             case c.Bits(of, at, width) if c.is_row(of):
                 base, start = self.place(of)
-                where = _sum(start, self.text(at))
-                return f"has_bit({base}, {where})" if width == 1 else f"load({base}, {where}, {width})"
+                return _load(base, _sum(start, self.text(at)), width)
             case c.Bits(of, at, width):
                 word = _word(of.value) if isinstance(of, c.Constant) else self.text(of)
-                shift = self.text(at)
-                return f"({word if shift == '0' else f'{word} >> {shift}'} & {_constant((1 << width) - 1, c.WORD)})"
+                return _bits(word, self.text(at), width)
             case c.Select():
                 return self.select(term)
             case c.Exists(name, source, condition, every):
@@ -396,6 +394,19 @@ class _Writer:
                 self.loop(name, source, lambda: self.branch(inner, then))
             case _:
                 self.braces(f"if ({self.text(condition)})", then)
+
+
+def _bits(word: str, shift: str, width: int) -> str:
+    """Bits of a word."""
+    return f"({word if shift == '0' else f'{word} >> {shift}'} & {_constant((1 << width) - 1, c.WORD)})"
+
+
+def _load(base: str, at: str, width: int) -> str:
+    """Bits of an array. Most are in a known word, and the compiler would take long to inline thousands of calls."""
+    if at.isdigit() and 0 < width <= 64 - int(at) % 64:
+        word, shift = divmod(int(at), 64)
+        return ("(bool)" if width == 1 else "") + _bits(f"{base}[{word}]", str(shift), width)
+    return f"has_bit({base}, {at})" if width == 1 else f"load({base}, {at}, {width})"
 
 
 def _sum(left: str, right: str) -> str:

@@ -91,6 +91,18 @@ static inline void identity(Renaming *to)
         for (uint32_t e = 0; e < sort_sizes[sort]; e++) to->of[sort][e] = (uint8_t)e;
 }
 
+/* Like `permute`. Most steps from a canonical state do not change the order of elements. */
+static inline void rename_elements(const State *s, const Renaming *to, State *image)
+{
+    uint32_t moved = 0;
+    for (uint32_t sort = 0; sort < SORTS; sort++)
+        for (uint32_t e = 0; e < sort_sizes[sort]; e++) moved |= to->of[sort][e] ^ e;
+    if (moved)
+        permute(s, to, image);
+    else
+        *image = *s;
+}
+
 static inline bool interchangeable(const State *s, uint32_t sort, uint8_t e, uint8_t f)
 {
     Renaming to;
@@ -174,7 +186,9 @@ static inline int compare_row(const Colours *colours, uint32_t sort, uint32_t ro
     const uint8_t *to = sort_groups[sort].rows + row * sort_sizes[sort];
     uint8_t places[MAX_ELEMENTS];
     for (uint32_t e = 0; e < sort_sizes[sort]; e++) places[to[e]] = colours->of[sort][e];
-    return memcmp(places, a->least[sort], sort_sizes[sort]);
+    for (uint32_t i = 0; i < sort_sizes[sort]; i++)
+        if (places[i] != a->least[sort][i]) return places[i] - a->least[sort][i];
+    return 0;
 }
 
 static inline void use_row(uint32_t sort, uint32_t row, Arrangement *a)
@@ -235,10 +249,10 @@ static __attribute__((noinline)) void canonical_by(const State *s, State *least,
             start_cells(s, &colours, sort, orders[sort].at, &a);
         }
     }
-    permute(s, &a.to, least);
+    rename_elements(s, &a.to, least);
     if (used) *used = a.to;
     while (next_arrangement(&colours, &a)) {
-        permute(s, &a.to, &image);
+        rename_elements(s, &a.to, &image);
         if (compare_states(&image, least) >= 0) continue;
         *least = image;
         if (used) *used = a.to;

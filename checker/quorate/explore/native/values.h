@@ -10,6 +10,7 @@
 #include <stdint.h>
 
 #define ROW static inline __attribute__((always_inline, unused))
+#define SHARED static inline __attribute__((unused)) /* too long to be compiled again for each call */
 
 ROW uint64_t low_mask(unsigned width)
 {
@@ -60,9 +61,21 @@ ROW void drop_bit(uint64_t *w, unsigned at)
     for (uint64_t i##_rest = load(w, (at) + i##_offset, i##_piece), i; \
          i##_rest && (i = i##_offset + (uint64_t)__builtin_ctzll(i##_rest), 1); i##_rest &= i##_rest - 1)
 
+SHARED void copy_long_row(uint64_t *to, unsigned at, const uint64_t *from, unsigned start, unsigned width)
+{
+    unsigned i = -at % 64; /* up to the first whole word */
+    store(to, at, i, load(from, start, i));
+    for (; i + 64 <= width; i += 64) to[(at + i) / 64] = load(from, start + i, 64);
+    store(to, at + i, width - i, load(from, start + i, width - i));
+}
+
+/* The rows may overlap if the copy begins before the original. */
 ROW void copy_row(uint64_t *to, unsigned at, const uint64_t *from, unsigned start, unsigned width)
 {
-    FOR_EACH_PIECE(i, n, width) store(to, at + i, n, load(from, start + i, n));
+    if (width > 64)
+        copy_long_row(to, at, from, start, width);
+    else
+        store(to, at, width, load(from, start, width));
 }
 
 ROW void clear_row(uint64_t *w, unsigned at, unsigned width)
@@ -157,21 +170,24 @@ ROW bool list_has(const uint64_t *w, unsigned at, unsigned head, unsigned width,
 }
 
 /* Insert an item before a position; false if the list is full. */
-ROW bool list_insert(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, unsigned position,
-                     const uint64_t *item, unsigned start)
+SHARED bool list_insert(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, unsigned position,
+                        const uint64_t *item, unsigned start)
 {
     unsigned count = (unsigned)load(w, at, head), first = at + head;
     if (count >= room) return false;
-    for (unsigned i = count; i > position; i--) copy_row(w, first + i * width, w, first + (i - 1) * width, width);
+    for (unsigned gap = first + position * width, end = first + count * width, n; end > gap; end -= n) {
+        n = end - gap < 64 ? end - gap : 64;
+        store(w, end - n + width, n, load(w, end - n, n));
+    }
     copy_row(w, first + position * width, item, start, width);
     store(w, at, head, count + 1);
     return true;
 }
 
-ROW void list_remove(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned position)
+SHARED void list_remove(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned position)
 {
     unsigned count = (unsigned)load(w, at, head), first = at + head;
-    for (unsigned i = position; i + 1 < count; i++) copy_row(w, first + i * width, w, first + (i + 1) * width, width);
+    copy_row(w, first + position * width, w, first + (position + 1) * width, (count - position - 1) * width);
     clear_row(w, first + (count - 1) * width, width);
     store(w, at, head, count - 1);
 }

@@ -375,7 +375,7 @@ class _Grammar:
                     before = symbols[position - 1].leaf.text if position else ""
                     field = before == "." or (before in ("(", ",") and following.text == ":")
                     keyword = keyword if leaf.text in _RESERVED and not field else "NAME"
-                elif "NAME" in choices and _is_name(leaf.text, symbols[position + 1 :][:2]):
+                elif "NAME" in choices and _is_name(leaf.text, symbols[position + 1 : position + 3]):
                     keyword = "NAME"
                 return Leaf(keyword, leaf.text, leaf.span)
             case "number":
