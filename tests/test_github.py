@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from quorate import __version__
 from ruamel.yaml import YAML
 
 ROOT = Path(__file__).parent.parent
@@ -150,9 +151,8 @@ def test_a_release_is_built_and_tried(runner: Runner, sources: Path) -> None:
     runner.workspace = sources
     python = runner.temp / "python"
     subprocess.run([sys.executable, "-m", "venv", python], check=True)
-    version = re.findall(r'^version = "(.*)"$', (ROOT / "pyproject.toml").read_text(), re.MULTILINE)
     path = f"{python / 'bin'}{os.pathsep}{os.environ['PATH']}"
-    runner.variables = {"GITHUB_REF_NAME": f"v{version[0]}", "PATH": path}
+    runner.variables = {"GITHUB_REF_NAME": f"v{__version__}", "PATH": path}
     for step in [*shell_steps(RELEASE, "build"), *shell_steps(RELEASE, "try")]:
         ran = runner.run(step)
         assert ran.returncode == 0, ran.stdout + ran.stderr

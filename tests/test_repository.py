@@ -7,10 +7,10 @@ import re
 import shutil
 import subprocess
 import sys
-import tomllib
 from pathlib import Path
 
 import pytest
+import quorate
 from mutants import MUTANTS
 
 ROOT = Path(__file__).parent.parent
@@ -72,7 +72,7 @@ def test_the_site_has_no_broken_links_and_its_navigation_has_every_page(tmp_path
 
 
 def test_all_files_have_the_same_version() -> None:
-    version = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["version"]
+    version = quorate.__version__
     assert f"\nversion: {version}\n" in (ROOT / "CITATION.cff").read_text(encoding="utf-8")
     assert json.loads((ROOT / "editors/vscode/package.json").read_text(encoding="utf-8"))["version"] == version
     newest = re.search(r"^## (\S+)", (ROOT / "CHANGELOG.md").read_text(encoding="utf-8"), re.MULTILINE)

@@ -12,6 +12,8 @@ if TYPE_CHECKING:
     from quorate.source import Diagnostic, SpecError
     from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Step, Trace, Verdict
 
+__version__ = "0.1.0"
+
 __all__ = [
     "Assurance",
     "Diagnostic",

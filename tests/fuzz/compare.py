@@ -24,13 +24,13 @@ from quorate.explore.search import FAULT, Answer, End
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.specialise import for_instance
-from quorate.prove.counterexample import Budget
 from quorate.prove.instance.bounded_check import ENGINE as BOUNDED
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.instance.unrolling import Seeding, Unrolling
 from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.obligations import plan, stated
 from quorate.prove.prove import growing, prove
+from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
 from quorate.prove.transitions import placed

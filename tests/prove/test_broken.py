@@ -9,8 +9,8 @@ from catalogue import by_spec
 from mutants import MUTANTS, is_proved, load_mutant
 from proving import changed, refutations
 from quorate.language.load import load_source
-from quorate.prove.counterexample import Budget
 from quorate.prove.obligations import plan
+from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import SpecError
 

@@ -17,10 +17,10 @@ from processes import ends, runs
 from proving import SPECS, failed, spec, verdict, without_lemma
 from quorate.explain import page
 from quorate.language.load import load
-from quorate.prove.counterexample import Budget
 from quorate.prove.logic import terms as t
 from quorate.prove.obligations import plan
 from quorate.prove.prove import growing, prove
+from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import Hint, HintCache
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
 from quorate.prove.solver.smtlib import Style, Vocabulary, Writer

@@ -6,8 +6,8 @@ import re
 
 import pytest
 from proving import SPECS, spec, verdict, without_lemma
-from quorate.prove.counterexample import Budget
 from quorate.prove.liveness.advice import ranking_fault, suggested_ranking
+from quorate.prove.solver.budget import Budget
 from quorate.verdict import Assurance
 
 PATIENT = 600.0

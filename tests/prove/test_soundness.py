@@ -6,8 +6,8 @@ import pytest
 from proving import failed, spec, verdict
 from quorate.explore.check import check
 from quorate.explore.problem import Options
-from quorate.prove.counterexample import Budget
 from quorate.prove.prove import growing
+from quorate.prove.solver.budget import Budget
 from quorate.source import SpecError
 from quorate.verdict import Assurance
 

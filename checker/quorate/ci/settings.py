@@ -5,7 +5,6 @@ Unknown settings are errors.
 
 from __future__ import annotations
 
-import tomllib
 from collections.abc import Callable, Mapping
 from dataclasses import field, fields, replace
 from fnmatch import fnmatchcase
@@ -104,6 +103,8 @@ def find_settings(start: Path, named: Path | None = None) -> ProjectSettings:
 
 def _table(path: Path) -> dict[str, Any] | None:
     """The table of settings in a file, or None if the file has none."""
+    import tomllib  # `quorate prove` imports this module, but reads no settings
+
     try:
         content: dict[str, Any] = tomllib.loads(path.read_text(encoding="utf-8"))
     except OSError as error:

@@ -7,6 +7,7 @@ import os
 
 import click
 
+from quorate import __version__
 from quorate.cli.exit_codes import Exit
 from quorate.source import Diagnostic, SpecError
 
@@ -47,19 +48,9 @@ class Verbs(click.Group):
             formatter.write_dl(list(VERBS.items()))
 
 
-def tool_version() -> str:
-    """The version of the installed distribution, or `unknown` if it is not installed."""
-    from importlib.metadata import PackageNotFoundError, version
-
-    try:
-        return version("quorate-checker")
-    except PackageNotFoundError:
-        return "unknown"
-
-
 def _print_version(ctx: click.Context, _: click.Parameter, value: bool) -> None:
     if value and not ctx.resilient_parsing:
-        click.echo(f"quorate {tool_version()}")
+        click.echo(f"quorate {__version__}")
         ctx.exit()
 
 

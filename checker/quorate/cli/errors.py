@@ -11,7 +11,8 @@ from pathlib import Path
 
 import click
 
-from quorate.cli.app import VERBS, tool_version
+from quorate import __version__
+from quorate.cli.app import VERBS
 from quorate.cli.console import Console
 from quorate.cli.exit_codes import Exit
 from quorate.explore.resource_limits import Exceeded, is_shortage
@@ -110,7 +111,7 @@ def _save_reproducer(error: Exception, arguments: Sequence[str]) -> str | None:
     import traceback
 
     parts = [
-        f"quorate {tool_version()}, Python {sys.version.split()[0]}, {sys.platform}",
+        f"quorate {__version__}, Python {sys.version.split()[0]}, {sys.platform}",
         f"command line: {list(arguments)!r}",
         "".join(traceback.format_exception(error, limit=200)),
     ]

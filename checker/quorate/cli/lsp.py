@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import click
 
-from quorate.cli.app import tool_version
+from quorate import __version__
 from quorate.cli.errors import usage
 
 
@@ -23,4 +23,4 @@ def command() -> int:
             raise
         hint = "install it in the environment of Quorate: `pip install 'pygls>=3,<4'`"
         raise usage("Q0730", "the language server needs the package `pygls`", hint) from None
-    return 0 if serve(tool_version()) else 1  # the protocol defines these exit codes
+    return 0 if serve(__version__) else 1  # the protocol defines these exit codes

@@ -103,7 +103,7 @@ def _options(
     timeout: float | None, jobs: int | None, smt2: str | None, suggest: bool, profile: bool, **others: Any
 ) -> ProofOptions:
     """The options of the solver, with their defaults."""
-    from quorate.prove.counterexample import Budget
+    from quorate.prove.solver.budget import Budget
     from quorate.prove.solver.discharge import ProofOptions
 
     return ProofOptions(
@@ -178,7 +178,6 @@ def _prove(loaded: Loaded, request: ProofRequest, console: Console) -> Verdict:
 
 def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Verdict:
     from quorate.cli.progress import CountProgress
-    from quorate.explore.instance import find_instance
     from quorate.explore.resource_limits import ResourceGuard
     from quorate.prove.prove import ProofProgress, growing, prove
     from quorate.prove.solver.budget import patience, steps
@@ -199,6 +198,7 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
         if request.instance is None:
             verdict = prove(loaded.spec, options, progress)
         else:
+            from quorate.explore.instance import find_instance
             from quorate.prove.instance.induction import prove_instance
 
             decl = find_instance(loaded.spec, request.instance)

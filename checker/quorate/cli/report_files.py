@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from quorate import __version__
 from quorate.cli.console import Console
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
@@ -132,12 +133,11 @@ def report_of(
     results: Iterable[Result], warnings: Iterable[Diagnostic] = (), exit_code: int = 0, started: str = ""
 ) -> Report:
     """The report of a command, with the version and the directories of this run."""
-    from quorate.cli.app import tool_version
     from quorate.report.results import Report
 
     root = repository()
     base = Path.cwd().relative_to(root).as_posix()
-    return Report(tuple(results), tuple(warnings), exit_code, tool_version(), root.as_posix(), base, started or now())
+    return Report(tuple(results), tuple(warnings), exit_code, __version__, root.as_posix(), base, started or now())
 
 
 def now() -> str:

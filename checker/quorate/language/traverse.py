@@ -26,6 +26,13 @@ def children(expr: ir.Expr) -> tuple[ir.Expr, ...]:
 
     Domains of binders come first, each in the scope of the binders before it.
     """
+    known: tuple[ir.Expr, ...] | None = getattr(expr, "_children", None)
+    if known is None:  # analyses visit each expression many times, and it never changes
+        known = cast(Any, expr)._children = _children(expr)
+    return known
+
+
+def _children(expr: ir.Expr) -> tuple[ir.Expr, ...]:
     found: list[ir.Expr] = []
     kind: Any = type(expr)
     for name in _parts(kind):
@@ -129,15 +136,16 @@ def everything(part: object) -> Iterator[object]:
             todo.extend(reversed(here))
         else:
             kind: Any = type(here)
-            todo.extend([getattr(here, name) for name in _contents(kind)])
+            for name in _contents(kind):
+                todo.append(getattr(here, name))
 
 
 @cache
 def _contents(kind: Any) -> tuple[str, ...]:
-    """The names of the fields of a part of a spec, the last first. Texts, numbers and spans have none."""
+    """The names of the fields of a part of a spec, the last first, without its position."""
     if kind in (Span, Source) or not is_dataclass(kind):
         return ()
-    return tuple(f.name for f in reversed(fields(kind)))
+    return tuple(f.name for f in reversed(fields(kind)) if f.name != "span")
 
 
 def bottom_up(expr: ir.Expr, change: Callable[[ir.Expr], ir.Expr]) -> ir.Expr:

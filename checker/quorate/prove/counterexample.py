@@ -26,20 +26,11 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.state_facts import FactWriter
 from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.obligations import Obligation, ProofPlan, stated
-from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND
+from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.source import SpecError
 from quorate.verdict import Clause, InductionFailure, Trace, show
-
-
-@frozen
-class Budget:
-    """Seconds of work for shrinking one counterexample, exploring its instance, and suggesting lemmas."""
-
-    shrink: float = 2.0
-    explore: float = 3.0
-    suggest: float = 0.0
 
 
 @frozen

@@ -18,7 +18,6 @@ import tempfile
 from collections.abc import Sequence
 from contextlib import suppress
 from functools import cache
-from importlib import metadata
 from pathlib import Path
 
 from quorate import processes
@@ -29,7 +28,7 @@ HERE = Path(__file__).parent
 RUNTIME = "runtime.c"
 FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w")
 TUNED = "-march=native"
-MOST_KEPT = 400
+MOST_KEPT = 4000
 """The maximum number of libraries in the cache. Most have about 30 kB."""
 
 
@@ -59,6 +58,8 @@ def find_compiler() -> Compiler | None:
         if version := _version(found):
             return Compiler(found, version)
     if importlib.util.find_spec("ziglang") is not None:
+        from importlib import metadata
+
         return Compiler(tuple(processes.module("ziglang", "cc")), f"ziglang {metadata.version('ziglang')}")
     return None
 
@@ -214,13 +215,21 @@ def _key(parts: Sequence[str], compiler: Compiler) -> str:
 def _found(key: str, ending: str) -> Path | None:
     """The cached file for a key, if it is not damaged. Loading a damaged library would crash this process."""
     home = directory("native")
-    for place in home.glob(f"{key}-*{ending}") if home is not None else ():
+    for place in _files(home, f"{key}-", ending) if home is not None else ():
         with suppress(OSError):
             if place.name == _name(key, place.read_bytes(), ending):
                 os.utime(place)
                 return place
             place.unlink()
     return None
+
+
+def _files(home: Path, beginning: str, ending: str) -> list[Path]:
+    """Like `glob`, which is several times slower in a large directory."""
+    try:
+        return [home / name for name in os.listdir(home) if name.startswith(beginning) and name.endswith(ending)]
+    except OSError:
+        return []
 
 
 def _store(made: Path, key: str) -> Path | None:
@@ -237,7 +246,8 @@ def _store(made: Path, key: str) -> Path | None:
     except OSError:
         draft.unlink(missing_ok=True)
         return None
-    _prune(home)
+    with suppress(OSError):
+        _prune(home)
     return place
 
 
@@ -253,8 +263,9 @@ def _prune(directory: Path) -> None:
         except OSError:  # another process deleted it
             return 0.0
 
-    for path in sorted(directory.glob("*.so"), key=used)[:-MOST_KEPT]:
-        path.unlink(missing_ok=True)
+    if len(os.listdir(directory)) > MOST_KEPT:  # delete a quarter, so that this is rarely necessary
+        for path in sorted(_files(directory, "", ".so"), key=used)[: -MOST_KEPT * 3 // 4]:
+            path.unlink(missing_ok=True)
 
 
 def _digest(parts: Sequence[str]) -> str:

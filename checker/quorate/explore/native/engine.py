@@ -38,6 +38,9 @@ The compiler needs about the same time. So if the search ends before the compile
 the search.
 """
 
+LONG = 60_000
+"""A program with more characters gains less from optimisation, so its search waits up to three times as long."""
+
 EVERY = 0.1  # seconds between two calls of `SearchWatch.look`
 
 ENDS = {
@@ -130,7 +133,7 @@ class SearchWatch:
         if self.progress is not None:
             waiting, seconds = counts.states - counts.expanded, time.monotonic() - self.start
             self.progress(Progress(counts.states, counts.transitions, counts.depth, waiting, seconds))
-        if self.better is not None and counts.seconds > PATIENCE * len(self.better.source):
+        if self.better is not None and counts.seconds > _patience(len(self.better.source)):
             with suppress(BuildError):  # the current code is also correct, only slower
                 self.compilation = Compilation(self.better)
             self.better = None
@@ -144,6 +147,10 @@ class SearchWatch:
         if self.compilation is not None:
             self.compilation.close()
         self.compilation = None
+
+
+def _patience(characters: int) -> float:
+    return PATIENCE * characters * min(3, max(1, characters / LONG))
 
 
 def _search(

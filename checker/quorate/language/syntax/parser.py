@@ -15,7 +15,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import lru_cache
-from importlib import resources
 from pathlib import Path
 from typing import Any, TypeAlias, cast
 
@@ -400,7 +399,7 @@ def _is_name(word: str, rest: Sequence[_Symbol]) -> bool:
 
 @lru_cache(maxsize=1)
 def _grammar() -> _Grammar:
-    text = resources.files("quorate.language.syntax").joinpath("grammar.lark").read_text(encoding="utf-8")
+    text = Path(__file__).with_name("grammar.lark").read_text(encoding="utf-8")
     key = f"{lark.__version__} {sys.version_info[:2]} {Builder.__module__}.{Builder.__qualname__} {_STARTS} {text}"
     cached = _cache_file(hashlib.sha256(key.encode()).hexdigest()[:16])
     parser = _load(cached)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from quorate.frozen import frozen
+
 PER_SECOND = 5_000_000
 """The steps that count as one second of work. Z3 takes five to eight million a second on an idle core."""
 
@@ -9,6 +11,15 @@ LITERALS_PER_SECOND = 50_000
 """The literals whose grounding counts as one second of work."""
 
 _MOST = 4_000_000_000  # what fits into the solver's counter
+
+
+@frozen
+class Budget:
+    """Seconds of work for shrinking one counterexample, exploring its instance, and suggesting lemmas."""
+
+    shrink: float = 2.0
+    explore: float = 3.0
+    suggest: float = 0.0
 
 
 def steps(seconds: float) -> int:

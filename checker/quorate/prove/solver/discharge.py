@@ -19,11 +19,10 @@ from typing import Any, Literal, assert_never
 
 from quorate.frozen import frozen
 from quorate.language.syntax.parser import parse_head
-from quorate.prove.counterexample import Budget, failure
 from quorate.prove.logic.alternation import cycle
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.premise_selection import Relevance
-from quorate.prove.solver.budget import patience, steps
+from quorate.prove.solver.budget import Budget, patience, steps
 from quorate.prove.solver.cache import Hint, HintCache, digest, seal
 from quorate.prove.solver.finite_scope import Core, FiniteCheck, FiniteModel, further_scopes, scope
 from quorate.prove.solver.grounding import instances
@@ -411,6 +410,8 @@ class Discharger:
 
     def refuted(self, work: _Work, model: FiniteModel, check: FiniteCheck) -> Discharged | None:
         """The refuted obligation with its counterexample, if the structure represents one."""
+        from quorate.prove.counterexample import failure  # it needs the interpreter, which most proofs do not
+
         o = work.obligation
         broken = failure(self.plan, o, model, check, self.budget)
         if broken is None:
