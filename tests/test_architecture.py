@@ -21,7 +21,8 @@ MAY_IMPORT = {
     "host": set(),
     "frozen": set(),
     "cache_directory": {"processes"},
-    "processes": set(),
+    "forks": set(),
+    "processes": {"forks"},
     "verdict": set(),
     "language": {"source", "cache_directory"},
     "explore": {"source", "cache_directory", "processes", "verdict", "language"},
@@ -56,6 +57,7 @@ MAY_IMPORT = {
     },
     "pytest_plugin": {"source", "units", "verdict", "language", "explore", "report", "api", "ci"},
 }
+EVERYWHERE = ("__version__", "frozen", "host")
 OUTSIDE = {
     "lark": {"language"},
     "z3": {"prove"},
@@ -107,7 +109,7 @@ def test_imports_have_one_direction(path: Path) -> None:
     for name in imported(path):
         top, *rest = name.split(".")
         if top == "quorate" and rest and here not in ("__init__", "__main__"):
-            assert rest[0] in MAY_IMPORT[here] | {here, "frozen", "host"}, f"{label(path)} imports {name}"
+            assert rest[0] in MAY_IMPORT[here] | {here, *EVERYWHERE}, f"{label(path)} imports {name}"
         if top in OUTSIDE:
             assert here in OUTSIDE[top], f"{label(path)} imports {name}"
         assert top not in ("tests", "models"), f"{label(path)} imports {name}"
@@ -179,6 +181,7 @@ ALLOWED_IO = (
     "cli",
     "__main__",
     "prove/solver/worker.py",  # a separate process, which returns results through its stdout
+    "forks",  # gives a child process its own streams
 )
 
 

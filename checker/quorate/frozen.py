@@ -6,20 +6,16 @@ method is compiled when it is first used. The type checker rejects assignments t
 
 from __future__ import annotations
 
-from copy import copy
-from dataclasses import dataclass, field, fields, make_dataclass
+from dataclasses import MISSING, Field, dataclass, field, fields
 from typing import Any, TypeVar, dataclass_transform
 
 T = TypeVar("T")
-
-_OPTIONS = {"__init__": "init", "__repr__": "repr", "__eq__": "eq", "__hash__": "unsafe_hash"}
-"""For each method, the option with which `dataclass` generates it."""
 
 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
 def frozen(cls: type[T]) -> type[T]:
     """Make a data class whose instances never change, and are compared and hashed by their fields."""
-    return _with_methods(cls, *_OPTIONS)
+    return _with_methods(cls, *_SOURCES)
 
 
 @dataclass_transform(frozen_default=True, eq_default=False, field_specifiers=(field,))
@@ -38,16 +34,71 @@ def _with_methods(cls: type[T], *names: str) -> type[T]:
 
 
 class _LazyMethod:
-    """A descriptor that replaces itself by the method of a data class with the same fields."""
+    """A descriptor that replaces itself by the method that `dataclass` would generate."""
 
     def __init__(self, cls: type, name: str) -> None:
         self.cls, self.name = cls, name
 
     def __get__(self, instance: object, owner: type | None = None) -> Any:
-        cls = self.cls
-        options: dict[str, Any] = {option: name == self.name for name, option in _OPTIONS.items()}
-        namespace = {name: getattr(cls, name) for name in ("__doc__", "__post_init__") if hasattr(cls, name)}
-        same = [(each.name, each.type, copy(each)) for each in fields(cls)]
-        method = getattr(make_dataclass(cls.__name__, same, namespace=namespace, **options), self.name)
-        setattr(cls, self.name, method)
+        scope: dict[str, Any] = {"_fields": {f.name: f for f in fields(self.cls)}, "_NEW": _NEW}
+        exec(_SOURCES[self.name](self.cls), scope)
+        method = scope[self.name]
+        if self.name == "__init__":
+            method.__annotations__ = {**{f.name: f.type for f in fields(self.cls)}, "return": None}
+        method.__qualname__ = f"{self.cls.__qualname__}.{self.name}"
+        setattr(self.cls, self.name, method)
         return method.__get__(instance, owner)
+
+
+class _New:
+    """The default of a parameter whose field has a `default_factory`."""
+
+    def __repr__(self) -> str:
+        return "<factory>"
+
+
+_NEW = _New()
+
+
+def _init(cls: type) -> str:
+    positional = [_parameter(f) for f in fields(cls) if not f.kw_only]
+    keywords = [_parameter(f) for f in fields(cls) if f.kw_only]
+    parameters = ", ".join(["_self", *positional, *(["*", *keywords] if keywords else [])])
+    body = [f"_self.{f.name} = {_value(f)}" for f in fields(cls)]
+    body.append("_self.__post_init__()" if hasattr(cls, "__post_init__") else "pass")
+    return f"def __init__({parameters}): {'; '.join(body)}"
+
+
+def _parameter(f: Field[Any]) -> str:
+    assert f.init, "`init=False` is not supported"
+    if f.default_factory is not MISSING:
+        return f"{f.name}=_NEW"
+    return f.name if f.default is MISSING else f"{f.name}=_fields[{f.name!r}].default"
+
+
+def _value(f: Field[Any]) -> str:
+    if f.default_factory is MISSING:
+        return f.name
+    return f"_fields[{f.name!r}].default_factory() if {f.name} is _NEW else {f.name}"
+
+
+def _repr(cls: type) -> str:
+    shown = ", ".join(f"{f.name}={{a.{f.name}!r}}" for f in fields(cls) if f.repr)
+    return f"def __repr__(a): return type(a).__qualname__ + f'({shown})'"
+
+
+def _eq(cls: type) -> str:
+    equal = f"{_compared(cls, 'a')} == {_compared(cls, 'b')}"
+    return f"def __eq__(a, b): return {equal} if type(a) is type(b) else NotImplemented"
+
+
+def _hash(cls: type) -> str:
+    return f"def __hash__(a): return hash({_compared(cls, 'a')})"
+
+
+def _compared(cls: type, name: str) -> str:
+    return "(" + "".join(f"{name}.{f.name}," for f in fields(cls) if f.compare) + ")"
+
+
+_SOURCES = {"__init__": _init, "__repr__": _repr, "__eq__": _eq, "__hash__": _hash}
+"""For each method, the function that writes its source for a class."""

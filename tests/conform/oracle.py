@@ -8,9 +8,9 @@ It follows the text of `docs/trace-format.md` and ignores speed. It shares no co
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import permutations, takewhile
 from typing import Any
 
@@ -160,8 +160,11 @@ class Oracle:
                 yield Where(taken, state, network, contents, 0, gaps)
         for step in self.steps(here.state):
             action = self.spec.actions[step.number]
+            is_silent = action.kind == "lose" or action.qualified == NEXT_ROUND
+            if not (is_silent or action.qualified in self.hidden or any(here.gaps)):
+                continue
             after = [(step.done.taken.state, network) for network in self.networks(here, step, None, ())]
-            if action.kind == "lose" or action.qualified == NEXT_ROUND:
+            if is_silent:
                 yield from (Where(here.taken, *new, here.contents, here.hidden, here.gaps) for new in after)
                 continue
             if action.qualified in self.hidden and here.hidden < self.most_hidden:
@@ -325,21 +328,25 @@ class Oracle:
 
     # --- fields -------------------------------------------------------------------------------------
 
+    @cached_property
+    def places(self) -> Callable[[State, Any, str | None], Json]:
+        return cache(self.writer.fields)
+
     def role(self, event: Json) -> str | None:
         """Return the role that takes the step. In these specs, roles do not share names of nodes."""
         return next((role for role, nodes in self.nodes.items() if event.get("node") in nodes), None)
 
     def agrees(self, state: State, line: Line, role: str | None, fields: Json) -> bool:
         """Whether the state has the values that the event states, and these fields."""
-        known = self.writer.fields(state, line.event.get("node"), role)
+        known = self.places(state, line.event.get("node"), role)
         return subset({**line.event.get("is", {})}, known) and subset(fields, known)
 
     def fields(self, before: State, step: Step, line: Line, role: str | None) -> bool:
         node, given = line.event.get("node"), line.event.get("set", {})
         if not given and "is" not in line.event and "complete" not in line.head:
             return True
-        old = self.writer.fields(before, node, role)
-        new = self.writer.fields(step.done.taken.state, node, role)
+        old = self.places(before, node, role)
+        new = self.places(step.done.taken.state, node, role)
         complete = {
             place
             for place in new
@@ -388,8 +395,8 @@ class Oracle:
             return False
         if event["action"] == "crash":
             return True
-        first = self.writer.fields(next(iter(self.writer.driver.initial())), event["node"], role)
-        now = self.writer.fields(state, event["node"], role)
+        first = self.places(next(iter(self.writer.driver.initial())), event["node"], role)
+        now = self.places(state, event["node"], role)
         durable = {v.short_name for _, v in self.writer.visible if v.role == role and v.kind == "durable"}
         complete = durable & {*line.head.get("complete", ())} - {*event.get("set", {})}
         return all(now[name] == first[name] for name in complete)

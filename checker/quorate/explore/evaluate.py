@@ -166,12 +166,14 @@ class Evaluator:
         value = body
         if not uids:
             return value
+        parameters = [*zip(uids, arguments, strict=True)]
 
         def call(s: StateValues, e: Env) -> Any:
             # Evaluate all arguments before binding any: one of them may call the same definition.
-            given = [argument(s, e) for argument in arguments]
-            for uid, item in zip(uids, given, strict=True):
-                e[uid] = item
+            given = {}
+            for uid, argument in parameters:
+                given[uid] = argument(s, e)
+            e.update(given)
             return value(s, e)
 
         return call

@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
+from functools import lru_cache
 
 
-def prefixes(sorts: Iterable[str]) -> dict[str, str]:
+def prefixes(sorts: Iterable[str]) -> Mapping[str, str]:
     """For each sort, the shortest lower-case prefix of its name that is not a prefix of another sort's name.
 
     Names that differ only in case are used unchanged. A prefix that ends in a digit or `_` is followed by `_`. So all
     elements of an instance have different names.
     """
-    names = list(sorts)
+    return _prefixes(tuple(sorts))
+
+
+@lru_cache(maxsize=64)
+def _prefixes(names: tuple[str, ...]) -> Mapping[str, str]:
     return {name: _prefix(name, [other for other in names if other != name]) for name in names}
 
 

@@ -166,8 +166,11 @@ def free(expr: ir.Expr) -> frozenset[int]:
     """The uids of the locals that occur in the expression and are not bound there."""
     if isinstance(expr, ir.Local):
         return frozenset((expr.uid,))
-    inside = frozenset[int]().union(*map(free, children(expr)))
-    return inside - {binder.uid for binder in binders(expr)}
+    known: frozenset[int] | None = getattr(expr, "_free", None)
+    if known is None:
+        inside = frozenset[int]().union(*map(free, children(expr)))
+        known = cast(Any, expr)._free = inside - {binder.uid for binder in binders(expr)}
+    return known
 
 
 def freshened(expr: ir.Expr, supply: Iterator[int]) -> ir.Expr:

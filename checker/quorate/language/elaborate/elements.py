@@ -35,7 +35,7 @@ def with_elements(sizes: Mapping[str, int]) -> TypingRules:
     return rules
 
 
-def _prefixes(symbols: Symbols) -> dict[str, str]:
+def _prefixes(symbols: Symbols) -> Mapping[str, str]:
     names = symbols.names.items()
     return prefixes(name for name, known in names if isinstance(known, TypeName) and isinstance(known.type, t.Sort))
 

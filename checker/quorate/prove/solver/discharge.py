@@ -34,6 +34,7 @@ from quorate.prove.solver.strategies import (
     Selection,
     akin,
     alike,
+    at_once,
     brief,
     narrow,
     narrowest,
@@ -322,8 +323,11 @@ class Discharger:
         return _Work(o, (*o.givens, *o.hypotheses), self.key(o), steps(self.options.timeout))
 
     def directly(self, work: _Work) -> Discharged | None:
-        """Try the cached proof, and the property itself or the named properties as hypotheses."""
-        return self.recall(work) or self.attempts(work, quick(self.options.seed, work.obligation.named))
+        """Try the cached proof, and the attempts that need no search for hypotheses."""
+        seed = self.options.seed
+        is_simple = self.is_small and all(f.name in self.relevance.universal for f in self.plan.invariants)
+        attempts = chain(at_once(seed) if is_simple else (), quick(seed, work.obligation.named))
+        return self.recall(work) or self.attempts(work, attempts)
 
     def by_analogy(self, work: _Work) -> Discharged | None:
         """Try the facts that the same property needed on other paths, and then many facts with little work."""

@@ -108,6 +108,12 @@ def quick(seed: int, few: bool) -> Iterator[Query]:
         yield Query(STRATEGIES["marks, own"], seed, steps(0.008))
 
 
+def at_once(seed: int) -> Iterator[Query]:
+    """The first attempts for a few universal properties. To assume them all takes less time than to select some."""
+    for name in ("more triggers, universal", "plain, universal"):
+        yield Query(STRATEGIES[name], seed, steps(0.01))
+
+
 def alike(seed: int) -> Iterator[Query]:
     """Attempts with the hypotheses that the same property needed on other paths, and with the universal ones."""
     yield Query(STRATEGIES["marks, siblings"], seed, steps(0.03))

@@ -73,9 +73,8 @@ class Child:
         with self.lock:
             self.busy = True
             if self.process is None and not self.closed:
-                command, pipe = processes.module("quorate.prove.solver.worker"), processes.PIPE
                 idle = _idle_process()
-                self.process = idle or processes.start(command, stdin=pipe, stdout=pipe, stderr=pipe)
+                self.process = idle or processes.start_module("quorate.prove.solver.worker")
                 self.ready = idle is not None
             return self.process
 
