@@ -75,6 +75,39 @@ proof Follows
     assert found.graph is not None and dict(found.graph.needs)["Follows"] == ("Subset",)
 
 
+def test_a_lemma_that_is_inductive_by_itself_depends_on_nothing() -> None:
+    found = verdict("""
+spec Turns
+sort Client
+order Token from zero
+state served: Token = zero
+state last: Token = zero
+state token: Map[Client, Token] = [c in Client -> zero]
+state waiting: Set[Client] = {}
+state holding: Set[Client] = {}
+action request(c in Client)
+    require c not in waiting and c not in holding
+    waiting := waiting union {c}
+    token[c] := last
+    last := last.next
+action grant(c in waiting)
+    require token[c] == served
+    holding := holding union {c}
+action release(c in holding)
+    waiting := waiting minus {c}
+    holding := holding minus {c}
+    served := served.next
+invariant OneHolder
+    forall c, d in holding: c == d
+lemma Numbered
+    forall c, d in waiting: token[c] == token[d] => c == d
+    forall c in waiting: served <= token[c] < last
+    forall c in holding: c in waiting and token[c] == served
+    served <= last
+""")
+    assert found.graph is not None and dict(found.graph.needs) == {"OneHolder": ("Numbered",), "Numbered": ()}
+
+
 def test_property_can_depend_on_messages_that_contain_maps() -> None:
     """Maps in messages are represented by elements. Unlike greatest elements, these need no proof of existence."""
     found = verdict("""

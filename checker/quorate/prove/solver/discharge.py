@@ -326,7 +326,7 @@ class Discharger:
         """Try the cached proof, and the attempts that need no search for hypotheses."""
         seed = self.options.seed
         is_simple = self.is_small and all(f.name in self.relevance.universal for f in self.plan.invariants)
-        attempts = chain(at_once(seed) if is_simple else (), quick(seed, work.obligation.named))
+        attempts = chain(quick(seed, work.obligation.named), at_once(seed) if is_simple else ())
         return self.recall(work) or self.attempts(work, attempts)
 
     def by_analogy(self, work: _Work) -> Discharged | None:
