@@ -8,7 +8,8 @@ from __future__ import annotations
 import os
 import re
 import sys
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 from shutil import copytree
 from statistics import median
@@ -86,6 +87,26 @@ def compare_with_baseline(names: Sequence[str], baseline: Path | None, runs: int
     row("all first proofs", sum(first for first, _ in totals), sum(before for _, before in totals))
 
 
+def try_seeds(names: Sequence[str], seeds: int) -> None:
+    """Prove each spec with each seed, from an empty cache. Raises Failed at the end if a proof did not succeed."""
+    click.echo("\n| spec | median CPU s | most CPU s | seeds that failed |\n|---|--:|--:|---|")
+    failures = 0
+    for name in names:
+        samples = {seed: _with_seed(name, seed) for seed in range(seeds)}
+        times = [seconds for seconds in samples.values() if seconds is not None] or [0.0]
+        failed = [str(seed) for seed, seconds in samples.items() if seconds is None]
+        click.echo(f"| {name} | {median(times):.2f} | {max(times):.2f} | {', '.join(failed)} |")
+        failures += len(failed)
+    if failures:
+        raise Failed(f"{failures} of {len(names) * seeds} proofs did not succeed")
+
+
+def _with_seed(name: str, seed: int) -> float | None:
+    with TemporaryDirectory() as cache, suppress(Failed):
+        return proof(ROOT, ROOT / "specs" / f"{name}.spec", cache, "--seed", str(seed))
+    return None
+
+
 def compare_with_mypyvy(checkout: Path, runs: int) -> None:
     """The first run does not count, because both tools store the tables of their parsers in it."""
     head("mypyvy")
@@ -103,9 +124,10 @@ def _mypyvy(checkout: Path, example: str) -> float:
     return finished.cpu
 
 
-def _with_lemmas(checkout: Path) -> list[str]:
-    specs = sorted((checkout / "specs").glob("*.spec"))
-    return [path.stem for path in specs if re.search(r"^lemma ", path.read_text(encoding="utf-8"), re.MULTILINE)]
+def _with_proofs(checkout: Path) -> Iterator[str]:
+    for path in sorted((checkout / "specs").rglob("*.spec")):
+        if re.search(r"^(lemma|proof) ", path.read_text(encoding="utf-8"), re.MULTILINE):
+            yield str(path.relative_to(checkout / "specs").with_suffix(""))
 
 
 @click.command()
@@ -117,10 +139,14 @@ def _with_lemmas(checkout: Path) -> list[str]:
     help="Another checkout of Quorate to compare with.",
 )
 @click.option("--runs", type=click.IntRange(1), default=3, help="Print the medians of this many runs.")
-def main(names: Sequence[str], everything: bool, baseline: Path | None, runs: int) -> None:
+@click.option("--seeds", type=click.IntRange(1), help="Compare this many seeds of the solver instead.")
+def main(names: Sequence[str], everything: bool, baseline: Path | None, runs: int, seeds: int | None) -> None:
     """Measure the proofs of the specs NAMES (default: paxos, raft, zab). Set MYPYVY to a checkout of mypyvy."""
-    chosen = _with_lemmas(baseline or ROOT) if everything else names or ("paxos", "raft", "zab")
+    chosen = list(_with_proofs(baseline or ROOT)) if everything else names or ("paxos", "raft", "zab")
     try:
+        if seeds:
+            try_seeds(chosen, seeds)
+            return
         compare_with_baseline(chosen, baseline, runs)
         if mypyvy := os.environ.get("MYPYVY"):
             compare_with_mypyvy(Path(mypyvy), runs)
