@@ -26,7 +26,7 @@ from quorate.frozen import frozen
 
 HERE = Path(__file__).parent
 RUNTIME = "runtime.c"
-FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w")
+FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w", "-finline-functions-called-once")
 TUNED = "-march=native"
 MOST_KEPT = 4000
 """The maximum number of libraries in the cache. Most have about 30 kB."""

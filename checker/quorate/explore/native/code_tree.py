@@ -217,13 +217,17 @@ class Assign(Node):
 
 @frozen
 class Put(Node):
-    """Replacement of the bits [at, at + width) of a variable or a state. `blank`: these bits are zero before."""
+    """Replacement of the bits [at, at + width) of a variable or a state. `blank`: these bits are zero before.
+
+    `word`: the word of a state that contains the bits, if it is the same for each `at`.
+    """
 
     to: Term
     at: Term
     width: int
     value: Term
     blank: bool = False
+    word: int | None = None
 
 
 @frozen

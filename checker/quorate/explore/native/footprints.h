@@ -14,19 +14,19 @@ typedef struct {
     uint64_t checked; /* as `touched`: the goals without a finding for these values, and the node */
 } Recent;
 
-#define RECENT_BITS 10
+#define RECENT_BITS 11
 #define FOOTPRINT_BYTES (FOOTPRINTS * sizeof(Recent) << RECENT_BITS)
 
 /* The entry for the values of a footprint in a state. If they are new, it has no goals. */
-static inline Recent *recall(Recent *table, const State *mask, uint64_t node, const State *s)
+HOT Recent *recall(Recent *table, const Footprint *f, uint64_t node, const State *s)
 {
-    uint64_t hash = node;
-    FOR_EACH_WORD(i, hash = ((hash >> 32 | hash << 32) ^ (s->w[i] & mask->w[i])) * UINT64_C(0x9e3779b97f4a7c15));
+    const uint64_t *any = f->masks[0].w, *mask = f->masks[node].w; /* the compiler drops words that no node reads */
+    uint64_t hash = node, difference = 0;
+    FOR_EACH_WORD(i, if (any[i]) hash = ((hash >> 32 | hash << 32) ^ (s->w[i] & mask[i])) * UINT64_C(0x9e3779b97f4a7c15));
     Recent *recent = &table[hash >> (64 - RECENT_BITS)];
-    uint64_t difference = recent->checked >> GOAL_BITS ^ node;
-    FOR_EACH_WORD(i, difference |= recent->values.w[i] ^ (s->w[i] & mask->w[i]));
-    if (difference) {
-        for (int i = 0; i < STATE_WORDS; i++) recent->values.w[i] = s->w[i] & mask->w[i];
+    FOR_EACH_WORD(i, if (any[i]) difference |= recent->values.w[i] ^ (s->w[i] & mask[i]));
+    if (difference | (recent->checked >> GOAL_BITS ^ node)) {
+        FOR_EACH_WORD(i, if (any[i]) recent->values.w[i] = s->w[i] & mask[i]);
         recent->checked = node << GOAL_BITS;
     }
     return recent;
@@ -34,16 +34,17 @@ static inline Recent *recall(Recent *table, const State *mask, uint64_t node, co
 
 static inline void check_new_state(Worker *w, uint64_t touched, const State *s)
 {
-    Recent *table = (Recent *)(void *)((Candidate *)w->batch + BATCH), *used[FOOTPRINTS];
+    Recent *tables = (Recent *)(void *)((Candidate *)w->batch + BATCH), *used[FOOTPRINTS];
     uint32_t count = 0;
-    for (const Footprint *f = footprints; f < footprints + FOOTPRINTS; f++, table += 1 << RECENT_BITS) {
-        uint64_t goals = touched & f->goals;
-        if (!goals) continue;
-        uint64_t node = f->nodes ? touched >> GOAL_BITS : 0;
-        Recent *recent = used[count++] = recall(table, &f->masks[node], node, s);
-        touched &= ~(recent->checked & goals);
-        recent->checked |= goals;
-    }
+    FOR_EACH(k, FOOTPRINTS, {
+        uint64_t goals = touched & footprints[k].goals;
+        if (goals) {
+            uint64_t node = footprints[k].nodes ? touched >> GOAL_BITS : 0;
+            Recent *recent = used[count++] = recall(tables + (k << RECENT_BITS), &footprints[k], node, s);
+            touched &= ~(recent->checked & goals);
+            recent->checked |= goals;
+        }
+    });
     if (!(touched & ALL_TOUCHED)) return;
     w->finding = false;
     check_state(w, touched, s);

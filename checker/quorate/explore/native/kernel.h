@@ -50,40 +50,40 @@ static void add_step(Worker *w, uint32_t action, const State *next);
 static void add_edges(Worker *w, uint32_t count);
 #endif
 
-static inline Link parent_bits_of(uint64_t hash)
+HOT Link parent_bits_of(uint64_t hash)
 {
     return (Link)((hash << 8) >> (64 - PARENT_BITS));
 }
 
-static inline Link link_of(uint32_t action, uint64_t parent)
+HOT Link link_of(uint32_t action, uint64_t parent)
 {
     return (Link)(action + 1) << PARENT_BITS | parent_bits_of(parent);
 }
 
-static inline uint32_t action_of(Link link)
+HOT uint32_t action_of(Link link)
 {
     return (uint32_t)(link >> PARENT_BITS) - 1;
 }
 
-static inline char *entry_at(const Search *search, uint64_t index)
+HOT char *entry_at(const Search *search, uint64_t index)
 {
     return search->arena + index * ENTRY_BYTES;
 }
 
-static inline Link *link_at(const Search *search, uint64_t index)
+HOT Link *link_at(const Search *search, uint64_t index)
 {
     return (Link *)(void *)entry_at(search, index);
 }
 
 /* --- hashing --------------------------------------------------------------------------------------------------- */
 
-static inline __attribute__((always_inline)) uint64_t folded(uint64_t a, uint64_t b)
+HOT uint64_t folded(uint64_t a, uint64_t b)
 {
     return a * b ^ (uint64_t)((__uint128_t)a * b >> 64);
 }
 
 /* Multiply and fold, as in Wang Yi's wyhash: one multiplication for two words, and a final one. */
-static inline uint64_t hash_of(const State *s)
+HOT uint64_t hash_of(const State *s)
 {
     uint64_t h = UINT64_C(0x2d358dccaa6c78a5);
     FOR_EACH_WORD(i, if (i % 2) h = folded(s->w[i - i % 2] ^ UINT64_C(0x8bb84b93962eacc9) ^ h,
@@ -93,19 +93,19 @@ static inline uint64_t hash_of(const State *s)
 }
 
 #ifdef SEGMENTS
-static inline size_t segment_bytes(unsigned i)
+HOT size_t segment_bytes(unsigned i)
 {
     return i + 1 < SEGMENTS ? sizeof(Segment) : sizeof(State) - i * sizeof(Segment);
 }
 
-static inline const Segment *segment_at(const Search *search, const char *entry, unsigned i)
+HOT const Segment *segment_at(const Search *search, const char *entry, unsigned i)
 {
     uint32_t number;
     memcpy(&number, entry + sizeof(Link) + 4 * i, 4);
     return &search->segments[number];
 }
 
-static inline __attribute__((always_inline)) Segment segment_of(const State *s, unsigned i)
+HOT Segment segment_of(const State *s, unsigned i)
 {
     Segment segment = {{0}};
     if (i < STATE_WORDS / SEGMENT_WORDS)
@@ -127,7 +127,7 @@ static inline bool share_segments(Search *search, const State *s, uint32_t *numb
 #endif
 
 /* A word of the state in an entry without compression. Only half of the last word may be stored. */
-static inline __attribute__((always_inline, unused)) uint64_t stored_word(const char *entry, int i)
+HOT uint64_t stored_word(const char *entry, int i)
 {
     typedef uint64_t __attribute__((aligned(4), may_alias)) Whole;
     typedef uint32_t __attribute__((may_alias)) Half;
@@ -135,7 +135,7 @@ static inline __attribute__((always_inline, unused)) uint64_t stored_word(const 
     return 8 * i + 4 < STATE_BYTES ? *(const Whole *)at : *(const Half *)at;
 }
 
-static inline void load_state(const Search *search, const char *entry, State *s)
+HOT void load_state(const Search *search, const char *entry, State *s)
 {
 #ifdef SEGMENTS
     for (unsigned i = 0; i < SEGMENTS; i++)
@@ -248,7 +248,7 @@ static inline void overflow(Worker *w)
 
 /* --- the visited set ----------------------------------------------------------------------------------------------- */
 
-static inline bool same_state(const Search *search, const char *entry, const Candidate *c)
+HOT bool same_state(const Search *search, const char *entry, const Candidate *c)
 {
     (void)search; /* only compressed states need it */
 #ifdef HASH_COMPACT
@@ -265,7 +265,7 @@ static inline bool same_state(const Search *search, const char *entry, const Can
 #endif
 }
 
-static inline bool take_entry(Worker *w, uint64_t *index)
+HOT bool take_entry(Worker *w, uint64_t *index)
 {
     if (w->spare != NO_INDEX) {
         *index = w->spare;
@@ -278,7 +278,7 @@ static inline bool take_entry(Worker *w, uint64_t *index)
 }
 
 /* Returns false if the search must end. */
-static inline bool write_entry(Search *search, uint64_t index, const Candidate *c)
+HOT bool write_entry(Search *search, uint64_t index, const Candidate *c)
 {
     char *entry = entry_at(search, index);
 #ifdef SEGMENTS
@@ -297,12 +297,12 @@ static inline bool write_entry(Search *search, uint64_t index, const Candidate *
 }
 
 /* A state of the new level was reached again. Keep the least link, so that the order of threads does not matter. */
-static inline void lower_link(Worker *w, uint64_t index, Link link)
+HOT void lower_link(Worker *w, uint64_t index, Link link)
 {
     Link *at = link_at(w->search, index);
     Link seen = __atomic_load_n(at, __ATOMIC_RELAXED);
     while (link < seen)
-        if (__atomic_compare_exchange_n(at, &seen, link, false, __ATOMIC_RELAXED, __ATOMIC_RELAXED)) {
+        if (EXCHANGE(w->search, at, seen, link, __ATOMIC_RELAXED, __ATOMIC_RELAXED)) {
             w->discovered[action_of(seen)]--;
             w->discovered[action_of(link)]++;
             return;
@@ -310,7 +310,7 @@ static inline void lower_link(Worker *w, uint64_t index, Link link)
 }
 
 /* Store a state, unless it is stored already. */
-static inline void settle(Worker *w, const Candidate *c)
+HOT void settle(Worker *w, const Candidate *c)
 {
     Search *search = w->search;
     uint64_t *slots = search->slots, mask = search->mask, tag = tag_of(c->hash), mine = NO_INDEX;
@@ -324,8 +324,7 @@ static inline void settle(Worker *w, const Candidate *c)
                     return;
                 }
             }
-            if (__atomic_compare_exchange_n(&slots[at], &slot, tag | (mine + 1), false, __ATOMIC_ACQ_REL,
-                                            __ATOMIC_ACQUIRE)) {
+            if (EXCHANGE(search, &slots[at], slot, tag | (mine + 1), __ATOMIC_ACQ_REL, __ATOMIC_ACQUIRE)) {
                 w->discovered[action_of(c->link)]++;
                 check_new_state(w, c->touched & search->sought, &c->state);
                 return;
@@ -343,7 +342,7 @@ static inline void settle(Worker *w, const Candidate *c)
 }
 
 /* Find the first slot that is empty or has the right tag, and prefetch its entry. */
-static inline void approach(const Search *search, Candidate *c)
+HOT void approach(const Search *search, Candidate *c)
 {
     const uint64_t *slots = search->slots;
     uint64_t mask = search->mask, at = c->hash & mask, tag = tag_of(c->hash), slot;
@@ -433,7 +432,7 @@ static inline bool in_hand(const Worker *w, const State *s)
     return w->state && compare_states(w->state, s) == 0;
 }
 
-static inline void push(Worker *w, uint64_t touched, const State *next, Link link)
+HOT void push(Worker *w, uint64_t touched, const State *next, Link link)
 {
     Candidate *c = (Candidate *)w->batch + w->pending;
 #ifdef SORTS
@@ -445,11 +444,13 @@ static inline void push(Worker *w, uint64_t touched, const State *next, Link lin
     c->link = link;
     c->touched = touched;
     c->hash = hash_of(&c->state);
-    __builtin_prefetch(&w->search->slots[c->hash & w->search->mask], 1);
+    const uint64_t *slot = &w->search->slots[c->hash & w->search->mask];
+    __builtin_prefetch(slot);
+    __builtin_prefetch(slot + 3); /* a lookup often continues in the next cache line */
     if (++w->pending == BATCH) flush(w);
 }
 
-static inline void emit_still(Worker *w, uint32_t action)
+HOT void emit_still(Worker *w, uint32_t action)
 {
     w->taken[action]++;
     w->steps++;

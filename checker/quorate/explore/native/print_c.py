@@ -223,6 +223,8 @@ class _Writer:
         at = _sum(start, at)
         if c.is_row(put.value):
             self.lines.append(f"copy_row({base}, {at}, {value}, {put.width});")
+        elif put.word is not None:
+            self.lines.append(f"store_in_word(&{base}[{put.word}], {at}, {put.width}, {value});")
         elif put.width == 1 and put.value == c.TRUE:
             self.lines.append(f"put_bit({base}, {at});")
         else:

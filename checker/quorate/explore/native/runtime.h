@@ -53,6 +53,9 @@
 #define FIRST_GOAL 2    /* the first finding that is a property; the search for fair runs reads only these */
 #define GOAL_BITS 56    /* in `touched`, see `emit` */
 
+/* For functions that run for each step. Quick compilation does not inline functions by itself. */
+#define HOT static inline __attribute__((always_inline, unused))
+
 typedef struct Search Search;
 typedef struct Worker Worker;
 typedef struct Model Model;
@@ -160,7 +163,7 @@ typedef struct {
  * evaluate any others. Many steps change nothing, for example if a message is sent again. `emit_still` is faster for
  * these. */
 static void emit(Worker *w, uint32_t action, uint64_t touched, const State *next);
-static inline void emit_still(Worker *w, uint32_t action); /* a step to the same state */
+HOT void emit_still(Worker *w, uint32_t action); /* a step to the same state */
 static inline void emit_initial(Worker *w, const State *state);
 
 /* In `expand`: a step of `action` from the current state has an undefined operation or a value out of range. The step
@@ -213,13 +216,15 @@ static inline void set_bits(State *s, unsigned at, unsigned width, uint64_t valu
 #define FOR_EACH_BIT(i, mask) \
     for (uint64_t i##_rest = (mask), i; i##_rest && (i = (uint64_t)__builtin_ctzll(i##_rest), 1); i##_rest &= i##_rest - 1)
 
-/* A statement for each word i of a state. Quick compilation does not unroll loops, so the first words need none. */
-#define AT_WORD(i, n, ...) if (n < STATE_WORDS) { enum { i = n % STATE_WORDS }; __VA_ARGS__; }
-#define FOR_EACH_WORD(i, ...) \
+/* A statement for each i below a constant. Quick compilation does not unroll loops, so the first four need none. */
+#define AT(i, n, count, ...) if (n < count) { enum { i = n % count }; __VA_ARGS__; }
+#define FOR_EACH(i, count, ...) \
     do { \
-        AT_WORD(i, 0, __VA_ARGS__) AT_WORD(i, 1, __VA_ARGS__) AT_WORD(i, 2, __VA_ARGS__) AT_WORD(i, 3, __VA_ARGS__) \
-        if (STATE_WORDS > 4) for (int i = 4; i < STATE_WORDS; i++) { __VA_ARGS__; } \
+        AT(i, 0, count, __VA_ARGS__) AT(i, 1, count, __VA_ARGS__) \
+        AT(i, 2, count, __VA_ARGS__) AT(i, 3, count, __VA_ARGS__) \
+        if (count > 4) for (int i = 4; i < count; i++) { __VA_ARGS__; } \
     } while (0)
+#define FOR_EACH_WORD(i, ...) FOR_EACH(i, STATE_WORDS, __VA_ARGS__)
 
 /* The order of states: by words from w[0] on, as unsigned integers. It makes the results of the search
  * deterministic. */

@@ -119,6 +119,7 @@ struct Search {
     uint64_t sought;       /* the bits of `touched`, without those of goals that earlier levels have found */
     uint64_t capacity;     /* maximum number of entries */
     uint64_t limit;        /* number of entries at which the table grows or, if it is `full`, the search ends */
+    uint32_t active;       /* workers of this level */
     bool full;             /* the table cannot grow any more */
     Segment *segments;
     uint64_t *segment_slots;
@@ -137,7 +138,6 @@ struct Search {
     /* synchronisation of workers */
     pthread_mutex_t mutex __attribute__((aligned(CACHE_LINE)));
     pthread_cond_t changed;
-    uint32_t active;       /* workers of this level */
     uint32_t finished;     /* workers without work left in this level */
     uint32_t arrived;      /* workers that wait for the table to grow, with work left */
     uint32_t rehashing;    /* workers that are still inserting entries into the enlarged table */
@@ -168,12 +168,16 @@ static inline void stop_seeking(Search *search, uint32_t finding)
     if (finding >= FIRST_GOAL && bit < GOAL_BITS - 1) search->sought &= ~(UINT64_C(1) << bit);
 }
 
-static inline uint64_t tag_of(uint64_t hash)
+/* Compare and swap. A worker that is alone only stores: the atomic instruction would wait for all earlier stores. */
+#define EXCHANGE(search, at, seen, value, success, failure) \
+    ((search)->active == 1 ? (*(at) = (value), true) : __atomic_compare_exchange_n(at, &(seen), value, false, success, failure))
+
+HOT uint64_t tag_of(uint64_t hash)
 {
     return hash & ~INDEX_MASK;
 }
 
-static inline uint64_t index_in(uint64_t slot)
+HOT uint64_t index_in(uint64_t slot)
 {
     return (slot & INDEX_MASK) - 1;
 }

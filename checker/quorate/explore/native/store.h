@@ -251,8 +251,7 @@ static void insert_entry(Search *search, uint64_t index, uint64_t hash)
     for (uint64_t at = hash & search->mask;; at = (at + 1) & search->mask) {
         uint64_t empty = 0;
         if (__atomic_load_n(&search->slots[at], __ATOMIC_RELAXED)) continue;
-        if (__atomic_compare_exchange_n(&search->slots[at], &empty, tag_of(hash) | (index + 1), false,
-                                        __ATOMIC_RELAXED, __ATOMIC_RELAXED))
+        if (EXCHANGE(search, &search->slots[at], empty, tag_of(hash) | (index + 1), __ATOMIC_RELAXED, __ATOMIC_RELAXED))
             return;
     }
 }

@@ -36,6 +36,12 @@ ROW void store(uint64_t *w, unsigned at, unsigned width, uint64_t value)
     if (shift + width > 64) w[word + 1] = (w[word + 1] & ~(mask >> (64 - shift))) | value >> (64 - shift);
 }
 
+/* Like `store`, if the word is known. A write to a computed address delays later reads of the state. */
+ROW void store_in_word(uint64_t *word, unsigned at, unsigned width, uint64_t value)
+{
+    *word = (*word & ~(low_mask(width) << at % 64)) | value << at % 64;
+}
+
 ROW bool has_bit(const uint64_t *w, unsigned at)
 {
     return w[at / 64] >> (at % 64) & 1;

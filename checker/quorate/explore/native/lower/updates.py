@@ -6,6 +6,7 @@ If an expression changes only a part of a value, only this part is written.
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 
 from quorate.explore.native import code_tree as c
 from quorate.explore.native import shapes as sh
@@ -40,7 +41,9 @@ def assign(lower: Lowering, state: c.Name, field: Field, value: ir.Expr) -> c.Bo
     def unchanged(expr: ir.Expr) -> bool:
         return isinstance(expr, ir.Read) and expr.name == field.name
 
-    return _Update(lower, state).change(StateSlice(c.Constant(field.at), field.shape, unchanged), value)
+    first, last = field.at // 64, (field.at + sh.bits(field.shape) - 1) // 64
+    update = _Update(lower, state, first if first == last else None)
+    return update.change(StateSlice(c.Constant(field.at), field.shape, unchanged), value)
 
 
 def _never(expr: ir.Expr) -> bool:
@@ -49,10 +52,11 @@ def _never(expr: ir.Expr) -> bool:
 
 @frozen
 class _Update:
-    """Writes to one state."""
+    """Writes to one variable of a state. `word`: the word that contains the variable, if there is only one."""
 
     lower: Lowering
     state: c.Name
+    word: int | None
 
     def change(self, place: StateSlice, expr: ir.Expr) -> c.Body:
         """Assign the value of an expression to a place."""
@@ -82,7 +86,7 @@ class _Update:
             case ir.MapOf(), sh.Mapping():
                 return self.change_all(place, place.shape, expr)
             case _:
-                return (put(self.state, place.at, self.lower.fitted(self.lower.value(expr), place.shape), blank=False),)
+                return (self.put(place, self.lower.fitted(self.lower.value(expr), place.shape)),)
 
     def change_item(self, place: StateSlice, expr: ir.WithAt) -> c.Body:
         key, operand = expr.key, expr.operand
@@ -108,7 +112,7 @@ class _Update:
         uid, body = expr.binder.uid, expr.body
         if uid not in free(body) and sh.size(shape.key) > 0 and not sh.is_wide(shape):
             value = same_everywhere(shape, self.lower.fitted(self.lower.value(body), shape.value))
-            return (put(self.state, place.at, value, blank=False),)
+            return (self.put(place, value),)
         openings = choices(self.lower, expr.binder)
 
         def same(e: ir.Expr) -> bool:
@@ -132,4 +136,8 @@ class _Update:
                 return nested(openings, (self.add(place, shape, element),))
 
     def add(self, place: StateSlice, shape: sh.Collection, item: Lowered) -> c.Statement:
-        return add_item(self.state, place.at, shape, self.lower.fitted(item, shape.item))
+        added = add_item(self.state, place.at, shape, self.lower.fitted(item, shape.item))
+        return replace(added, word=self.word) if isinstance(added, c.Put) else added
+
+    def put(self, place: StateSlice, value: Lowered) -> c.Put:
+        return replace(put(self.state, place.at, value, blank=False), word=self.word)
