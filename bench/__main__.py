@@ -13,7 +13,8 @@ import os
 import platform
 import sys
 import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
 from itertools import islice
 from pathlib import Path
 from statistics import median
@@ -27,39 +28,57 @@ COLUMNS = ("states", 12), ("transitions", 14), ("CPU s", 9), ("wall s", 9), ("st
 HEAD = " " * 35 + "".join(f"{name:>{width}}" for name, width in (*COLUMNS, ("compile s", 11), ("ratio", 8)))
 
 
-def search_configurations(case: cases.Case) -> Iterator[tuple[str, Configuration]]:
-    threads = os.cpu_count() or 1
+def search_configurations(case: cases.Case, baseline: Path | None) -> Iterator[tuple[str, Configuration]]:
     if case.peers is not None:
-        yield "SPIN, exact, depth first", lambda folder: tools.spin(case, folder)
-    yield "Quorate, 1 thread", lambda folder: tools.quorate(case, 1, False, False, folder)
-    yield f"Quorate, {threads} threads", lambda folder: tools.quorate(case, threads, False, False, folder)
+        yield "SPIN, exact, depth first", partial(tools.spin, case)
+    threads, search = os.cpu_count() or 1, partial(tools.quorate, case)
+    ours = {"1 thread": search, f"{threads} threads": partial(search, threads=threads)}
     if case.properties is not None:
-        yield "Quorate, 1 thread, all properties", lambda folder: tools.quorate(case, 1, False, True, folder)
-    yield "Quorate, 1 thread, symmetry", lambda folder: tools.quorate(case, 1, True, False, folder)
+        ours["1 thread, all properties"] = partial(search, everything=True)
+    ours["1 thread, symmetry"] = partial(search, symmetry=True)
+    for name, configuration in ours.items():
+        yield f"Quorate, {name}", configuration
+        if baseline is not None:
+            yield f"before, {name}", partial(configuration, checkout=baseline)
+
+
+def command_configurations(case: cases.Case) -> Iterator[tuple[str, Configuration]]:
+    """The time from the text of a model to the verdict."""
+    yield "SPIN", partial(tools.spin_command, case)
+    yield "Quorate, 1 thread, all properties", partial(tools.quorate_command, case)
 
 
 def liveness_configurations(case: cases.Case) -> Iterator[tuple[str, Configuration]]:
     """The search alone, and the check of liveness: in SPIN including the search, in Quorate in addition to it."""
-    yield "SPIN, search", lambda folder: tools.spin(case, folder)
-    yield "SPIN, liveness", lambda folder: tools.spin(case, folder, liveness=True)
-    yield "Quorate, search", lambda folder: tools.quorate(case, 1, False, False, folder)
-    yield "Quorate, liveness", lambda folder: tools.quorate(case, 1, False, False, folder, liveness=True)
+    yield "SPIN, search", partial(tools.spin, case)
+    yield "SPIN, liveness", partial(tools.spin, case, liveness=True)
+    yield "Quorate, search", partial(tools.quorate, case)
+    yield "Quorate, liveness", partial(tools.quorate, case, liveness=True)
 
 
-def rows(case: cases.Case, runs: int, rumur: bool, scratch: Path) -> Iterator[Row]:
-    """Measure each tool with each configuration. The runs alternate, so that other load on the machine affects all."""
-    configurations = dict(liveness_configurations(case) if case.liveness else search_configurations(case))
-    found: dict[str, list[Sample] | str] = {name: [] for name in configurations}
-    started = {name: start_tool(_folder(scratch, name)) for name, start_tool in configurations.items()}
-    for _ in range(runs):
-        for name, samples in started.items():
-            _add(found, name, samples)
-    if rumur and case.peers is not None and case.peers.murphi is not None:
-        name = "Rumur, 1 thread, one run"
-        found[name] = []
-        _add(found, name, tools.rumur(case, 1, _folder(scratch, name)))
+def rows(configurations: Iterable[tuple[str, Configuration]], runs: int) -> Iterator[Row]:
+    """Measure each configuration. The runs alternate, so that other load on the machine affects all."""
+    with tempfile.TemporaryDirectory(prefix="quorate-bench-") as scratch:
+        started = {name: start_tool(_folder(Path(scratch), name)) for name, start_tool in configurations}
+        found: dict[str, list[Sample] | str] = {name: [] for name in started}
+        for _ in range(runs):
+            for name, samples in started.items():
+                _add(found, name, samples)
     for name, samples_or_failure in found.items():
         yield name, samples_or_failure if isinstance(samples_or_failure, str) else medians(samples_or_failure)
+
+
+def tables(case: cases.Case, runs: int, rumur: bool, baseline: Path | None) -> Iterator[tuple[str, list[Row]]]:
+    """The titles and rows of the tables of a case."""
+    if case.liveness:
+        yield case.name, list(rows(liveness_configurations(case), runs))
+        return
+    searches = list(rows(search_configurations(case, baseline), runs))
+    if rumur and case.peers is not None and case.peers.murphi is not None:
+        searches += rows([("Rumur, 1 thread, one run", partial(tools.rumur, case, 1))], 1)
+    yield case.name, searches
+    if case.whole_command:
+        yield f"{case.name}, whole command", list(rows(command_configurations(case), runs))
 
 
 def _folder(scratch: Path, name: str) -> Path:
@@ -78,8 +97,8 @@ def _add(found: dict[str, list[Sample] | str], name: str, samples: Iterator[Samp
         found[name] = str(reason)
 
 
-def table(case: cases.Case, measured: list[Row]) -> Iterator[str]:
-    yield f"{case.name}"
+def table(title: str, measured: list[Row]) -> Iterator[str]:
+    yield title
     yield HEAD
     rates = [s.states / s.cpu for _, s in measured if isinstance(s, Sample)]
     for name, sample in measured:
@@ -105,15 +124,15 @@ def main() -> None:
     parser.add_argument("--rumur", action="store_true", help="also run Rumur, once for each case; this takes minutes")
     parser.add_argument("--runs", type=int, default=3, help="number of runs; the output has the medians (default: 3)")
     parser.add_argument("--case", action="append", help="run only cases whose names contain this text; repeatable")
+    parser.add_argument("--baseline", type=lambda text: Path(text).resolve(), help="another checkout to compare with")
     options = parser.parse_args()
     print(f"{platform.machine()}, {os.cpu_count()} cores, medians of {options.runs} runs")
     print(f"start: {start(options.runs):.2f} CPU s\n", flush=True)
     for case in cases.SMALL if options.small else cases.FULL:
         if options.case and not any(part.lower() in case.name.lower() for part in options.case):
             continue
-        with tempfile.TemporaryDirectory(prefix="quorate-bench-") as scratch:
-            measured = list(rows(case, options.runs, options.rumur, Path(scratch)))
-        print(*table(case, measured), "", sep="\n", flush=True)
+        for title, measured in tables(case, options.runs, options.rumur, options.baseline):
+            print(*table(title, measured), "", sep="\n", flush=True)
 
 
 if __name__ == "__main__":

@@ -29,7 +29,7 @@ class Case:
 
     `properties` has the properties of the spec to check; None means those that the instance names. `states` is the
     number of states without symmetry reduction, which every tool must find. `liveness`: the properties are liveness
-    properties.
+    properties. `whole_command`: also measure the time from the text of the model to the verdict.
     """
 
     name: str
@@ -40,6 +40,7 @@ class Case:
     peers: Peers | None
     states: int
     liveness: bool = False
+    whole_command: bool = False
 
     @property
     def murphi_text(self) -> str:
@@ -60,6 +61,7 @@ def _paxos(acceptors: int, ballots: int, values: int, states: int) -> Case:
         ("Agreement", "OneValuePerBallot"),
         Peers(lambda: promela.paxos(acceptors, ballots, values), "paxos.m"),
         states,
+        whole_command=True,
     )
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -53,6 +54,18 @@ def run(command: Sequence[str], cwd: Path | None = None) -> Finished:
     if child.returncode != 0:
         raise Failed(f"`{command[0]}` ended with code {child.returncode}: {output.strip()[-200:]}")
     return Finished(output, usage.ru_utime + usage.ru_stime, wall, usage.ru_maxrss * 1024)
+
+
+def python(checkout: Path, cache: Path | str | None = None) -> list[str]:
+    """The command that starts Python with the Quorate of a checkout, and with a cache directory."""
+    variables = [f"PYTHONPATH={package(checkout).parent}", *([f"QUORATE_CACHE={cache}"] if cache else [])]
+    return ["env", *variables, sys.executable]
+
+
+def package(checkout: Path) -> Path:
+    """The directory of Quorate's package. In early versions, it was `checker` itself."""
+    current = checkout / "checker" / "quorate"
+    return current if current.is_dir() else current.parent
 
 
 def medians(samples: Sequence[Sample]) -> Sample:

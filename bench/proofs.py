@@ -17,7 +17,7 @@ from tempfile import TemporaryDirectory
 
 import click
 
-from bench.measure import Failed, run
+from bench.measure import Failed, package, python, run
 
 ROOT = Path(__file__).parent.parent
 RELATIONAL = ROOT / "bench" / "relational"
@@ -41,10 +41,8 @@ RAFT_EDITS = {
 
 def proof(checkout: Path, spec: Path, cache: str, *options: str) -> float:
     """The CPU seconds in which the Quorate of a checkout proves a spec. Raises Failed if it does not."""
-    package = checkout / "checker" / "quorate"
-    package = package if package.is_dir() else package.parent  # its place in early versions
-    variables = ["env", f"QUORATE_CACHE={cache}", f"PYTHONPATH={package.parent}"]
-    return run([*variables, sys.executable, "-m", package.name, "prove", str(spec), *options], checkout).cpu
+    command = [*python(checkout, cache), "-m", package(checkout).name, "prove", str(spec), *options]
+    return run(command, checkout).cpu
 
 
 def from_empty_cache(checkout: Path, name: str, edits: Iterable[tuple[str, str]] = ()) -> list[float]:

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import json
 import re
-import sys
 import time
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from tempfile import mkdtemp
 
 from bench.cases import ROOT, Case
-from bench.measure import Failed, Sample, run
+from bench.measure import Failed, Sample, python, run
 
 SPIN_FLAGS = ("-O2", "-march=native", "-DSAFETY", "-DNOREDUCE", "-DNOCLAIM")
 """Exact depth-first search. Partial-order reduction is off, because it has no effect on a single process."""
@@ -28,14 +28,21 @@ SPIN_TABLE = 24
 
 
 def quorate(
-    case: Case, threads: int, symmetry: bool, everything: bool, scratch: Path, liveness: bool = False
+    case: Case,
+    scratch: Path,
+    checkout: Path = ROOT,
+    *,
+    threads: int = 1,
+    symmetry: bool = False,
+    everything: bool = False,
+    liveness: bool = False,
 ) -> Iterator[Sample]:
-    """The native engine of this project.
+    """The native engine of this project, or of another checkout of it.
 
     `everything`: check all properties of the spec. `liveness`: measure what liveness properties add to the search.
     """
     options = {
-        "spec": str(case.spec),
+        "spec": str(checkout / case.spec.relative_to(ROOT)),
         "instance": case.instance,
         "sizes": {name: str(size) for name, size in case.sizes.items()},
         "properties": None if everything or case.properties is None else list(case.properties),
@@ -46,11 +53,36 @@ def quorate(
     }
     while True:
         options["cache"] = mkdtemp(dir=scratch)
-        finished = run([sys.executable, "-m", "bench.ours", json.dumps(options)], ROOT)
+        finished = run([*python(checkout), "-m", "bench.ours", json.dumps(options)], checkout)
         sample = Sample(**json.loads(finished.output))
         if not symmetry and sample.states != case.states:
             raise Failed(f"found {sample.states:,} states instead of {case.states:,}")
         yield sample
+
+
+def quorate_command(case: Case, scratch: Path) -> Iterator[Sample]:
+    """All of `quorate check` with all properties on one thread, as after an edit of the spec.
+
+    The cache has what does not depend on the spec: the tables of the parser, and the runtime of the search.
+    """
+    sizes = [f"--set={name}={size}" for name, size in case.sizes.items()]
+    check = [*python(ROOT, scratch), "-m", "quorate", "check", str(case.spec), "-i", case.instance]
+    run([*check, "--engine=native"])
+    while True:
+        for library in scratch.rglob("*.so"):
+            library.unlink()
+        finished = run([*check, *sizes, "--threads=1", "--no-symmetry"])
+        if f"holds: all {case.states:,} reachable states" not in finished.output:
+            raise Failed(f"did not find {case.states:,} states")
+        steps = _number(r"(\d+) steps", finished.output.replace(",", ""))
+        yield Sample(case.states, steps, finished.cpu, finished.wall, finished.memory, 0.0)
+
+
+def spin_command(case: Case, scratch: Path) -> Iterator[Sample]:
+    """SPIN's search together with the generation and compilation of its verifier."""
+    while True:
+        search = next(spin(case, scratch))
+        yield replace(search, cpu=search.cpu + search.compile, wall=search.wall + search.compile, compile=0.0)
 
 
 def spin(case: Case, scratch: Path, liveness: bool = False) -> Iterator[Sample]:
