@@ -15,6 +15,7 @@ typedef struct {
 } Recent;
 
 #define RECENT_BITS 11
+#define RECENT_FACTOR UINT64_C(0x9e3779b97f4a7c15)
 #define FOOTPRINT_BYTES (FOOTPRINTS * sizeof(Recent) << RECENT_BITS)
 
 /* The entry for the values of a footprint in a state. If they are new, it has no goals. */
@@ -22,7 +23,7 @@ HOT Recent *recall(Recent *table, const Footprint *f, uint64_t node, const State
 {
     const uint64_t *any = f->masks[0].w, *mask = f->masks[node].w; /* the compiler drops words that no node reads */
     uint64_t hash = node, difference = 0;
-    FOR_EACH_WORD(i, if (any[i]) hash = ((hash >> 32 | hash << 32) ^ (s->w[i] & mask[i])) * UINT64_C(0x9e3779b97f4a7c15));
+    FOR_EACH_WORD(i, if (any[i]) hash = ((hash >> 32 | hash << 32) ^ (s->w[i] & mask[i])) * RECENT_FACTOR);
     Recent *recent = &table[hash >> (64 - RECENT_BITS)];
     FOR_EACH_WORD(i, if (any[i]) difference |= recent->values.w[i] ^ (s->w[i] & mask[i]));
     if (difference | (recent->checked >> GOAL_BITS ^ node)) {

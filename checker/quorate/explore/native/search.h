@@ -170,7 +170,8 @@ static inline void stop_seeking(Search *search, uint32_t finding)
 
 /* Compare and swap. A worker that is alone only stores: the atomic instruction would wait for all earlier stores. */
 #define EXCHANGE(search, at, seen, value, success, failure) \
-    ((search)->active == 1 ? (*(at) = (value), true) : __atomic_compare_exchange_n(at, &(seen), value, false, success, failure))
+    ((search)->active == 1 ? (*(at) = (value), true) \
+                           : __atomic_compare_exchange_n(at, &(seen), value, false, success, failure))
 
 HOT uint64_t tag_of(uint64_t hash)
 {

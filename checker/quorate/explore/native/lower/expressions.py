@@ -187,6 +187,8 @@ class ExpressionLowering(Lowering):
     def binary(self, expr: ir.Binary) -> Lowered:
         operator, left, right = expr.operator, expr.left, expr.right
         match operator:
+            case "=>" if quantifiers.is_easier(self, right, left):
+                return truth(c.either(self.condition(right), c.negated(self.condition(left))))
             case "=>":
                 return truth(c.either(c.negated(self.condition(left)), self.condition(right)))
             case "<=>" | "==":

@@ -29,18 +29,18 @@ def quantified(lower: Lowering, expr: ir.Quantified) -> c.Term:
     binders, guards, rest = _taken_apart(lower, expr)
     plan = _Plan(lower, binders, guards)
     plan.open()
-    condition = c.TRUE if rest is None else lower.condition(rest)
     every = not lower.total(expr)
     if expr.kind == "exists":
-        return exists(plan.openings, condition, every)
-    return c.negated(exists(plan.openings, c.negated(condition), every))
+        return exists(plan.openings, c.TRUE if rest is None else lower.condition(rest), every)
+    return c.negated(exists(plan.openings, c.TRUE if rest is None else c.negated(lower.condition(rest)), every))
 
 
 def _taken_apart(lower: Lowering, expr: ir.Quantified) -> tuple[list[ir.Binder], list[ir.Expr], ir.Expr | None]:
     """The binders, guards and remaining body of a quantifier. The guards are defined in all states.
 
-    `forall` means that the guards imply the body, and `exists` that guards and body hold. Directly nested quantifiers
-    of the same kind are merged.
+    `forall` means that the guards imply the body, and `exists` that guards and body hold. Without a body, the guards
+    describe a counterexample to `forall`, or a witness of `exists`. Directly nested quantifiers of the same kind are
+    merged.
     """
     binders, guards = list(expr.binders), list[ir.Expr]()
     rest: ir.Expr | None = _restricted(expr)
@@ -57,6 +57,9 @@ def _taken_apart(lower: Lowering, expr: ir.Quantified) -> tuple[list[ir.Binder],
                 rest = _restricted(rest)
             case _ if expr.kind == "exists" and lower.total(rest):
                 guards.append(rest)
+                rest = None
+            case _ if any(is_easier(lower, rest, guard) for guard in guards):
+                guards.append(ir.Not(rest, type=ty.Bool(), span=rest.span))
                 rest = None
             case _:
                 break
@@ -213,6 +216,11 @@ def _opened(lower: Lowering, guard: ir.Expr) -> ir.Expr:
     while isinstance(guard, ir.Call) and all(isinstance(a, ir.Local | ir.Const) for a in guard.arguments):
         guard = lower.encoding.analysis.unfolded(guard, lower.encoding.uids)
     return guard
+
+
+def is_easier(lower: Lowering, conclusion: ir.Expr, premise: ir.Expr) -> bool:
+    """Whether to test the conclusion of an implication first: only the premise needs a loop, and both are defined."""
+    return _cost(conclusion) < _cost(premise) == 2 and lower.total(conclusion, premise)
 
 
 def _cost(guard: ir.Expr) -> int:
