@@ -6,7 +6,9 @@ import base64
 import json
 import re
 import zlib
+from types import SimpleNamespace
 
+import markdown
 import pytest
 from catalogue import SPECS
 from pages import ROOT, blocks
@@ -31,3 +33,12 @@ def test_additions_and_extensions_come_with_the_earlier_blocks(page: str) -> Non
 
 def test_the_gallery_links_to_each_example() -> None:
     assert sorted(ROOT / "specs" / f"{name}.spec" for name in links("specs/README.md", "example")) == SPECS
+
+
+def test_the_site_links_from_a_nested_page_to_the_playground() -> None:
+    page = "docs/language/extending.md"
+    site = markdown.Markdown(extensions=["fenced_code", "quorate.playground.try_it:TryIt"])
+    context = SimpleNamespace(page=SimpleNamespace(path=page), config={"root_dir": ROOT}, run=lambda lines: lines)
+    site.preprocessors.register(context, "rendering_context", 100)  # as Zensical does
+    html = site.convert((ROOT / page).read_text("utf-8"))
+    assert re.findall(r'href="../../playground/#spec=(.*?)"', html) == links(page, "spec") != []
