@@ -6,19 +6,17 @@
 #ifndef VALUES_H
 #define VALUES_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "runtime.h"
 
-#define ROW static inline __attribute__((always_inline, unused))
 #define SHARED static inline __attribute__((unused)) /* too long to be compiled again for each call */
 
-ROW uint64_t low_mask(unsigned width)
+HOT uint64_t low_mask(unsigned width)
 {
     return width >= 64 ? ~UINT64_C(0) : (UINT64_C(1) << width) - 1;
 }
 
 /* Read up to 64 bits. */
-ROW uint64_t load(const uint64_t *w, unsigned at, unsigned width)
+HOT uint64_t load(const uint64_t *w, unsigned at, unsigned width)
 {
     if (width == 0) return 0;
     unsigned word = at / 64, shift = at % 64;
@@ -27,7 +25,7 @@ ROW uint64_t load(const uint64_t *w, unsigned at, unsigned width)
     return value & low_mask(width);
 }
 
-ROW void store(uint64_t *w, unsigned at, unsigned width, uint64_t value)
+HOT void store(uint64_t *w, unsigned at, unsigned width, uint64_t value)
 {
     if (width == 0) return;
     unsigned word = at / 64, shift = at % 64;
@@ -37,22 +35,22 @@ ROW void store(uint64_t *w, unsigned at, unsigned width, uint64_t value)
 }
 
 /* Like `store`, if the word is known. A write to a computed address delays later reads of the state. */
-ROW void store_in_word(uint64_t *word, unsigned at, unsigned width, uint64_t value)
+HOT void store_in_word(uint64_t *word, unsigned at, unsigned width, uint64_t value)
 {
     *word = (*word & ~(low_mask(width) << at % 64)) | value << at % 64;
 }
 
-ROW bool has_bit(const uint64_t *w, unsigned at)
+HOT bool has_bit(const uint64_t *w, unsigned at)
 {
     return w[at / 64] >> (at % 64) & 1;
 }
 
-ROW void put_bit(uint64_t *w, unsigned at)
+HOT void put_bit(uint64_t *w, unsigned at)
 {
     w[at / 64] |= UINT64_C(1) << (at % 64);
 }
 
-ROW void drop_bit(uint64_t *w, unsigned at)
+HOT void drop_bit(uint64_t *w, unsigned at)
 {
     w[at / 64] &= ~(UINT64_C(1) << (at % 64));
 }
@@ -76,7 +74,7 @@ SHARED void copy_long_row(uint64_t *to, unsigned at, const uint64_t *from, unsig
 }
 
 /* The rows may overlap if the copy begins before the original. */
-ROW void copy_row(uint64_t *to, unsigned at, const uint64_t *from, unsigned start, unsigned width)
+HOT void copy_row(uint64_t *to, unsigned at, const uint64_t *from, unsigned start, unsigned width)
 {
     if (width > 64)
         copy_long_row(to, at, from, start, width);
@@ -84,24 +82,24 @@ ROW void copy_row(uint64_t *to, unsigned at, const uint64_t *from, unsigned star
         store(to, at, width, load(from, start, width));
 }
 
-ROW void clear_row(uint64_t *w, unsigned at, unsigned width)
+HOT void clear_row(uint64_t *w, unsigned at, unsigned width)
 {
     FOR_EACH_PIECE(i, n, width) store(w, at + i, n, 0);
 }
 
-ROW bool same_row(const uint64_t *a, unsigned at, const uint64_t *b, unsigned start, unsigned width)
+HOT bool same_row(const uint64_t *a, unsigned at, const uint64_t *b, unsigned start, unsigned width)
 {
     FOR_EACH_PIECE(i, n, width) if (load(a, at + i, n) != load(b, start + i, n)) return false;
     return true;
 }
 
-ROW bool any_bit(const uint64_t *w, unsigned at, unsigned width)
+HOT bool any_bit(const uint64_t *w, unsigned at, unsigned width)
 {
     FOR_EACH_PIECE(i, n, width) if (load(w, at + i, n)) return true;
     return false;
 }
 
-ROW unsigned count_bits(const uint64_t *w, unsigned at, unsigned width)
+HOT unsigned count_bits(const uint64_t *w, unsigned at, unsigned width)
 {
     unsigned count = 0;
     FOR_EACH_PIECE(i, n, width) count += (unsigned)__builtin_popcountll(load(w, at + i, n));
@@ -109,36 +107,36 @@ ROW unsigned count_bits(const uint64_t *w, unsigned at, unsigned width)
 }
 
 /* Whether a row has a bit in common with a mask, which starts at a word boundary. */
-ROW bool meets_row(const uint64_t *w, unsigned at, const uint64_t *mask, unsigned width)
+HOT bool meets_row(const uint64_t *w, unsigned at, const uint64_t *mask, unsigned width)
 {
     FOR_EACH_PIECE(i, n, width) if (load(w, at + i, n) & mask[i / 64]) return true;
     return false;
 }
 
 /* Operations on bit sets: whether a is a subset of b, then union, intersection and difference of `to` and a. */
-ROW bool inside_row(const uint64_t *a, unsigned at, const uint64_t *b, unsigned start, unsigned width)
+HOT bool inside_row(const uint64_t *a, unsigned at, const uint64_t *b, unsigned start, unsigned width)
 {
     FOR_EACH_PIECE(i, n, width) if (load(a, at + i, n) & ~load(b, start + i, n)) return false;
     return true;
 }
 
-ROW void join_row(uint64_t *to, unsigned at, const uint64_t *a, unsigned start, unsigned width)
+HOT void join_row(uint64_t *to, unsigned at, const uint64_t *a, unsigned start, unsigned width)
 {
     FOR_EACH_PIECE(i, n, width) store(to, at + i, n, load(to, at + i, n) | load(a, start + i, n));
 }
 
-ROW void meet_row(uint64_t *to, unsigned at, const uint64_t *a, unsigned start, unsigned width)
+HOT void meet_row(uint64_t *to, unsigned at, const uint64_t *a, unsigned start, unsigned width)
 {
     FOR_EACH_PIECE(i, n, width) store(to, at + i, n, load(to, at + i, n) & load(a, start + i, n));
 }
 
-ROW void less_row(uint64_t *to, unsigned at, const uint64_t *a, unsigned start, unsigned width)
+HOT void less_row(uint64_t *to, unsigned at, const uint64_t *a, unsigned start, unsigned width)
 {
     FOR_EACH_PIECE(i, n, width) store(to, at + i, n, load(to, at + i, n) & ~load(a, start + i, n));
 }
 
 /* Compare two rows as numbers. The result is negative, zero or positive. */
-ROW int compare_rows(const uint64_t *a, unsigned at, const uint64_t *b, unsigned start, unsigned width)
+HOT int compare_rows(const uint64_t *a, unsigned at, const uint64_t *b, unsigned start, unsigned width)
 {
     for (unsigned end = (width + 63) / 64 * 64; end; end -= 64) {
         unsigned i = end - 64, n = width - i < 64 ? width - i : 64;
@@ -151,7 +149,7 @@ ROW int compare_rows(const uint64_t *a, unsigned at, const uint64_t *b, unsigned
 /* --- lists: the length in `head` bits, then items of `width` bits each; unused bits are zero ------------- */
 
 /* The first position in a sorted list whose item is not less than the given one. */
-ROW unsigned list_seek(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
+HOT unsigned list_seek(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
 {
     unsigned low = 0, high = (unsigned)load(w, at, head);
     while (low < high) {
@@ -164,13 +162,13 @@ ROW unsigned list_seek(const uint64_t *w, unsigned at, unsigned head, unsigned w
     return low;
 }
 
-ROW bool list_at(const uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned position, const uint64_t *item,
+HOT bool list_at(const uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned position, const uint64_t *item,
                  unsigned start)
 {
     return position < load(w, at, head) && same_row(w, at + head + position * width, item, start, width);
 }
 
-ROW bool list_has(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
+HOT bool list_has(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
 {
     return list_at(w, at, head, width, list_seek(w, at, head, width, item, start), item, start);
 }
@@ -199,25 +197,25 @@ SHARED void list_remove(uint64_t *w, unsigned at, unsigned head, unsigned width,
 }
 
 /* Add an item to a set (unless it is there), to a bag, or to the end of a queue; false if the list is full. */
-ROW bool set_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
+HOT bool set_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
 {
     unsigned position = list_seek(w, at, head, width, item, start);
     return list_at(w, at, head, width, position, item, start)
            || list_insert(w, at, head, width, room, position, item, start);
 }
 
-ROW bool bag_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
+HOT bool bag_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
 {
     return list_insert(w, at, head, width, room, list_seek(w, at, head, width, item, start), item, start);
 }
 
-ROW bool queue_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
+HOT bool queue_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
 {
     return list_insert(w, at, head, width, room, (unsigned)load(w, at, head), item, start);
 }
 
 /* Remove one occurrence of an item, if there is one. */
-ROW void list_drop(uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
+HOT void list_drop(uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
 {
     unsigned position = list_seek(w, at, head, width, item, start);
     if (list_at(w, at, head, width, position, item, start)) list_remove(w, at, head, width, position);

@@ -109,7 +109,7 @@ def quick(seed: int, few: bool) -> Iterator[Query]:
 
 
 def at_once(seed: int) -> Iterator[Query]:
-    """The first attempts for a few universal properties. To assume them all takes less time than to select some."""
+    """The attempts after `quick` for a few universal properties. It is faster to assume all than to select some."""
     for name in ("more triggers, universal", "plain, universal"):
         yield Query(STRATEGIES[name], seed, steps(0.01))
 
