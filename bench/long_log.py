@@ -17,7 +17,7 @@ from pathlib import Path
 import click
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.language.load import load
-from quorate.report.conform import sentence
+from quorate.report.text.conform import sentence
 from quorate.verdict import Conforms
 
 from bench.raft_log import Json, RaftLog

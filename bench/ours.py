@@ -33,7 +33,7 @@ def peak_memory() -> int:
 @contextmanager
 def clocked(spent: list[float]) -> Iterator[None]:
     """Add the CPU seconds, wall seconds and bytes of memory of all native code in this context to `spent`."""
-    from quorate.explore.native.library import Search
+    from quorate.native.library import Search
 
     call = Search.call
 
@@ -53,10 +53,10 @@ def clocked(spent: list[float]) -> Iterator[None]:
 
 def search(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options) -> tuple[int, int]:
     """Search all states. Returns the numbers of states and transitions."""
-    from quorate.explore.instance import instantiate
-    from quorate.explore.interpreter import Interpreter
     from quorate.explore.problem import problem
     from quorate.explore.search import End
+    from quorate.interpret.instance import instantiate
+    from quorate.interpret.interpreter import Interpreter
     from quorate.language.liveness import without_liveness
     from quorate.language.specialise import for_instance
 
@@ -69,7 +69,7 @@ def search(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options) -> tuple[int
 def check_liveness(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options, states: int) -> tuple[int, int]:
     """Check the liveness properties after a search that found some `states`. Returns the same as `search`."""
     from quorate.explore.liveness import check
-    from quorate.explore.native.fair_runs import NativeRuns, native_runs
+    from quorate.native.fair_runs import NativeRuns, native_runs
     from quorate.verdict import Status
 
     counts = []
@@ -86,9 +86,9 @@ def check_liveness(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options, stat
 
 def sample(options: dict[str, Any]) -> Sample:
     """Run one search or check of liveness, with an empty cache of compiled programs."""
-    from quorate.explore.engines import engine
-    from quorate.explore.overrides import with_overrides
+    from quorate.engines import engine
     from quorate.explore.problem import Options
+    from quorate.interpret.overrides import with_overrides
     from quorate.language.load import load
 
     spec = load(options["spec"]).spec

@@ -11,10 +11,10 @@ from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
-from quorate.explore.instance import instantiate
+from quorate.interpret.instance import instantiate
 from quorate.language import ir
 from quorate.language.load import load
-from quorate.report.text_style import count
+from quorate.report.text.style import count
 
 SPECS = Path(__file__).parent
 MUTANTS = SPECS.parent / "tests" / "mutants"

@@ -11,11 +11,11 @@ from dataclasses import field
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.load import Loaded, load_source
 from quorate.language.load import load as load_file
 from quorate.source import Diagnostic, Source, SpecError
+from quorate.support.frozen import frozen
 from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
@@ -36,9 +36,9 @@ def loads(text: str, name: str = "text.spec") -> Spec:
 
 def as_text(verdict: Verdict, *, full: bool = False, width: int = 100) -> str:
     """A verdict as the command line prints it, without colour. With `full`, traces show complete states."""
-    from quorate.report.text import report
-    from quorate.report.text_style import Look
-    from quorate.report.trace_text import View
+    from quorate.report.text.style import Look
+    from quorate.report.text.trace import View
+    from quorate.report.text.verdicts import report
 
     return report(verdict, Look(width), View(full))
 
@@ -85,8 +85,8 @@ class Spec:
         in bytes. If a limit ends the search, the verdict is inconclusive or bounded. Raises SpecError if there is no
         such instance, or if it cannot be explored.
         """
+        from quorate.engines import engine as by_name
         from quorate.explore.check import check
-        from quorate.explore.engines import engine as by_name
         from quorate.explore.problem import Options
 
         options = Options(
@@ -133,8 +133,8 @@ class Spec:
         return prove(self.typed, ProofOptions(timeout, total=total, seed=seed, jobs=jobs or os.cpu_count() or 1))
 
     def _instance(self, name: str | None, sizes: Mapping[str, object] | None) -> ir.InstanceDecl:
-        from quorate.explore.instance import default_instance, find_instance
-        from quorate.explore.overrides import with_overrides
+        from quorate.interpret.instance import default_instance, find_instance
+        from quorate.interpret.overrides import with_overrides
 
         decls = self.typed.instances
         if name is not None:

@@ -43,7 +43,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def _seconds(text: str) -> float:
     from argparse import ArgumentTypeError
 
-    from quorate.units import seconds_of
+    from quorate.support.units import seconds_of
 
     try:
         return seconds_of(text)
@@ -193,7 +193,7 @@ class SpecFile(pytest.File):
     def collect(self) -> Iterable[InstanceTests]:
         from quorate.ci.plan import plan
         from quorate.language.load import load
-        from quorate.report.text_style import clean
+        from quorate.report.text.style import clean
         from quorate.source import SpecError
 
         session = _session(self.config)
@@ -209,7 +209,7 @@ class SpecFile(pytest.File):
 def _names(spec: ir.Spec, job: Job) -> dict[str, int]:
     """The names of the tests of a job, each with its line in the spec."""
     from quorate.explore.expectations import expectations
-    from quorate.explore.instance import find_instance
+    from quorate.interpret.instance import find_instance
 
     checked = ("invariant", "lemma", "step", "liveness")
     if job.kind == "proof":
@@ -273,7 +273,7 @@ class PropertyTest(pytest.Item):
 
     def setup(self) -> None:
         from quorate.report.cases import numbers
-        from quorate.report.text_style import clean
+        from quorate.report.text.style import clean
 
         if self.parent.job.skipped:
             pytest.skip("excluded by `skip` in the settings of Quorate")
@@ -283,7 +283,7 @@ class PropertyTest(pytest.Item):
                 pytest.fail(clean(f"{case.type}: {case.text or case.message}"), pytrace=False)
 
     def runtest(self) -> None:
-        from quorate.report.text_style import clean
+        from quorate.report.text.style import clean
 
         for case in self.parent.answers(self.name):
             if case.answer == "failure":

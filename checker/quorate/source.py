@@ -12,7 +12,7 @@ from dataclasses import field
 from enum import Enum
 from functools import cached_property
 
-from quorate.frozen import frozen, frozen_by_identity
+from quorate.support.frozen import frozen, frozen_by_identity
 
 SUFFIXES = (".spec", ".quorate")
 """The suffixes of spec files. Unrelated programs also use `.spec`."""

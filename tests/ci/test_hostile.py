@@ -15,19 +15,19 @@ from typing import Any, Literal
 
 import pytest
 from projects import BROKEN, Project, Ran, good
-from quorate import cache_directory
 from quorate.ci.digests import digest, digest_of
 from quorate.ci.git_changes import changed_since
 from quorate.ci.plan import find_specs
 from quorate.ci.settings import ProjectSettings
 from quorate.ci.spec_files import looks_like_spec
 from quorate.cli import run
-from quorate.explore.native import build
-from quorate.explore.native.build import Work, find_compiler, kept
-from quorate.report.github import summary, workflow_commands
-from quorate.report.junit import junit
+from quorate.native import build
+from quorate.native.build import Work, find_compiler, kept
+from quorate.report.formats.github import summary, workflow_commands
+from quorate.report.formats.junit import junit
 from quorate.report.results import Report, Result
 from quorate.source import SpecError
+from quorate.support import cache_directory
 from quorate.verdict import Outcome
 
 COMMAND = re.compile(r"^\s*::.*::|##\w*\[", re.MULTILINE)

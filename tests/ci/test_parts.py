@@ -19,7 +19,7 @@ from quorate.ci.pool import Pool
 from quorate.ci.run_job import perform
 from quorate.ci.settings import JobLimits, ProjectSettings, find_settings, matches
 from quorate.ci.spec_files import looks_like_spec
-from quorate.units import bytes_of, seconds_of
+from quorate.support.units import bytes_of, seconds_of
 from quorate.verdict import Assurance, Outcome, Verdict
 
 ROOT = Path(__file__).parents[2]
@@ -258,7 +258,7 @@ def test_ci_checks_all_specs_of_this_repository(monkeypatch: pytest.MonkeyPatch)
 
 
 def test_show_reads_the_documents_of_a_project(here: Path) -> None:
-    from quorate.report.json import document, read_results
+    from quorate.report.formats.json import document, read_results
     from quorate.report.results import Report
 
     (job,) = jobs(here, BROKEN)

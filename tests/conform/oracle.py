@@ -14,9 +14,9 @@ from functools import cache, cached_property
 from itertools import permutations, takewhile
 from typing import Any
 
-from quorate.conform.single_step import Done
-from quorate.explore.domains import Value
-from quorate.explore.interpreter import State
+from quorate.conform.stepping.single_step import Done
+from quorate.interpret.domains import Value
+from quorate.interpret.interpreter import State
 from quorate.language import types as ty
 from quorate.language.elaborate.rounds import NEXT_ROUND
 from walks import NAMELESS, EventWriter, ways

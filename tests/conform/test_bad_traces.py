@@ -12,8 +12,8 @@ from typing import Any
 import pytest
 from catalogue import loaded, one_in
 from quorate.conform.conformance import ConformanceOptions, conform
-from quorate.conform.events import TraceFiles
-from quorate.conform.map_file import read_map
+from quorate.conform.match.map_file import read_map
+from quorate.conform.read.events import TraceFiles
 from quorate.source import SpecError
 from quorate.verdict import Conformance, Conforms
 from walks import walk, writer_for
@@ -188,7 +188,7 @@ def test_too_large_a_gap_is_inconclusive(tmp_path: Path) -> None:
 
 
 def test_an_empty_trace_is_not_a_success(tmp_path: Path) -> None:
-    from quorate.report.conform import sentence
+    from quorate.report.text.conform import sentence
 
     assert sentence(check(tmp_path, HEAD)) == "nothing to check: the trace has no events"
 

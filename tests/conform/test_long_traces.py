@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 from checking import HEAD, Json, apart, check, journal, raft, raft_log, share, store, write
-from quorate.conform.events import TraceFiles
-from quorate.report.conform import report, sentence
-from quorate.report.text_style import Look
+from quorate.conform.read.events import TraceFiles
+from quorate.report.text.conform import report, sentence
+from quorate.report.text.style import Look
 from quorate.source import SpecError
 from quorate.verdict import Conforms
 from random_traces import observed

@@ -7,15 +7,15 @@ from pathlib import Path
 
 import pytest
 from catalogue import by_spec, loaded
-from quorate.conform.single_step import Done, Driver
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import Interpreter, State
+from quorate.conform.stepping.single_step import Done, Driver
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.ir import Expr
 from quorate.language.specialise import for_instance
 
 ROOT = Path(__file__).parent.parent.parent
-SPECS = sorted([*(ROOT / "specs").glob("*.spec"), *(ROOT / "tests" / "explore" / "little").glob("*.spec")])
+SPECS = sorted([*(ROOT / "specs").glob("*.spec"), *(ROOT / "tests" / "native" / "little").glob("*.spec")])
 
 
 def states(interpreter: Interpreter, most: int) -> list[State]:

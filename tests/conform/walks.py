@@ -9,17 +9,17 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from quorate.conform.event_matching import consumed
-from quorate.conform.scenario_json import trace_value
-from quorate.conform.single_step import Done, Driver
-from quorate.explore.domains import Value
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import State
-from quorate.explore.replay import TraceWriter
+from quorate.conform.match.event_matching import consumed
+from quorate.conform.stepping.single_step import Done, Driver
+from quorate.interpret.domains import Value
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import State
+from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.load import load
 from quorate.language.specialise import for_instance
+from quorate.scenarios.documents import trace_value
 
 Json = dict[str, Any]
 

@@ -6,8 +6,8 @@ from textwrap import dedent
 
 import pytest
 from quorate.debugger.session import Session
-from quorate.explore.instance import default_instance
 from quorate.explore.search import End
+from quorate.interpret.instance import default_instance
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 from quorate.verdict import PropertyResult, Status

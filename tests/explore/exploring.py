@@ -6,9 +6,9 @@ from textwrap import dedent
 from typing import Any
 
 from quorate.explore.check import check
-from quorate.explore.instance import default_instance, instantiate
-from quorate.explore.interpreter import Interpreter
 from quorate.explore.problem import Options
+from quorate.interpret.instance import default_instance, instantiate
+from quorate.interpret.interpreter import Interpreter
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import load_source
 from quorate.language.specialise import for_instance

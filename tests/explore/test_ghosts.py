@@ -5,17 +5,18 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from agreeing import both
-from exploring import first, result, spec_of, verdict_of
 from quorate.explore.check import check
-from quorate.explore.native.build import find_compiler
 from quorate.explore.problem import Options
 from quorate.language.ir import Spec
+from quorate.native.build import find_compiler
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.verdict import Assurance, Status, Verdict
+
+from tests.explore.exploring import first, result, spec_of, verdict_of
+from tests.native.agreeing import both
 
 COUNTING = """
 order Tick from zero

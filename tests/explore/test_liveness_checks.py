@@ -7,20 +7,21 @@ from typing import Literal
 
 import pytest
 from catalogue import one_in
-from exploring import first, result, spec_of, verdict_of
 from pages import read
+from quorate.engines import engine
 from quorate.explore.check import check
-from quorate.explore.engines import engine
 from quorate.explore.liveness.check import LivenessResults, check_liveness
 from quorate.explore.liveness.fair_steps import FairSteps
-from quorate.explore.native.fair_runs import NativeRuns, native_runs
 from quorate.explore.problem import Options, reference_runs
 from quorate.language.load import load_source
-from quorate.report.exploration import render_result
+from quorate.native.fair_runs import NativeRuns, native_runs
 from quorate.report.results import PLAIN
+from quorate.report.text.exploration import render_result
 from quorate.source import Source
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
 from random_liveness import random_spec, symmetric_spec
+
+from tests.explore.exploring import first, result, spec_of, verdict_of
 
 LOCK = """
 sort Process

@@ -6,11 +6,12 @@ from itertools import pairwise
 from typing import Any
 
 import pytest
-from exploring import first, result, spec_of
 from quorate.explore.problem import Options
 from quorate.explore.search import memory_used
 from quorate.explore.simulate import Walks, simulate
 from quorate.verdict import Assurance, Status, Verdict
+
+from tests.explore.exploring import first, result, spec_of
 
 DICE = """
 state sum: 0..60 = 0

@@ -6,14 +6,15 @@ from dataclasses import replace
 from typing import Any, Literal
 
 import pytest
-from exploring import codes_of, first, result, spec_of, verdict_of
+from quorate.engines import engine
 from quorate.explore.check import check
-from quorate.explore.engines import engine
-from quorate.explore.native.build import find_compiler
 from quorate.explore.problem import Engine, Options, Problem, explore
-from quorate.explore.replay import NotARun
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found
+from quorate.interpret.replay import NotARun
+from quorate.native.build import find_compiler
 from quorate.verdict import Assurance, Outcome, Status, Verdict
+
+from tests.explore.exploring import codes_of, first, result, spec_of, verdict_of
 
 COUNTER = """
 state x: 0..5 = 0

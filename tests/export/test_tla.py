@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 from catalogue import SPECS, by_spec, instance, loaded, one_in
 from quorate.explore.check import check
-from quorate.explore.overrides import with_overrides
 from quorate.explore.problem import Options
 from quorate.export.tla import Exported, export
+from quorate.interpret.overrides import with_overrides
 from quorate.language.ir import Spec
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError

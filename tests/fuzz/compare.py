@@ -13,17 +13,17 @@ from functools import cached_property
 from random import Random
 
 from quorate.explore.check import check
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import Interpreter, State, Taken
-from quorate.explore.native.engine import explore as compiled
-from quorate.explore.overrides import with_overrides
 from quorate.explore.problem import Engine, Options, Problem, problem
 from quorate.explore.problem import explore as interpreted
 from quorate.explore.search import FAULT, Answer, End
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.specialise import for_instance
+from quorate.native.engine import explore as compiled
 from quorate.prove.instance.bounded_check import ENGINE as BOUNDED
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.instance.unrolling import Seeding, Unrolling
@@ -37,7 +37,7 @@ from quorate.prove.transitions import placed
 from quorate.source import Source, SpecError
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 
-from tests.explore.agreeing import summarise, verdict
+from tests.native.agreeing import summarise, verdict
 
 STATES = 200
 """How many states of each instance are explored."""

@@ -14,13 +14,13 @@ from dataclasses import dataclass
 from types import CodeType, FunctionType
 from typing import Any
 
-from quorate.explore.execute import Executor
-from quorate.explore.instance import _Worlds
-from quorate.explore.native.lower import quantifiers
-from quorate.explore.native.lower.actions import _Steps
-from quorate.explore.native.optimise.masks import _Masks
+from quorate.interpret.execute import Executor
+from quorate.interpret.instance import _Worlds
 from quorate.language.control_paths import _Lowering
 from quorate.language.elaborate.network import Networking
+from quorate.native.compiler.lower import quantifiers
+from quorate.native.compiler.lower.actions import _Steps
+from quorate.native.compiler.optimise.masks import _Masks
 from quorate.prove import counterexample
 from quorate.prove.instance.integers import _Names
 from quorate.prove.instance.unrolling import Unrolling

@@ -20,8 +20,8 @@ from quorate.history.events import read_log
 from quorate.history.models import LEVELS
 from quorate.history.operations import Operation, operations_of
 from quorate.history.search import _Search
-from quorate.report.history import report
-from quorate.report.text_style import Look
+from quorate.report.text.history import report
+from quorate.report.text.style import Look
 from quorate.source import SpecError
 from quorate.verdict import Answered, Consistency
 

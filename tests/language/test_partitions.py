@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Literal
 
 import pytest
+from quorate.engines import engine
 from quorate.explore.check import check
-from quorate.explore.engines import engine
 from quorate.explore.problem import Options
 from quorate.language.types import show
 from quorate.prove.prove import prove

@@ -13,9 +13,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quorate.conform.scenario_generation import generate_all
-from quorate.conform.scenario_json import to_json
 from quorate.language.load import load
+from quorate.scenarios.documents import to_json
+from quorate.scenarios.generation import generate_all
 
 from models import multi_paxos, paxos, raft, zab
 from models.log import Entry, Numbered

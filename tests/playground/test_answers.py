@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quorate import host
 from quorate.playground import answers
+from quorate.support import host
 
 COUNTER = """spec Counter
 state n: 0..9 = 0

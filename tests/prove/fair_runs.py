@@ -7,8 +7,8 @@ from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 from typing import Any
 
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import Interpreter, State, Taken
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.language import ir
 
 Group = tuple[int, tuple[Any, ...]]

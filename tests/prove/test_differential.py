@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 from catalogue import one_in
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.interpreter import Interpreter, Taken
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.language.ir import Expr
 from quorate.language.load import load
 from quorate.prove.logic.structure import Decoder, Structure

@@ -6,10 +6,10 @@ from contextlib import closing
 from itertools import product
 from random import Random
 
-from quorate import processes
 from quorate.prove.logic import terms as t
 from quorate.prove.solver.finite_scope import Core, FiniteCheck
 from quorate.prove.solver.grounding import FiniteScope
+from quorate.support import processes
 
 
 def test_each_literal_of_a_circuit_is_satisfiable_exactly_where_its_formula_is_true() -> None:

@@ -18,8 +18,8 @@ from quorate.prove.instance.induction import prove_instance
 from quorate.prove.obligations import plan
 from quorate.prove.prove import ProofProgress, growing, prove
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.report.proof import report
-from quorate.report.text_style import Look
+from quorate.report.text.proof import report
+from quorate.report.text.style import Look
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status, Verdict
 

@@ -11,8 +11,8 @@ from proving import SPECS, failed, spec, verdict, without_lemma
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.obligations import plan
 from quorate.prove.solver.finite_scope import Core, FiniteCheck, scope
-from quorate.report.proof import report
-from quorate.report.text_style import Look
+from quorate.report.text.proof import report
+from quorate.report.text.style import Look
 from quorate.verdict import Assurance, Status
 from random_rankings import Generator
 

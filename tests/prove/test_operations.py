@@ -10,10 +10,10 @@ from typing import Any, get_args
 
 import pytest
 from proving import spec
-from quorate.explore.domains import Domains
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import Interpreter
+from quorate.interpret.domains import Domains
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import subterms

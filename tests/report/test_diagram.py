@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from quorate.report.diagram import COLORS, CROWD, NOWHERE, actors, diagram, journeys
+from quorate.report.html.diagram import COLORS, CROWD, NOWHERE, actors, diagram, journeys
 from quorate.verdict import BagValue, Clause, MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable
 from report_examples import disagreement
 

@@ -15,17 +15,17 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from junitparser import Error, Failure, JUnitXml, Skipped
 from quorate.report.findings import findings, remarks
-from quorate.report.github import MOST_SHOWN, summary, workflow_commands
-from quorate.report.gitlab import gitlab
-from quorate.report.html import html
-from quorate.report.itf import itf, traces, value_to_itf
-from quorate.report.json import document, read_results
-from quorate.report.junit import junit
-from quorate.report.mermaid import MOST_STEPS, sequence_diagram
+from quorate.report.formats.github import MOST_SHOWN, summary, workflow_commands
+from quorate.report.formats.gitlab import gitlab
+from quorate.report.formats.itf import itf, traces, value_to_itf
+from quorate.report.formats.json import document, read_results
+from quorate.report.formats.junit import junit
+from quorate.report.formats.mermaid import MOST_STEPS, sequence_diagram
+from quorate.report.formats.sarif import sarif
+from quorate.report.html.page import html
 from quorate.report.results import Report, Result, of_verdict
-from quorate.report.sarif import sarif
-from quorate.report.summary import failures, overview, tally
-from quorate.report.text_style import Look
+from quorate.report.text.style import Look
+from quorate.report.text.summary import failures, overview, tally
 from quorate.source import Diagnostic, Severity, Source, Span
 from quorate.verdict import Clause, Outcome, Place, RecordValue, Step, Trace, Verdict
 from report_examples import disagreement, holding, violated, violated_as_expected

@@ -9,8 +9,8 @@ from dataclasses import replace
 
 import pytest
 from page_reading import Reading
-from quorate.report.graph import dot, draw, graph_page, heading
-from quorate.report.graph_layout import layout
+from quorate.report.html.graph import dot, draw, graph_page, heading
+from quorate.report.html.graph_layout import layout
 from quorate.verdict import Edge, MapValue, StateGraph, Step, Variable
 
 EVIL = '"]; evil -> <script>alert(1)</script>\\\n'

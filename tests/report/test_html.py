@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from page_reading import Reading
 from quorate.cli import run
-from quorate.report.html import page
+from quorate.report.html.page import page
 from quorate.verdict import (
     Assurance,
     Clause,

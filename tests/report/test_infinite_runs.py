@@ -16,13 +16,13 @@ from page_reading import Reading
 from quorate.cli import run
 from quorate.explore.check import check
 from quorate.language.load import load_source
-from quorate.report.diagram import actors, journeys
-from quorate.report.github import summary, workflow_commands
-from quorate.report.html import page
-from quorate.report.json import NotAVerdict, document, read_document, trace_to_json
-from quorate.report.mermaid import MOST_STEPS, sequence_diagram
+from quorate.report.formats.github import summary, workflow_commands
+from quorate.report.formats.json import NotAVerdict, document, read_document, trace_to_json
+from quorate.report.formats.mermaid import MOST_STEPS, sequence_diagram
+from quorate.report.html.diagram import actors, journeys
+from quorate.report.html.page import page
 from quorate.report.results import PLAIN, Report, of_verdict
-from quorate.report.text import report
+from quorate.report.text.verdicts import report
 from quorate.source import Source
 from quorate.verdict import Step, Trace, Verdict
 

@@ -11,7 +11,7 @@ import jsonschema
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from quorate.report.json import NotAVerdict, document, read_document, trace_to_json, verdict_to_json
+from quorate.report.formats.json import NotAVerdict, document, read_document, trace_to_json, verdict_to_json
 from quorate.report.results import Report, of_verdict
 from quorate.source import Diagnostic, Source, Span
 from quorate.verdict import (

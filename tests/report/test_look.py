@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hypothesis import given
 from hypothesis import strategies as st
-from quorate.report.text_style import Look, flow, printable, table, wrap
+from quorate.report.text.style import Look, flow, printable, table, wrap
 
 words = st.text(st.characters(codec="ascii", categories=("L", "N", "P")), min_size=1, max_size=30)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.report.state_changes import Change, brief, changes
+from quorate.report.text.state_changes import Change, brief, changes
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from quorate.report.text import report
-from quorate.report.text_style import Look
-from quorate.report.trace_text import View, event, render_trace
+from quorate.report.text.style import Look
+from quorate.report.text.trace import View, event, render_trace
+from quorate.report.text.verdicts import report
 from quorate.verdict import MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable
 from report_examples import disagreement, holding, violated, violated_as_expected
 

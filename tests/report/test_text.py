@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from quorate.report.text import report, verdict_line
-from quorate.report.text_style import Look, seconds
+from quorate.report.text.style import Look, seconds
+from quorate.report.text.verdicts import report, verdict_line
 from quorate.verdict import (
     Assurance,
     Census,

@@ -14,11 +14,11 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from quorate.cache_directory import Untrusted, directory, trusted
 from quorate.ci.digests import digest, digest_of
 from quorate.ci.jobs import Outline
-from quorate.host import solver_version
 from quorate.source import Diagnostic, Severity
+from quorate.support.cache_directory import Untrusted, directory, trusted
+from quorate.support.host import solver_version
 from quorate.verdict import Assurance, Outcome, Place, Verdict
 
 _MOST = 5_000  # entries kept; the least recently used are deleted first
@@ -69,7 +69,7 @@ class VerdictCache:
 
     def verdict(self, key: str) -> Verdict | None:
         """The verdict with this key, or None."""
-        from quorate.report.json import NotAVerdict, verdict_from_json
+        from quorate.report.formats.json import NotAVerdict, verdict_from_json
 
         data = self._read(key)
         try:
@@ -79,7 +79,7 @@ class VerdictCache:
 
     def keep_verdict(self, key: str, verdict: Verdict) -> None:
         """Stores a verdict, if it is final."""
-        from quorate.report.json import verdict_to_json
+        from quorate.report.formats.json import verdict_to_json
 
         if is_answer(verdict):
             self._write(key, verdict_to_json(verdict))

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from quorate.processes import run
 from quorate.source import SUFFIXES, Diagnostic, SpecError
+from quorate.support.processes import run
 
 
 def changed_since(revision: str, directory: Path) -> frozenset[Path]:

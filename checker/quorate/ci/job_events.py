@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.ci.jobs import Job
-from quorate.frozen import frozen
 from quorate.source import SpecError
+from quorate.support.frozen import frozen
 from quorate.verdict import Verdict
 
 if TYPE_CHECKING:

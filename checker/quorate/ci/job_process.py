@@ -16,8 +16,8 @@ from quorate.ci.jobs import Job
 from quorate.ci.run_job import perform
 from quorate.explore.resource_limits import Exceeded, ResourceGuard
 from quorate.explore.search import Progress
-from quorate.processes import collect_garbage_rarely
 from quorate.source import SpecError
+from quorate.support.processes import collect_garbage_rarely
 
 _EVERY = 0.5  # seconds between progress messages
 

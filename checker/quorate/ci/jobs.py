@@ -7,8 +7,8 @@ from typing import Literal
 
 from quorate.ci.digests import digest, digest_of
 from quorate.ci.settings import JobLimits
-from quorate.frozen import frozen
 from quorate.source import Diagnostic
+from quorate.support.frozen import frozen
 from quorate.verdict import Place
 
 

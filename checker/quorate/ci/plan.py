@@ -19,9 +19,9 @@ from quorate.ci.jobs import Job, Outline
 from quorate.ci.settings import ProjectSettings, matches
 from quorate.ci.spec_files import specs_at
 from quorate.explore.resource_limits import Exceeded, ResourceGuard
-from quorate.frozen import frozen
 from quorate.report.results import Result, invalid, unknown
 from quorate.source import SUFFIXES, Diagnostic, SpecError
+from quorate.support.frozen import frozen
 from quorate.verdict import Place
 
 PROOF = "proof"

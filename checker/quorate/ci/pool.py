@@ -22,7 +22,7 @@ from quorate.ci.job_events import Advanced, Crash, Finished, Interrupted, JobEve
 from quorate.ci.job_process import main
 from quorate.ci.jobs import Job
 from quorate.ci.run_job import MODULES
-from quorate.processes import safe_paths
+from quorate.support.processes import safe_paths
 
 _GRACE = 15.0
 """The time in seconds that a job has to stop after its timeout or an interrupt."""

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 MODULES = {
     "proof": ("quorate.language.load", "quorate.prove.prove"),
-    "instance": ("quorate.language.load", "quorate.explore.check", "quorate.explore.native.engine"),
+    "instance": ("quorate.language.load", "quorate.explore.check", "quorate.native.engine"),
 }
 """The large modules that each kind of job imports. For a small job, this takes longer than the job itself."""
 
@@ -42,10 +42,10 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
 
         jobs = threads or os.cpu_count() or 1
         return prove(spec, ProofOptions(explore=0.0, total=limits.timeout, jobs=jobs))
+    from quorate.engines import engine
     from quorate.explore.check import check
-    from quorate.explore.engines import engine
-    from quorate.explore.instance import find_instance
     from quorate.explore.problem import Options
+    from quorate.interpret.instance import find_instance
 
     options = Options(
         engine("auto"), limits.depth, limits.memory, limits.timeout, known=_known(spec, job), threads=threads

@@ -11,9 +11,9 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, Literal, get_args
 
-from quorate.frozen import frozen
 from quorate.source import Diagnostic, SpecError, did_you_mean
-from quorate.units import bytes_of, seconds_of
+from quorate.support.frozen import frozen
+from quorate.support.units import bytes_of, seconds_of
 
 Required = Literal["bounded", "exhaustive", "proved"]
 

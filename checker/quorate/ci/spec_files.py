@@ -7,9 +7,9 @@ import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from quorate.cache_directory import is_tracked
 from quorate.ci.digests import start_of
 from quorate.source import SUFFIXES, Diagnostic, SpecError
+from quorate.support.cache_directory import is_tracked
 
 _HEAD = re.compile(rb"\s*+(?:#[^\n]*+\s*+)*+spec[ \t]+[A-Za-z]")
 _SKIPPED = ("node_modules", "__pycache__", "venv")

@@ -1,4 +1,4 @@
-"""The command `quorate`. Each subcommand is in the module of its name, which is imported when it is used."""
+"""The command `quorate`. Each subcommand is a module of `commands`. The entry point is `main`."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import sys
 from collections.abc import Sequence
 
 from quorate.cli.exit_codes import Exit
-from quorate.processes import allow_forks, collect_garbage_rarely, ignore_working_directory
+from quorate.support.processes import allow_forks, collect_garbage_rarely, ignore_working_directory
 
 
 def main() -> None:

@@ -39,7 +39,7 @@ class Verbs(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         if cmd_name not in VERBS:
             return None
-        command = importlib.import_module(f"quorate.cli.{cmd_name}").command
+        command = importlib.import_module(f"quorate.cli.commands.{cmd_name}").command
         assert isinstance(command, click.Command)
         return command
 

@@ -16,8 +16,8 @@ from quorate.cli.errors import usage
 from quorate.cli.options import duration, memory
 
 if TYPE_CHECKING:
-    from quorate.cli.console import Console
     from quorate.cli.exit_codes import Exit
+    from quorate.cli.output.console import Console
     from quorate.explore.problem import Storage
     from quorate.verdict import Verdict
 

@@ -13,8 +13,8 @@ import click
 
 from quorate import __version__
 from quorate.cli.app import VERBS
-from quorate.cli.console import Console
 from quorate.cli.exit_codes import Exit
+from quorate.cli.output.console import Console
 from quorate.explore.resource_limits import Exceeded, is_shortage
 from quorate.source import SUFFIXES, Diagnostic, SpecError, did_you_mean
 

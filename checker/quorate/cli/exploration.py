@@ -8,15 +8,15 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, TypeAlias
 
-from quorate.cli.console import Console
 from quorate.cli.errors import exceeded, usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.load_specs import LoadedSpecs, read
-from quorate.cli.progress import SearchProgress
-from quorate.cli.report_files import Formats, report_of
+from quorate.cli.output.console import Console
+from quorate.cli.output.progress import SearchProgress
+from quorate.cli.output.report_files import Formats, report_of
 from quorate.explore.resource_limits import Exceeded, ResourceGuard
-from quorate.frozen import frozen
 from quorate.source import Diagnostic, SpecError, did_you_mean
+from quorate.support.frozen import frozen
 
 if TYPE_CHECKING:
     from quorate.explore.search import Progress
@@ -112,7 +112,7 @@ class Exploration:
 
     def _chosen(self, found: LoadedSpecs) -> Iterator[tuple[str, Spec, InstanceDecl]]:
         """The selected instances of all files. Raises SpecError."""
-        from quorate.explore.instance import selected_instances
+        from quorate.interpret.instance import selected_instances
 
         for path, loaded in found.loaded:
             for decl in selected_instances(loaded.spec, self.instances, self.overrides):
@@ -129,8 +129,8 @@ class Exploration:
                 raise SpecError([Diagnostic("Q0716", message, hint=hint)])
 
     def _print(self, verdict: Verdict, *, first: bool) -> None:
-        from quorate.report.text import report, verdict_line
-        from quorate.report.trace_text import View
+        from quorate.report.text.trace import View
+        from quorate.report.text.verdicts import report, verdict_line
 
         if self.formats.fill_stdout:
             return
@@ -144,7 +144,7 @@ class Exploration:
 
     def _print_recap(self, verdicts: list[Verdict]) -> None:
         """Prints one line for each instance."""
-        from quorate.report.text import recap
+        from quorate.report.text.verdicts import recap
 
         if not (self.console.quiet or self.formats.fill_stdout):
             self.console.out(f"\n{_RULE}\n\n{recap(verdicts, self.console.look)}")

@@ -5,25 +5,25 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 
-from quorate.cli.console import Console
 from quorate.cli.errors import usage as _usage
-from quorate.cli.output_files import save_document
-from quorate.cli.progress import SearchProgress
+from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import save_document
+from quorate.cli.output.progress import SearchProgress
 from quorate.debugger.session import NamedStep, Session
-from quorate.explore.instance import selected_instances
 from quorate.explore.problem import shallow
 from quorate.explore.search import FAULT, Answer, End
-from quorate.frozen import frozen
+from quorate.interpret.instance import selected_instances
 from quorate.language.elaborate.instances import LIMITS
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import load
-from quorate.report.conform import obstacle_lines
-from quorate.report.exploration import labelled, witnesses
-from quorate.report.json import trace_to_json
-from quorate.report.state_changes import brief
-from quorate.report.text_style import Cell, count, printable, table, wrap
-from quorate.report.trace_text import View, effects, event, render_trace, state_lines
+from quorate.report.formats.json import trace_to_json
+from quorate.report.text.conform import obstacle_lines
+from quorate.report.text.exploration import labelled, witnesses
+from quorate.report.text.state_changes import brief
+from quorate.report.text.style import Cell, count, printable, table, wrap
+from quorate.report.text.trace import View, effects, event, render_trace, state_lines
 from quorate.source import SpecError, did_you_mean
+from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult, Status, Trace, Verdict
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Literal
 
-from quorate.frozen import frozen
 from quorate.source import Diagnostic, SpecError
+from quorate.support.frozen import frozen
 
 if TYPE_CHECKING:
     from quorate.language.load import Loaded

@@ -9,10 +9,10 @@ from typing import Any, TypeVar
 
 import click
 
-from quorate.cli.console import Console
 from quorate.cli.exit_codes import Exit
-from quorate.cli.report_files import JsonCommand, format_options
-from quorate.units import bytes_of, seconds_of
+from quorate.cli.output.console import Console
+from quorate.cli.output.report_files import JsonCommand, format_options
+from quorate.support.units import bytes_of, seconds_of
 
 _N = TypeVar("_N", int, float)
 _F = TypeVar("_F", bound=Callable[..., Any])

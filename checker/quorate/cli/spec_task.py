@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from quorate.cli.console import Console
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import duration, set_option
-from quorate.frozen import frozen
+from quorate.cli.output.console import Console
+from quorate.support.frozen import frozen
 
 if TYPE_CHECKING:
     from quorate.language.ir import Spec

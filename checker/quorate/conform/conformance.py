@@ -10,18 +10,18 @@ from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 
-from quorate.conform.events import Event, open_trace
-from quorate.conform.foldable import Foldable
-from quorate.conform.formats import adapter_for
-from quorate.conform.map_file import Renaming
-from quorate.conform.piece_check import CUT_OFF, MOST_UNNAMED, Findings, PieceJob, TooLarge, check_piece
-from quorate.conform.pieces import Pieces
-from quorate.conform.search import GivenUp
-from quorate.conform.trace_instance import without_properties
-from quorate.explore.instance import MOST_ELEMENTS
-from quorate.frozen import frozen
+from quorate.conform.match.map_file import Renaming
+from quorate.conform.match.search import GivenUp
+from quorate.conform.match.trace_instance import without_properties
+from quorate.conform.pieces.piece_check import CUT_OFF, MOST_UNNAMED, Findings, PieceJob, TooLarge, check_piece
+from quorate.conform.pieces.splitting import Pieces
+from quorate.conform.read.events import Event, open_trace
+from quorate.conform.read.formats import adapter_for
+from quorate.conform.stepping.foldable import Foldable
+from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError
+from quorate.support.frozen import frozen
 from quorate.verdict import Conformance, Conforms, Deviation
 
 ProgressCallback = Callable[[int, int], None]

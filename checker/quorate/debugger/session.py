@@ -10,26 +10,27 @@ from dataclasses import replace
 from functools import cached_property
 from itertools import islice
 
-from quorate.conform.single_step import Driver
+from quorate.conform.stepping.single_step import Driver
 from quorate.debugger.step_names import actions_named, matching
 from quorate.debugger.why import Reasons, why
-from quorate.explore.display import to_value
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import CutStep, FailedStep, Interpreter, State, Taken
 from quorate.explore.problem import first_state
-from quorate.explore.replay import TraceWriter, place, trace_of_steps
-from quorate.explore.search import Answer, Expansion, Limits, Progress, Watch, search
-from quorate.explore.witness import why_false, why_true
-from quorate.frozen import frozen
+from quorate.explore.search import Answer, Limits, Progress, Watch, search
+from quorate.interpret.display import to_value
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.expansion import Expansion
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
+from quorate.interpret.replay import TraceWriter, place, trace_of_steps
+from quorate.interpret.witness import why_false, why_true
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.liveness import without_liveness
 from quorate.language.load import expressions_about
 from quorate.language.specialise import with_limits, without_history
 from quorate.language.traverse import subterms
-from quorate.report.trace_text import event
+from quorate.report.text.trace import event
 from quorate.source import Diagnostic, SpecError
+from quorate.support.frozen import frozen
 from quorate.verdict import Clause, PropertyResult, ShownValue, Status, Trace
 
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from quorate.frozen import frozen
 from quorate.language import ir
+from quorate.support.frozen import frozen
 
 _ARGUMENT = re.compile(r"(\w+)[:=](?!=)(.*)", re.DOTALL)
 

@@ -6,19 +6,19 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Literal
 
-from quorate.conform.obstacles import is_for_another, obstacle
-from quorate.conform.single_step import Blocked, Driver
+from quorate.conform.stepping.obstacles import is_for_another, obstacle
+from quorate.conform.stepping.single_step import Blocked, Driver
 from quorate.debugger.step_names import matching
-from quorate.explore.closures import Env
-from quorate.explore.evaluate import PICKS
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.interpreter import State, Taken
-from quorate.explore.replay import TraceWriter
-from quorate.frozen import frozen
+from quorate.interpret.closures import Env
+from quorate.interpret.evaluate import PICKS
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import State, Taken
+from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language.traverse import everything
-from quorate.report.trace_text import event
+from quorate.report.text.trace import event
 from quorate.source import Diagnostic, SpecError
+from quorate.support.frozen import frozen
 from quorate.verdict import Obstacle
 
 

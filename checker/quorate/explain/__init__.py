@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from importlib.resources import files
 
-from quorate.frozen import frozen
+from quorate.support.frozen import frozen
 
 
 @frozen

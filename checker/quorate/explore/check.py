@@ -9,17 +9,17 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from quorate.explore.expectations import expectations, notes
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import Interpreter, State
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
 from quorate.explore.problem import Goal, Options, Problem, problem, shallow
-from quorate.explore.replay import NotARun, place, text, trace_from_states
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, Progress
-from quorate.explore.witness import fault_at, why_false, why_true
-from quorate.frozen import frozen
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.replay import NotARun, place, text, trace_from_states
+from quorate.interpret.witness import fault_at, why_false, why_true
 from quorate.language import ir
 from quorate.language.liveness import without_liveness
 from quorate.language.specialise import for_instance
+from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import assert_never
 
-from quorate.explore.replay import place
+from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.verdict import Expectation, PropertyResult, Status
 

@@ -11,16 +11,16 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Literal
 
-from quorate.explore.interpreter import Interpreter, State
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns
 from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.explore.search import DEADLOCK, FAULT, Answer, Limits, Progress, Watch, search
 from quorate.explore.vacuity import probes
-from quorate.frozen import frozen
+from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.source import Diagnostic, Span, SpecError
+from quorate.support.frozen import frozen
 
 
 @frozen

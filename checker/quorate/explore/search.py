@@ -13,22 +13,10 @@ from dataclasses import dataclass, field
 from enum import Enum
 from typing import Any, Protocol
 
-from quorate.explore.evaluation_errors import Fault
-from quorate.frozen import frozen
-from quorate.host import thread_time
-
-
-@frozen
-class Expansion:
-    """All steps from one state.
-
-    `steps`: the number of the action and the new state for each step, including duplicates. `cut`: the bounds that
-    disable a step. `faulty`: a step is undefined.
-    """
-
-    steps: Sequence[tuple[int, Any]]
-    cut: frozenset[str] = frozenset()
-    faulty: bool = False
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.expansion import Expansion
+from quorate.support.frozen import frozen
+from quorate.support.host import thread_time
 
 
 class Model(Protocol):

@@ -11,15 +11,16 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
 from quorate.explore.check import Extent, to_verdict
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import Interpreter, State
 from quorate.explore.problem import Options, Problem, problem, shallow, watch
-from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Ended, Expansion, Found, Progress, Watch, memory_used
+from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Ended, Found, Progress, Watch, memory_used
 from quorate.explore.unchecked import with_unchecked_liveness
-from quorate.frozen import frozen
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.expansion import Expansion
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.specialise import for_instance
+from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, Cut, Verdict
 
 _MOST_STARTS = 10_000  # initial states from which walks start

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import FailedStep, Interpreter, State, Taken
 from quorate.explore.problem import Goal, Options, problem, shallow
-from quorate.explore.replay import TraceWriter
 from quorate.explore.search import Progress
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
+from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language.specialise import for_instance
 from quorate.verdict import Edge, StateGraph

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.explore.replay import place
+from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 

@@ -11,11 +11,11 @@ from quorate.export.expressions import TlaExpressions, TlaScope
 from quorate.export.order_bounds import LIMIT
 from quorate.export.terms import AND, OR, Tla, after, bullets, call, indented, tuple_of
 from quorate.export.unsupported import unsupported
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, Update, paths
 from quorate.language.traverse import bottom_up, statements
+from quorate.support.frozen import frozen
 
 Formula: TypeAlias = list[str]
 """The lines of a formula."""

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.explore.display import element
-from quorate.explore.domains import Domains, Value
-from quorate.explore.instance import Instance
 from quorate.export.names import Names
 from quorate.export.unsupported import unsupported
+from quorate.interpret.display import element
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import Span

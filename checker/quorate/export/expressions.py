@@ -16,11 +16,11 @@ from quorate.export.names import Names
 from quorate.export.order_bounds import LAST, LIMIT, OrderBounds
 from quorate.export.terms import AND, LEVELS, OPEN, OR, Tla, after, bullets, call, indented, infix, junction
 from quorate.export.unsupported import unsupported
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
 from quorate.language.traverse import free, subterms
+from quorate.support.frozen import frozen
 
 WIDTH = 100
 """The length of a line up to which a formula is not split."""

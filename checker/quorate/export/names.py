@@ -6,9 +6,9 @@ import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.syntax.keywords import words
+from quorate.support.frozen import frozen
 
 KEYWORDS = words(
     "ACTION ASSUME ASSUMPTION AXIOM BOOLEAN BY CASE CHOOSE CONSTANT CONSTANTS COROLLARY DEF DEFINE DEFS DOMAIN ELSE "

@@ -6,15 +6,15 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from quorate.explore.instance import Instance, instantiate
 from quorate.export.configuration import checks_deadlock, configuration_text
 from quorate.export.module import module_names, module_text
 from quorate.export.names import identifier
 from quorate.export.unsupported import unsupported
-from quorate.frozen import frozen
+from quorate.interpret.instance import Instance, instantiate
 from quorate.language import ir
 from quorate.language.specialise import for_instance
 from quorate.source import Diagnostic, SpecError
+from quorate.support.frozen import frozen
 
 
 @frozen

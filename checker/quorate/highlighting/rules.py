@@ -11,9 +11,9 @@ from collections.abc import Iterable, Iterator
 from functools import cache
 from typing import Literal
 
-from quorate.frozen import frozen
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, words
 from quorate.language.syntax.parser import all_keywords, keywords
+from quorate.support.frozen import frozen
 
 Kind = Literal[
     "blank", "comment", "declaration", "declared", "keyword", "operator", "value", "type", "number", "symbol", "name",

@@ -1,0 +1,1 @@
+"""Whether the operations of clients are consistent. The entry point is `check`."""

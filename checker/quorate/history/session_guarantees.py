@@ -13,11 +13,11 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Seq
 from graphlib import CycleError, TopologicalSorter
 from itertools import pairwise
 
-from quorate.frozen import frozen
 from quorate.history.objects import KeyedValue, place_made, place_needed
 from quorate.history.operations import Operation
 from quorate.history.undecided import NotDecidable
 from quorate.history.values import shown
+from quorate.support.frozen import frozen
 
 
 @frozen

@@ -10,7 +10,7 @@ from collections.abc import Hashable
 from enum import Enum
 from typing import Any
 
-from quorate.frozen import frozen
+from quorate.support.frozen import frozen
 
 _DEEPEST = 100
 _WIDEST = 60

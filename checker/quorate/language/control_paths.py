@@ -11,7 +11,6 @@ from collections.abc import Iterator, Mapping
 from dataclasses import field, replace
 from typing import TypeAlias, assert_never
 
-from quorate.frozen import frozen
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
 from quorate.language.ir import (
@@ -43,6 +42,7 @@ from quorate.language.ir import (
 )
 from quorate.language.traverse import bottom_up, children, free, rebuild, subterms
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
 
 @frozen

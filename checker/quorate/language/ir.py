@@ -9,8 +9,8 @@ from __future__ import annotations
 from dataclasses import field
 from typing import Literal, TypeAlias, get_args
 
-from quorate.frozen import frozen
 from quorate.source import Source, Span
+from quorate.support.frozen import frozen
 
 # --- types ------------------------------------------------------------------------------------------
 #

@@ -7,7 +7,6 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Literal
 
-from quorate.frozen import frozen
 from quorate.language.elaborate.spec import elaborate, elaborate_expressions
 from quorate.language.expanded_size import too_large
 from quorate.language.ir import Expr, Spec
@@ -18,6 +17,7 @@ from quorate.language.syntax.parser import parse_expression, read_source
 from quorate.language.syntax.tree import File
 from quorate.language.types import Type
 from quorate.source import Diagnostic, Source, SpecError
+from quorate.support.frozen import frozen
 
 
 @frozen

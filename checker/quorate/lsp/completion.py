@@ -6,7 +6,6 @@ import re
 import string
 from collections.abc import Iterable, Iterator
 
-from quorate.frozen import frozen
 from quorate.language.elaborate.collections import BUILTIN_FUNCTIONS
 from quorate.language.name_uses import Alternatives, Entity
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, VALUES, words
@@ -15,6 +14,7 @@ from quorate.lsp.edited_syntax import errors_near_edit
 from quorate.lsp.index import Index
 from quorate.lsp.workspace import Workspace
 from quorate.source import Edit, Source, Span, edited
+from quorate.support.frozen import frozen
 
 _UNKNOWN = "name_at_the_cursor"
 _LETTERS = string.ascii_letters + string.digits + "_"

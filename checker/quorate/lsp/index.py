@@ -7,7 +7,6 @@ from dataclasses import field
 from functools import cached_property, lru_cache
 from pathlib import Path
 
-from quorate.frozen import frozen_by_identity
 from quorate.language import types as t
 from quorate.language.ir import Spec
 from quorate.language.load import load_composed
@@ -17,6 +16,7 @@ from quorate.language.syntax.compose import combine
 from quorate.language.syntax.parser import parse
 from quorate.lsp.outline import OutlineEntry, flattened, outline
 from quorate.source import Diagnostic, Source, Span, SpecError
+from quorate.support.frozen import frozen_by_identity
 
 CACHED = 32
 """The number of syntax trees and of indexes that are kept."""

@@ -7,10 +7,10 @@ from itertools import takewhile
 from pathlib import Path
 from typing import assert_never
 
-from quorate.frozen import frozen
 from quorate.language.name_uses import Entity, Namespace
 from quorate.language.syntax import tree as s
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
 
 @frozen

@@ -11,12 +11,12 @@ from lsprotocol import types as lsp
 from pygls.uris import from_fs_path, to_fs_path
 from pygls.workspace import PositionCodec
 
-from quorate.frozen import frozen
 from quorate.lsp.completion import Completion
 from quorate.lsp.outline import OutlineEntry
 from quorate.lsp.rename import by_file
 from quorate.lsp.runs import Lens
 from quorate.source import Diagnostic, Edit, Severity, Source, Span
+from quorate.support.frozen import frozen
 
 # The name of the icon for each kind of declaration. Symbols and completions use the same names.
 _ICONS = {

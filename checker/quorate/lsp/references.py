@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TypeAlias
 
-from quorate.frozen import frozen
 from quorate.lsp.index import Index
 from quorate.lsp.workspace import Workspace
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
 Start: TypeAlias = tuple[str, int, int]
 

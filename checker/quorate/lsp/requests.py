@@ -10,7 +10,6 @@ from typing import Any
 from lsprotocol import types as lsp
 
 from quorate.formatting.formatter import formatted
-from quorate.frozen import frozen
 from quorate.language.name_uses import Entity
 from quorate.lsp.completion import completions
 from quorate.lsp.index import Index
@@ -20,6 +19,7 @@ from quorate.lsp.rename import renamable, rename
 from quorate.lsp.runs import CommandRun, Target, lenses
 from quorate.lsp.workspace import Workspace
 from quorate.source import Edit, Source, Span, SpecError
+from quorate.support.frozen import frozen
 
 
 @frozen

@@ -10,10 +10,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
-from quorate import processes
-from quorate.frozen import frozen
 from quorate.lsp.index import Index
 from quorate.source import Span
+from quorate.support import processes
+from quorate.support.frozen import frozen
 from quorate.verdict import Outcome
 
 CHECK, PROVE, STOP, SHOW = "quorate.check", "quorate.prove", "quorate.stop", "quorate.showReport"
@@ -84,8 +84,8 @@ class CommandRun:
 
     def read_answer(self) -> CommandResult:
         """The answer of the process, which has ended."""
-        from quorate.report.json import verdict_from_json
-        from quorate.report.text import answer
+        from quorate.report.formats.json import verdict_from_json
+        from quorate.report.text.verdicts import answer
 
         try:
             (data,) = json.loads((self._directory / "verdict.json").read_bytes())["verdicts"]

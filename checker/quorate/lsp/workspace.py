@@ -9,12 +9,12 @@ from dataclasses import field
 from functools import lru_cache
 from pathlib import Path
 
-from quorate.frozen import frozen
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import base_file, chain
 from quorate.language.syntax.parser import parse_head, read_source, source_of
 from quorate.lsp.index import Index, index_of, parsed
 from quorate.source import SUFFIXES, Diagnostic, Source, SpecError
+from quorate.support.frozen import frozen
 
 _shared = lru_cache(256)(Source)
 """The same object for the same name and text. Sources are compared by identity, also as keys of caches."""

@@ -9,16 +9,17 @@ from functools import partial
 from typing import Any, Literal
 
 from quorate.explore.check import check
-from quorate.explore.instance import default_instance
 from quorate.explore.problem import Engine, Options, explore
 from quorate.explore.search import Progress
-from quorate.frozen import frozen
+from quorate.interpret.instance import default_instance
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import source_of
-from quorate.report import html, text
-from quorate.report.text_style import Look, clean, count
+from quorate.report.html import page as html
+from quorate.report.text import verdicts as text
+from quorate.report.text.style import Look, clean, count
 from quorate.source import Diagnostic, Source, SpecError
+from quorate.support.frozen import frozen
 from quorate.verdict import Verdict
 
 MOST_STATES = 200_000

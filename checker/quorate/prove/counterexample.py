@@ -10,14 +10,13 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from quorate.explore.display import to_value
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.instance import Instance
-from quorate.explore.interpreter import FailedStep, Interpreter, State, Taken
-from quorate.explore.replay import NotARun, place, trace_from_states
 from quorate.explore.search import End, Limits, Watch, search
-from quorate.explore.witness import why_false
-from quorate.frozen import frozen
+from quorate.interpret.display import to_value
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
+from quorate.interpret.replay import NotARun, place, trace_from_states
+from quorate.interpret.witness import why_false
 from quorate.language import ir
 from quorate.prove.lemma_suggestions import suggestions
 from quorate.prove.liveness.claim import claims
@@ -30,6 +29,7 @@ from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.source import SpecError
+from quorate.support.frozen import frozen
 from quorate.verdict import Clause, InductionFailure, Trace, show
 
 

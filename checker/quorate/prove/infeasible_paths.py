@@ -11,7 +11,6 @@ import time
 from collections.abc import Collection, Iterable
 from itertools import chain, islice
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.control_paths import Path
 from quorate.prove.logic import terms as t
@@ -22,6 +21,7 @@ from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.finite_scope import Core, FiniteModel
 from quorate.prove.solver.strategies import brief, narrow, quick
 from quorate.prove.transitions import Assumption, Transition
+from quorate.support.frozen import frozen
 
 PathName = tuple[str, str]
 """The action and the label of a control path."""

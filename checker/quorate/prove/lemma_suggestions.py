@@ -11,9 +11,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import Interpreter, State
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.load import reload
 from quorate.prove.logic.state_facts import FactWriter

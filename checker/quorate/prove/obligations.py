@@ -10,7 +10,6 @@ from dataclasses import field, replace
 from functools import cached_property
 from typing import Literal
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Path, paths
@@ -31,6 +30,7 @@ from quorate.prove.transitions import (
     transition,
 )
 from quorate.source import Diagnostic, Span, SpecError
+from quorate.support.frozen import frozen
 
 
 @frozen

@@ -11,7 +11,6 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.load import reload
 from quorate.prove.liveness.plan import with_liveness
@@ -25,6 +24,7 @@ from quorate.prove.solver.second_solver import files, opinions
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.vacuity import Vacuity, vacuity
 from quorate.source import Diagnostic, Span, SpecError
+from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, ObligationResult, Place, ProofGraph, PropertyResult, Status, Verdict
 
 

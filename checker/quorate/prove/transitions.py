@@ -11,7 +11,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Literal
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
 from quorate.prove.logic import terms as t
@@ -20,6 +19,7 @@ from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, Witness
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
 from quorate.source import Diagnostic, Span, SpecError
+from quorate.support.frozen import frozen
 
 DEFINEDNESS = "definedness"
 """The `property` of obligations that show that steps and initial values are defined."""

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from quorate.frozen import frozen
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, further_scopes
 from quorate.prove.transitions import Assumption
+from quorate.support.frozen import frozen
 
 _SECONDS = 10.0
 

@@ -10,11 +10,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Literal
 
-from quorate.frozen import frozen
-from quorate.report import proof
-from quorate.report.exploration import headline, render_result
 from quorate.report.results import PLAIN, Result
-from quorate.report.text import answer
+from quorate.report.text import proof
+from quorate.report.text.exploration import headline, render_result
+from quorate.report.text.verdicts import answer
+from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult, Outcome, PropertyResult, Status, Verdict
 
 CaseStatus = Literal["", "failure", "error", "skipped"]

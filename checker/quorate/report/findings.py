@@ -9,11 +9,11 @@ from collections.abc import Iterable, Iterator
 from hashlib import blake2b
 from typing import Literal, TypeVar
 
-from quorate.frozen import frozen
-from quorate.report import proof
-from quorate.report.exploration import headline, render_result
 from quorate.report.results import PLAIN, Report, Result
+from quorate.report.text import proof
+from quorate.report.text.exploration import headline, render_result
 from quorate.source import Diagnostic, Severity
+from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, ObligationResult, Outcome, Place, PropertyResult, Status, Trace, Verdict
 
 Level = Literal["error", "warning", "note"]

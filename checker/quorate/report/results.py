@@ -9,9 +9,9 @@ import posixpath
 from collections.abc import Iterable
 from typing import Literal
 
-from quorate.frozen import frozen
-from quorate.report.text_style import Look
+from quorate.report.text.style import Look
 from quorate.source import Diagnostic
+from quorate.support.frozen import frozen
 from quorate.verdict import Outcome, Place, PropertyResult, Verdict
 
 PLAIN = Look(100)

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from quorate.explore.display import to_value
-from quorate.explore.interpreter import Interpreter, Taken
 from quorate.explore.liveness.replay import Loop
+from quorate.interpret.display import to_value
+from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.verdict import show
 
 _MOST = 3  # steps that a text names

@@ -11,17 +11,17 @@ from collections.abc import Callable, Iterator
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 
-from quorate.explore.display import to_value
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import Interpreter
 from quorate.explore.liveness.advice import advice
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns, FoundRun, OutOfBudget, Question, Undefined
 from quorate.explore.liveness.replay import Violation, loop_of
-from quorate.explore.replay import place, text, trace_from_states
-from quorate.frozen import frozen
+from quorate.interpret.display import to_value
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.replay import place, text, trace_from_states
 from quorate.language import ir
 from quorate.language.specialise import for_instance
+from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Cut, PropertyResult, Status
 
 

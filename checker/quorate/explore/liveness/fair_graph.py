@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from quorate.frozen import frozen
+from quorate.support.frozen import frozen
 
 
 class GraphStep(NamedTuple):

@@ -6,7 +6,7 @@ from collections import deque
 from collections.abc import Callable, Collection, Iterable
 
 from quorate.explore.liveness.fair_graph import FairGraph, GraphStep, fair_components
-from quorate.frozen import frozen
+from quorate.support.frozen import frozen
 
 
 @frozen

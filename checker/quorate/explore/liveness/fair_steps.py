@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple, TypeAlias
 
-from quorate.explore.domains import Value
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.interpreter import CutStep, FailedStep, Interpreter, State, Taken
-from quorate.frozen import frozen
+from quorate.interpret.domains import Value
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
+from quorate.support.frozen import frozen
 
 Group: TypeAlias = tuple[int, tuple[Value, ...]]
 """A fairness group: the number of an action, and the values of its parameters. Where a bound disables the step before

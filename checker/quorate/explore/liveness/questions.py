@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Protocol
 
-from quorate.explore.closures import Env
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.interpreter import State
-from quorate.frozen import frozen
+from quorate.interpret.closures import Env
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import State
 from quorate.language import ir
+from quorate.support.frozen import frozen
 from quorate.verdict import Cut
 
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
-from quorate.explore.closures import Env
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.interpreter import State
 from quorate.explore.liveness.fair_runs import Wanted, fair_run, shortest
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FoundRun, Question, Undefined
 from quorate.explore.liveness.state_space import SearchBudget, state_space
 from quorate.explore.search import Progress
+from quorate.interpret.closures import Env
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import State
 from quorate.language import ir
 
 

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise
 
-from quorate.explore.interpreter import State
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
-from quorate.explore.replay import NotARun
-from quorate.frozen import frozen
+from quorate.interpret.interpreter import State
+from quorate.interpret.replay import NotARun
+from quorate.support.frozen import frozen
 
 
 @frozen

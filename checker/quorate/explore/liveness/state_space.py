@@ -5,14 +5,14 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Sequence
 
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.interpreter import State
 from quorate.explore.liveness.fair_graph import FairGraph, GraphStep
 from quorate.explore.liveness.fair_runs import Wanted, shortest
 from quorate.explore.liveness.fair_steps import FairSteps, Group
 from quorate.explore.liveness.questions import OutOfBudget, Undefined
 from quorate.explore.search import Progress, memory_used
-from quorate.frozen import frozen
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import State
+from quorate.support.frozen import frozen
 
 _EVERY = 256  # states between two checks of the limits
 

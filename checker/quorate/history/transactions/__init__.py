@@ -1,0 +1,1 @@
+"""Isolation levels, by cycles of dependencies. The entry point is `isolation`."""

@@ -8,7 +8,6 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NoReturn
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import name_resolution
@@ -18,6 +17,7 @@ from quorate.language.elaborate.context import Broken, Failed, Reads, Role, Scop
 from quorate.language.elaborate.expressions import Expressions
 from quorate.language.syntax import tree as s
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
 
 @frozen

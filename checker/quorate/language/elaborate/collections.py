@@ -6,7 +6,6 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import NoReturn
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import operators
@@ -16,6 +15,7 @@ from quorate.language.elaborate.context import NeedsType, Scope
 from quorate.language.elaborate.expressions import Expressions
 from quorate.language.syntax import tree as s
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
 # --- lookups ----------------------------------------------------------------------------------------
 

@@ -6,13 +6,13 @@ receive its messages. Variables are created on demand, by handlers and by formul
 
 from __future__ import annotations
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
 from quorate.language.elaborate.context import NodeType, Symbols
 from quorate.language.syntax import tree as s
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
 
 @frozen

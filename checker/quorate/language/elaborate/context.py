@@ -11,7 +11,6 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, fields, replace
 from typing import Literal, NoReturn, TypeVar
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.name_uses import Alternatives, NameUses
@@ -19,6 +18,7 @@ from quorate.language.syntax import tree as s
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, words
 from quorate.language.traverse import freshened, substitute
 from quorate.source import Diagnostic, Fix, Span, most_similar, replacing
+from quorate.support.frozen import frozen
 
 
 class Failed(Exception):

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.elaborate.context import Reads, Scope, Symbols
 from quorate.language.elaborate.expressions import Expressions
 from quorate.language.syntax import tree as s
+from quorate.support.frozen import frozen
 
 
 @frozen

@@ -10,13 +10,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import assert_never, cast
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
 from quorate.language.elaborate.context import Symbols
 from quorate.language.traverse import substitute
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
 LinkCondition = Callable[[ir.Expr, ir.Expr], ir.Expr]
 """The condition that the channel from one node to another breaks."""

@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
@@ -20,6 +19,7 @@ from quorate.language.elaborate.rounds import Rounds
 from quorate.language.elaborate.statements import Bodies
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
+from quorate.support.frozen import frozen
 
 KINDS = ("crash", "stop", "byzantine", "partition", "link")
 

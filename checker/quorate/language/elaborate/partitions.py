@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Literal
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
@@ -23,6 +22,7 @@ from quorate.language.elaborate.node_faults import allowed
 from quorate.language.elaborate.statements import Bodies
 from quorate.language.syntax import tree as s
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
 Pair = tuple[NodeType, NodeType]
 

@@ -7,7 +7,6 @@ are Byzantine. Messages of Byzantine nodes may or may not arrive.
 
 from __future__ import annotations
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
@@ -16,6 +15,7 @@ from quorate.language.elaborate.context import Role, Symbols
 from quorate.language.elaborate.network import Networking
 from quorate.language.syntax import tree as s
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
 NEXT_ROUND = "next round"
 """The name of the action that ends a round."""

@@ -9,7 +9,6 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import assert_never
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.elaborate import assignment_targets, messages
 from quorate.language.elaborate.binders import bind_all, poisoned, self_binder, unshadowed, value_parameters
@@ -27,6 +26,7 @@ from quorate.language.elaborate.context import (
 from quorate.language.elaborate.expressions import Expressions
 from quorate.language.syntax import tree as s
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
 
 @dataclass

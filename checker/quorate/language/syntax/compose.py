@@ -15,10 +15,10 @@ from os.path import normpath
 from pathlib import Path
 from typing import TypeAlias, cast
 
-from quorate.frozen import frozen
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.parser import parse, parse_head, read_source
 from quorate.source import SUFFIXES, Diagnostic, Source, Span, SpecError
+from quorate.support.frozen import frozen
 
 Reader: TypeAlias = Callable[[str], Source]
 """Returns the text of a file. Raises SpecError if the file cannot be read."""

@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import pairwise
 
-from quorate.frozen import frozen
 from quorate.language.syntax.keywords import BINARY, PREFIX, words
 from quorate.language.syntax.logical_lines import Lexeme
 from quorate.source import Diagnostic, Span, did_you_mean, most_similar, replacing
+from quorate.support.frozen import frozen
 
 
 @frozen

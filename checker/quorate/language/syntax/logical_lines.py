@@ -14,9 +14,9 @@ from dataclasses import dataclass, field
 from itertools import islice
 from typing import Literal, cast
 
-from quorate.frozen import frozen
 from quorate.language.syntax.keywords import BINARY, words
 from quorate.source import Diagnostic, Edit, Fix, Source, Span, replacing
+from quorate.support.frozen import frozen
 
 MAX_NESTING = 100  # brackets within brackets, and blocks within blocks
 MAX_DIGITS = 18  # a number fits 64 bits

@@ -21,14 +21,14 @@ from typing import Any, TypeAlias, cast
 import lark
 from lark import Lark, Token, UnexpectedToken
 
-from quorate.cache_directory import directory
-from quorate.frozen import frozen
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.errors import Failure, explain
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, words
 from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_head, read_lines
 from quorate.language.syntax.tree_builder import Builder, Leaf
 from quorate.source import SUFFIXES, Diagnostic, Source, Span, SpecError, did_you_mean, text_of
+from quorate.support.cache_directory import directory
+from quorate.support.frozen import frozen
 
 MAX_BYTES = 4 * 1024 * 1024
 MAX_DEPTH = 100  # nesting of operations and statements; later stages recurse over the tree

@@ -9,8 +9,8 @@ from collections.abc import Iterator
 from dataclasses import field
 from typing import Literal, TypeAlias
 
-from quorate.frozen import frozen
 from quorate.source import Source, Span
+from quorate.support.frozen import frozen
 
 
 @frozen

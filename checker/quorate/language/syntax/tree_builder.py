@@ -13,9 +13,9 @@ from typing import Any, TypeAlias
 
 from lark import Transformer, v_args
 
-from quorate.frozen import frozen
 from quorate.language.syntax import tree as s
 from quorate.source import Diagnostic, Span, SpecError
+from quorate.support.frozen import frozen
 
 
 @frozen

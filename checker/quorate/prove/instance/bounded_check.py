@@ -8,9 +8,9 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 
-from quorate.explore.interpreter import State
 from quorate.explore.problem import Engine, Options, Problem
 from quorate.explore.search import FAULT, Answer, End, Found, Progress
+from quorate.interpret.interpreter import State
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term

@@ -10,14 +10,13 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
 from quorate.explore.check import undefined
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import FailedStep, Interpreter, State
 from quorate.explore.problem import Options, Problem, problem
-from quorate.explore.replay import NotARun, place, trace_from_states
 from quorate.explore.unchecked import with_unchecked_liveness
-from quorate.explore.witness import why_false
-from quorate.frozen import frozen
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import FailedStep, Interpreter, State
+from quorate.interpret.replay import NotARun, place, trace_from_states
+from quorate.interpret.witness import why_false
 from quorate.language import ir
 from quorate.language.specialise import for_instance
 from quorate.prove.instance.unrolling import Unrolling
@@ -26,6 +25,7 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.obligations import clause_name, stated
 from quorate.prove.prove import ProofProgress
 from quorate.prove.transitions import DEFINEDNESS, placed
+from quorate.support.frozen import frozen
 from quorate.verdict import (
     Assurance,
     Clause,

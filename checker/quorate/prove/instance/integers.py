@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from itertools import product
 from math import prod
 
-from quorate.explore.domains import Domains, Value
+from quorate.interpret.domains import Domains, Value
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Path

@@ -10,8 +10,8 @@ import itertools
 from collections.abc import Sequence
 from functools import partial
 
-from quorate.explore.domains import Domains, Value
-from quorate.explore.interpreter import Interpreter, State
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Path, paths

@@ -1,0 +1,1 @@
+"""Proofs of liveness properties by rankings. Start at `obligations`."""

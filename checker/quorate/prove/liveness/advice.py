@@ -6,11 +6,11 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 
-from quorate.explore.evaluation_errors import Fault
-from quorate.explore.instance import instantiate
-from quorate.explore.interpreter import Interpreter
 from quorate.explore.liveness.questions import OutOfBudget
 from quorate.explore.liveness.state_space import SearchBudget
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.load import expressions_about

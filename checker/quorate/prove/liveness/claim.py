@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from quorate.frozen import frozen
 from quorate.language import ir
+from quorate.support.frozen import frozen
 
 
 @frozen

@@ -9,18 +9,18 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import cached_property
 
-from quorate.explore.closures import Env
-from quorate.explore.display import to_value
-from quorate.explore.domains import Value
-from quorate.explore.evaluation_errors import CutOff
-from quorate.explore.interpreter import Interpreter, State, Taken
-from quorate.explore.replay import place, text
-from quorate.frozen import frozen
+from quorate.interpret.closures import Env
+from quorate.interpret.display import to_value
+from quorate.interpret.domains import Value
+from quorate.interpret.evaluation_errors import CutOff
+from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.replay import place, text
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.control_paths import paths
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.obligations import Obligation
+from quorate.support.frozen import frozen
 from quorate.verdict import Clause
 
 _Group = tuple[int, tuple[Value, ...]]

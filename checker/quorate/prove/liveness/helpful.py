@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, paths
 from quorate.prove.liveness.ranking import FiniteSets
@@ -18,6 +17,7 @@ from quorate.prove.logic.definedness import has_value, inside
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue
+from quorate.support.frozen import frozen
 
 ProgressFormula = Callable[[Path, Environment, Environment], Term]
 """The formula stating that a step on a path makes progress, for the environments before and after it."""

@@ -7,13 +7,13 @@ from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from functools import partial
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.liveness.simplify import simplified
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 from quorate.prove.logic.terms import Term
+from quorate.support.frozen import frozen
 
 
 @frozen

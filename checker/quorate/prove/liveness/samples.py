@@ -6,16 +6,16 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from random import Random
 
-from quorate.explore.closures import Env
-from quorate.explore.domains import Value
-from quorate.explore.interpreter import Interpreter, State
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.explore.liveness.state_space import SearchBudget
-from quorate.frozen import frozen
+from quorate.interpret.closures import Env
+from quorate.interpret.domains import Value
+from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.counterexample import RankingInState, bindings, writes
+from quorate.support.frozen import frozen
 
 Point = tuple[tuple[Value, ...], State]
 """The values of the names that the property binds, and a state."""

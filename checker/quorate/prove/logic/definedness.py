@@ -10,7 +10,6 @@ from dataclasses import replace
 from functools import reduce
 from typing import assert_never
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import Binder, Expr
@@ -19,6 +18,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, around
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue
+from quorate.support.frozen import frozen
 
 
 def defined(expr: Expr, env: Environment, e: SymbolicEvaluator) -> Term:

@@ -10,7 +10,6 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeAlias, TypeVar, assert_never
 
-from quorate.frozen import frozen, frozen_by_identity
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
@@ -30,6 +29,7 @@ from quorate.prove.logic.values import (
     as_term,
     choose,
 )
+from quorate.support.frozen import frozen, frozen_by_identity
 
 SymbolicState: TypeAlias = Callable[[str], SymbolicValue]
 Made = TypeVar("Made")

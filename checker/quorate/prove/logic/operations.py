@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from quorate.frozen import frozen
+from quorate.support.frozen import frozen
 
 
 @frozen

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field
 
-from quorate.explore.display import element
-from quorate.frozen import frozen
+from quorate.interpret.display import element
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
 from quorate.prove.solver.grounding import FiniteScope
+from quorate.support.frozen import frozen
 
 
 @frozen

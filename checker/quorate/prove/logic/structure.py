@@ -8,10 +8,9 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Iterator, Mapping
 
-from quorate.explore.domains import Domains, Value
-from quorate.explore.instance import Instance, World
-from quorate.explore.interpreter import State
-from quorate.frozen import frozen
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.instance import Instance, World
+from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
@@ -20,6 +19,7 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import Grounder
+from quorate.support.frozen import frozen
 
 
 class Structure:

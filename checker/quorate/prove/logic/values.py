@@ -11,11 +11,11 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from typing import TypeAlias, assert_never
 
-from quorate.frozen import frozen, frozen_by_identity
 from quorate.language import types as ty
 from quorate.language.ir import Expr, Spec
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
+from quorate.support.frozen import frozen, frozen_by_identity
 
 
 @frozen_by_identity

@@ -1,0 +1,1 @@
+"""Solver processes and the strategies for them. The entry point is `discharge`."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.frozen import frozen
+from quorate.support.frozen import frozen
 
 PER_SECOND = 5_000_000
 """The steps that count as one second of work. Z3 takes five to eight million a second on an idle core."""

@@ -12,9 +12,9 @@ from functools import cache
 from hashlib import blake2b
 from pathlib import Path
 
-from quorate.cache_directory import directory
-from quorate.frozen import frozen
-from quorate.host import solver_version
+from quorate.support.cache_directory import directory
+from quorate.support.frozen import frozen
+from quorate.support.host import solver_version
 
 _MOST = 20_000  # entries kept; the oldest are removed first
 

@@ -17,7 +17,6 @@ from itertools import chain
 from pathlib import Path
 from typing import Any, Literal, assert_never
 
-from quorate.frozen import frozen
 from quorate.language.syntax.parser import parse_head
 from quorate.prove.logic.alternation import cycle
 from quorate.prove.obligations import Obligation, ProofPlan
@@ -45,6 +44,7 @@ from quorate.prove.solver.strategies import (
 from quorate.prove.solver.threads import Threads
 from quorate.prove.solver.worker_pool import Child
 from quorate.prove.transitions import Assumption
+from quorate.support.frozen import frozen
 from quorate.verdict import Cut, InductionFailure
 
 _MOST_SPLITS = 6

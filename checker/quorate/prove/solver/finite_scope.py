@@ -11,7 +11,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from quorate.frozen import frozen
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
@@ -23,6 +22,7 @@ from quorate.prove.solver.grounding import FiniteScope, Grounder, instances
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.worker_pool import Child
 from quorate.prove.transitions import Assumption
+from quorate.support.frozen import frozen
 
 _MOST_LITERALS = 8
 _MOST_INSTANCES = 500_000  # of subformulas, which takes a few seconds

@@ -11,9 +11,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from math import prod
 
-from quorate.frozen import frozen
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
+from quorate.support.frozen import frozen
 
 YES = 1  # the literal that is always true; literals are DIMACS integers
 NO = -1

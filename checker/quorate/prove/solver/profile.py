@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from threading import Lock
 
-from quorate.host import thread_time
+from quorate.support.host import thread_time
 
 
 @dataclass

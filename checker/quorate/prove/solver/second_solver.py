@@ -6,11 +6,11 @@ import re
 from collections.abc import Iterable, Iterator
 from functools import partial
 
-from quorate.frozen import frozen
 from quorate.prove.solver.discharge import Discharged
 from quorate.prove.solver.smtlib import comment
 from quorate.prove.solver.threads import Threads
 from quorate.prove.solver.worker_pool import Child
+from quorate.support.frozen import frozen
 
 
 @frozen

@@ -15,10 +15,10 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Literal
 
-from quorate.frozen import frozen
 from quorate.prove.logic import normal_forms
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
+from quorate.support.frozen import frozen
 
 
 @frozen

@@ -11,9 +11,9 @@ from dataclasses import field
 from itertools import chain
 from typing import Any, Literal, get_args
 
-from quorate.frozen import frozen
 from quorate.prove.solver.budget import steps
 from quorate.prove.solver.smtlib import Style
+from quorate.support.frozen import frozen
 
 Selection = Literal["own", "universal", "core", "wide", "scope", "siblings", "kin", "all"]
 """The properties that a query assumes. The property to prove is always among them.

@@ -9,7 +9,7 @@ from queue import Empty, SimpleQueue
 from threading import Thread
 from typing import Generic, TypeVar
 
-from quorate import host
+from quorate.support import host
 
 T = TypeVar("T")
 R = TypeVar("R")

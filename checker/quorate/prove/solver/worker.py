@@ -16,8 +16,8 @@ from typing import Any
 
 import z3  # type: ignore[import-untyped]
 
-from quorate.host import thread_time
-from quorate.processes import READY
+from quorate.support.host import thread_time
+from quorate.support.processes import READY
 
 Reply = dict[str, Any]
 

@@ -17,8 +17,8 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from typing import Any
 
-from quorate import host, processes
 from quorate.prove.solver.profile import Profile
+from quorate.support import host, processes
 
 _PHASES = {"prove": "solver queries", "recheck": "second solver"}
 

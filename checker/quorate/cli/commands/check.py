@@ -1,0 +1,103 @@
+"""`quorate check`: explores the instances of specs and prints their verdicts."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Literal
+
+import click
+
+from quorate.cli.disk import advise, disk_options
+from quorate.cli.errors import usage
+from quorate.cli.exit_codes import Exit
+from quorate.cli.options import duration, memory, run_options
+from quorate.cli.output.graphs import Graphs
+from quorate.cli.output.report_files import output_file
+
+if TYPE_CHECKING:
+    from quorate.cli.exploration import Exploration
+    from quorate.explore.problem import Storage
+    from quorate.language.ir import InstanceDecl, Spec
+    from quorate.verdict import Verdict
+
+
+def _threads(_: click.Context, __: click.Parameter, value: str) -> int | None:
+    if value == "auto":
+        return None
+    if not (value.isascii() and value.isdigit() and 1 <= int(value[:6]) <= 1024):
+        raise click.BadParameter(f"`{value}` is not `auto` or a number from 1 to 1024")
+    return int(value)
+
+
+@run_options("check")
+@click.option(
+    "--engine",
+    type=click.Choice(["auto", "interpreter", "native", "bmc"]),
+    default="auto",
+    help="auto: native code, except for small instances; bmc: bounded model checking of --depth steps with a solver.",
+)
+@click.option("--depth", type=click.IntRange(0), metavar="N", help="Explore only runs of at most N steps.")
+@click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G.")
+@click.option("--timeout", callback=duration, metavar="SECONDS", help="Time limit for each instance: 90, 5m.")
+@click.option(
+    "--threads", callback=_threads, default="auto", metavar="N", help="Number of threads; default: all cores."
+)
+@click.option("--symmetry/--no-symmetry", default=True, help="Use symmetry reduction.")
+@click.option(
+    "--hash-compact",
+    is_flag=True,
+    help="Store hashes instead of states. The report shows how many may be missed.",
+)
+@click.option("--continue", "go_on", is_flag=True, help="Continue after a violation, to find one for each property.")
+@disk_options
+@click.option("--dot", callback=output_file, metavar="FILE", help="Write the state graph for Graphviz.")
+@click.option("--graph", callback=output_file, metavar="FILE", help="Write the state graph as an HTML page.")
+@click.option("--by", metavar="VAR,VAR", help="In the graph, merge states with equal values of these variables.")
+def command(
+    run: Exploration,
+    engine: Literal["auto", "interpreter", "native", "bmc"],
+    go_on: bool,
+    storage: Storage | None,
+    dot: str | None,
+    graph: str | None,
+    by: str | None,
+    **options: Any,
+) -> Exit:
+    """Explore every reachable state of the instances of each FILE.
+
+    Prints a verdict for each instance, with a shortest counterexample if a property is violated.
+    """
+    from quorate.engines import disk_engine
+    from quorate.engines import engine as by_name
+    from quorate.explore.check import check
+    from quorate.explore.problem import Options
+
+    if by is not None and not (dot or graph):
+        raise usage("Q0713", "`--by` needs `--dot` or `--graph`", "add one of them, to write a state graph")
+    wanted = Graphs(dot, graph, by)
+    if storage is not None:
+        if engine == "bmc" or engine == "interpreter":
+            raise usage("Q0713", f"`--disk` does not work with `--engine {engine}`", "remove `--engine`")
+        chosen = Options(disk_engine(engine, storage), stop_at_first=not go_on, deadlock=run.deadlock, **options)
+    elif engine == "bmc":
+        from quorate.prove.instance.bounded_check import ENGINE
+
+        # bounded model checking does not find deadlocks
+        chosen = Options(engine=ENGINE, stop_at_first=not go_on, deadlock=False, **options)
+    else:
+        chosen = Options(engine=by_name(engine), stop_at_first=not go_on, deadlock=run.deadlock, **options)
+
+    def explore(spec: Spec, decl: InstanceDecl, progress: Any) -> Verdict:
+        verdict = check(spec, decl, chosen, progress)
+        explored.append((spec, decl, verdict))
+        return verdict
+
+    explored: list[tuple[Spec, InstanceDecl, Verdict]] = []
+    single = wanted.option or ("--disk" if storage else "")
+    code = run.each(explore, single=single, timeout=options["timeout"], memory=options["memory"])
+    if storage is not None:
+        for _, _, verdict in explored:
+            advise(run.console, verdict, storage)
+    if wanted.option and code is not Exit.INTERRUPTED:
+        for spec, decl, verdict in explored:
+            wanted.write(spec, decl, verdict, options["depth"], run.console)
+    return code

@@ -1,0 +1,115 @@
+"""`quorate conform`: checks whether a recorded run is a behaviour of a spec."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import click
+
+from quorate.cli.exit_codes import Exit
+from quorate.cli.options import console_options
+from quorate.cli.output.console import Console
+from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
+from quorate.cli.spec_task import SpecTask, spec_task
+
+if TYPE_CHECKING:
+    from quorate.verdict import Conformance, Deviation
+
+
+@click.command("conform", cls=JsonCommand)
+@click.option(
+    "--trace",
+    "traces",
+    multiple=True,
+    type=click.Path(),
+    metavar="FILE",
+    help="The recorded run, one JSON object on each line; repeatable, for logs of several nodes. "
+    "It can be compressed, and - is standard input.",
+)
+@click.option(
+    "--map", "map_file", type=click.Path(), metavar="FILE", help="Translate names of the trace to names of the spec."
+)
+@spec_task(
+    overrides="Set a size, quorum or constant that the trace does not determine; repeatable.",
+    states=10_000,
+    most="Stop if more than N states are possible after an event.",
+    timeout="Time limit: 90, 5m.",
+)
+@click.argument("more_traces", nargs=-1, type=click.Path(), metavar="[TRACE]...")
+@click.option(
+    "--format",
+    "trace_format",
+    type=click.Choice(["quorate", "etcd-raft"]),
+    default="quorate",
+    show_default=True,
+    help="The format of the traces. etcd-raft is the output of the TraceLogger of etcd-io/raft.",
+)
+@click.option("--follow", is_flag=True, help="Keep reading while the logs grow, and report deviations at once.")
+@click.option("--first", is_flag=True, help="Stop at the first deviation.")
+@click.option(
+    "--window",
+    type=click.IntRange(10, 10**9),
+    default=20_000,
+    show_default=True,
+    metavar="N",
+    help="Check a trace of more than N lines in pieces, and remember the last N events and log entries.",
+)
+@click.option("--full", is_flag=True, help="Show complete states before the rejected event.")
+@format_options
+@console_options
+def command(
+    task: SpecTask,
+    traces: tuple[str, ...],
+    more_traces: tuple[str, ...],
+    trace_format: str,
+    map_file: str | None,
+    follow: bool,
+    first: bool,
+    window: int,
+    full: bool,
+    formats: Formats,
+    console: Console,
+) -> Exit:
+    """Check whether a recorded run is a behaviour of SPEC.
+
+    If it is not, prints the first event that the spec does not allow and, for each action that could match it, the
+    guard that was false, with its values. It then continues with the state that the trace reports, and lists all
+    deviations by kind. The format of traces is described in docs/trace-format.md.
+    """
+    from quorate.cli.output.progress import CountProgress
+    from quorate.conform.conformance import ConformanceOptions, conform
+    from quorate.conform.match.map_file import read_map
+    from quorate.explore.resource_limits import ResourceGuard
+    from quorate.report.results import of_verdict
+    from quorate.report.text.conform import as_verdict, headline, report, to_json
+    from quorate.report.text.trace import View
+
+    if not (traces := (*traces, *more_traces)):
+        raise click.UsageError("Missing trace: give its file after SPEC, or with '--trace'.")
+    if (spec := task.load(console)) is None:
+        return Exit.USAGE
+    renaming = read_map(map_file) if map_file is not None else None
+    options = ConformanceOptions(
+        task.states, task.timeout, task.overrides, window, follow, all_deviations=not first, format=trace_format
+    )
+
+    def announce(deviation: Deviation) -> None:
+        console.note(headline(deviation), "warn" if deviation.doubt else "bad")
+
+    with CountProgress(console, "events") as progress, ResourceGuard(task.timeout) as limits:
+        answer = limits.with_reason(conform(spec, traces, renaming, options, progress, announce))
+    if not formats.fill_stdout:
+        console.out(report(answer, console.look, View(full)))
+    code = _code(answer)
+    formats.write(console, report_of([of_verdict(as_verdict(answer), task.path)], exit_code=code), to_json(answer))
+    return code
+
+
+def _code(answer: Conformance) -> Exit:
+    from quorate.verdict import Conforms
+
+    if answer.events == 0 and answer.answer is Conforms.YES:
+        return Exit.NOTHING
+    if answer.reason.startswith("interrupted") and answer.answer is not Conforms.NO:
+        return Exit.INTERRUPTED
+    return {Conforms.YES: Exit.OK, Conforms.NO: Exit.VIOLATED, Conforms.UNKNOWN: Exit.INCONCLUSIVE}[answer.answer]

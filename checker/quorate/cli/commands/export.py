@@ -1,0 +1,59 @@
+"""`quorate export`: translates a spec into another language."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+
+from quorate.cli.exit_codes import Exit
+from quorate.cli.options import SET_IN_ALL, console_options, instance_option, set_option
+from quorate.cli.output.console import Console
+
+
+@click.command("export")
+@click.argument("spec", type=click.Path(), metavar="SPEC")
+@click.option("--tla", "language", flag_value="tla", required=True, help="Write TLA+ modules, and a .cfg for TLC.")
+@click.option("-o", "--out", type=click.Path(), default=".", metavar="DIR", help="Output directory; default: this one.")
+@instance_option
+@set_option(SET_IN_ALL)
+@console_options
+def command(
+    spec: str, language: str, out: str, instances: tuple[str, ...], overrides: dict[str, str], console: Console
+) -> Exit:
+    """Translate SPEC to TLA+: a module, and a configuration of TLC for each instance.
+
+    Instances that check different properties can need different modules. The command prints how to run TLC on each
+    instance. It writes no file if a part of the spec cannot be translated.
+    """
+    from quorate.cli.load_specs import read
+    from quorate.cli.output.output_files import save_text
+    from quorate.explore.problem import shallow
+    from quorate.export.tla import export
+    from quorate.interpret.instance import selected_instances
+
+    found = read([spec])
+    console.diagnose([*found.errors, *found.warnings])
+    if found.errors:
+        return Exit.USAGE
+    loaded = found.loaded[0][1].spec
+    with shallow(loaded):
+        modules = export(loaded, selected_instances(loaded, instances, overrides))
+    directory = _directory(out)
+    for module in modules:
+        for name, text in module.files.items():
+            save_text(text, str(directory / name))
+        for configuration in module.configurations:
+            console.out(f"tlc -config {directory / configuration} {directory / module.name}.tla")
+    return Exit.OK
+
+
+def _directory(name: str) -> Path:
+    """The output directory, which is created if it does not exist. Raises SpecError (Q0715) if that fails."""
+    from quorate.cli.errors import usage
+
+    try:
+        Path(name).mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise usage("Q0715", f"`{name}` cannot be a directory: {error.strerror}") from None
+    return Path(name)

@@ -1,0 +1,113 @@
+"""`quorate show`: prints a verdict or trace saved by `quorate check --json`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Literal
+
+import click
+
+from quorate.cli.errors import usage
+from quorate.cli.exit_codes import Exit
+from quorate.cli.options import color_option, witness_option
+from quorate.cli.output.console import Console
+from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
+from quorate.source import unreadable
+
+if TYPE_CHECKING:
+    from quorate.source import SpecError
+    from quorate.verdict import Trace, Verdict
+
+
+@click.command("show", cls=JsonCommand)
+@click.argument("file", type=click.Path(), metavar="FILE.json")
+@click.option("--full", is_flag=True, help="Show complete states, including networks and ghost state.")
+@click.option("--only", multiple=True, metavar="VARIABLE", help="Show only this variable; repeatable.")
+@click.option("--hide", multiple=True, metavar="VARIABLE", help="Hide this variable; repeatable.")
+@witness_option
+@format_options
+@color_option
+def command(
+    file: str,
+    full: bool,
+    only: tuple[str, ...],
+    hide: tuple[str, ...],
+    witness: tuple[str, ...],
+    formats: Formats,
+    color: Literal["auto", "always", "never"],
+) -> Exit:
+    """Print a verdict or trace that `quorate check --json=FILE.json` has saved."""
+    from quorate.report.formats.json import read_results
+    from quorate.report.text.trace import View, render_trace
+    from quorate.report.text.verdicts import report
+    from quorate.verdict import Trace
+
+    console = Console(color)
+    data = _json(file)
+    found = _read(file, data)
+    _check_names((*only, *hide), found)
+    view = View(full, frozenset(only), frozenset(hide))
+    if isinstance(found, Trace):
+        formats.write_trace(console, found)
+        console.out(render_trace(found, console.look, view))
+        return Exit.OK
+    formats.write(console, report_of(read_results(data)))
+    for verdict in () if formats.fill_stdout else found:
+        console.out(report(verdict, console.look, view, frozenset(witness)) + "\n")
+    return Exit.OK
+
+
+def saved_results(file: str) -> tuple[Verdict, ...] | Trace:
+    """The verdicts or the trace in a file. Raises SpecError (Q0701, Q0702, Q0705, Q0717) if there are none."""
+    return _read(file, _json(file))
+
+
+def _json(file: str) -> object:
+    """The JSON in a file. Raises SpecError (Q0701, Q0702, Q0705, Q0717) if it cannot be read."""
+    try:
+        with open(file, encoding="utf-8") as stream:
+            return json.load(stream)
+    except IsADirectoryError:
+        raise usage("Q0702", f"`{file}` is a directory", "name a file written by `quorate check --json=FILE`") from None
+    except OSError as error:
+        raise unreadable(file, error) from None
+    except RecursionError:
+        raise _unsuitable(f"`{file}` is nested too deeply") from None
+    except ValueError:
+        raise _unsuitable(f"`{file}` is not JSON") from None
+
+
+def _read(file: str, data: object) -> tuple[Verdict, ...] | Trace:
+    from quorate.report.formats.json import NotAVerdict, read_document
+
+    try:
+        return read_document(data)
+    except NotAVerdict as error:
+        raise _unsuitable(f"`{file}` does not contain a verdict or trace: {error}") from None
+    except RecursionError:
+        raise _unsuitable(f"`{file}` is nested too deeply") from None
+
+
+def _unsuitable(message: str) -> SpecError:
+    return usage("Q0717", message, "name a file written by `quorate check --json=FILE`")
+
+
+def _traces(found: tuple[Verdict, ...] | Trace) -> list[Trace]:
+    from quorate.verdict import Trace
+
+    if isinstance(found, Trace):
+        return [found]
+    shown = [p.trace for v in found for p in v.properties if p.trace]
+    return shown + [o.failure.trace for v in found for o in v.obligations if o.failure]
+
+
+def _check_names(names: Iterable[str], found: tuple[Verdict, ...] | Trace) -> None:
+    """Raises SpecError (Q0719) for a name that is not a variable of any trace."""
+    from quorate.source import did_you_mean
+
+    known = {name for trace in _traces(found) for v in trace.variables for name in (v.short_name, v.full_name)}
+    for name in names:
+        if name not in known:
+            hint = did_you_mean(name, known) or (f"the variables are {', '.join(sorted(known))}" if known else None)
+            raise usage("Q0719", f"no trace has a variable `{name}`", hint)

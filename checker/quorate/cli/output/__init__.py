@@ -1,0 +1,1 @@
+"""What commands write: the terminal, progress and files. Start at `console`."""

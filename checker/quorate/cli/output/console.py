@@ -1,0 +1,132 @@
+"""Output: results on stdout, diagnostics and progress on stderr, with the features of each terminal.
+
+Only this module prints. It removes escape sequences and commands for CI runners, which names, comments and logs can
+contain. A closed pipe is not an error.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+import sys
+from collections.abc import Iterable
+from io import TextIOWrapper
+from typing import Literal, TextIO
+
+from quorate.report.text.style import Look, Tone, clean, inert
+from quorate.source import Diagnostic, Severity, SpecError
+from quorate.support.frozen import frozen
+
+PIPED_WIDTH = 120
+"""The width of text if the output is not a terminal."""
+
+
+@frozen
+class Console:
+    """Writes to the current standard streams of the process."""
+
+    color: Literal["auto", "always", "never"] = "auto"
+    quiet: bool = False
+
+    @property
+    def look(self) -> Look:
+        """The width, colours and characters that stdout supports."""
+        return self._look(sys.stdout)
+
+    @property
+    def on_terminal(self) -> bool:
+        """Whether stderr is a terminal that can update a line."""
+        return _is_terminal(sys.stderr) and os.environ.get("TERM") != "dumb"
+
+    def out(self, text: str) -> None:
+        """Prints a result."""
+        self._print(sys.stdout, text)
+
+    def document(self, text: str) -> None:
+        """Prints JSON, XML or HTML. Commands for CI runners are escaped, which does not change the content."""
+        _write(sys.stdout, inert(text, "&#{};" if text.startswith("<") else "\\u{:04x}") + "\n")
+
+    def exact(self, text: str) -> None:
+        """Prints a text unchanged and as UTF-8, for a program that reads it.
+
+        Raises SpecError (Q0715) if the text could manipulate a terminal or a CI runner.
+        """
+        if clean(text) != text:
+            message = "the text contains control characters or commands for CI runners, and is not printed"
+            raise SpecError([Diagnostic("Q0715", message, hint="delete them from its comments")])
+        if isinstance(sys.stdout, TextIOWrapper):
+            sys.stdout.reconfigure(encoding="utf-8")
+        _write(sys.stdout, text)
+
+    def commands(self, lines: Iterable[str], *, on_stderr: bool) -> None:
+        """Prints commands for a CI runner. All other output is cleaned of such commands."""
+        _write(sys.stderr if on_stderr else sys.stdout, "".join(f"{line}\n" for line in lines))
+
+    def note(self, text: str, tone: Tone = "plain") -> None:
+        """Prints a remark to stderr, unless quiet."""
+        if not self.quiet:
+            self._print(sys.stderr, self._look(sys.stderr).paint(text, tone))
+
+    def diagnose(self, diagnostics: Iterable[Diagnostic]) -> None:
+        """Prints diagnostics with their excerpts. Omits warnings when quiet."""
+        look = self._look(sys.stderr)
+        for diagnostic in diagnostics:
+            if self.quiet and diagnostic.severity is Severity.WARNING:
+                continue
+            head, _, rest = diagnostic.render().partition("\n")
+            tone: Tone = "bad" if diagnostic.severity is Severity.ERROR else "warn"
+            label, colon, sentence = head.partition(": ")
+            painted = look.paint(label, tone) + colon + look.paint(sentence, "strong")
+            self._print(sys.stderr, "\n".join(part for part in (painted, rest) if part))
+
+    def _print(self, stream: TextIO, text: str) -> None:
+        _write(stream, clean(text, color=self._look(stream).color) + "\n")
+
+    def _look(self, stream: TextIO) -> Look:
+        terminal = _is_terminal(stream)
+        width = shutil.get_terminal_size((PIPED_WIDTH, 24)).columns if terminal or "COLUMNS" in os.environ else 0
+        return Look(max(40, width or PIPED_WIDTH), self._colors(terminal), _is_unicode(stream))
+
+    def _colors(self, terminal: bool) -> bool:
+        """`--color`, then NO_COLOR (https://no-color.org), then FORCE_COLOR, then whether it is a terminal."""
+        if self.color != "auto":
+            return self.color == "always"
+        if os.environ.get("NO_COLOR"):
+            return False
+        if os.environ.get("FORCE_COLOR", "0") not in ("", "0"):
+            return True
+        return terminal and os.environ.get("TERM") != "dumb"
+
+
+def _is_terminal(stream: TextIO) -> bool:
+    try:
+        return stream.isatty()
+    except ValueError:  # closed
+        return False
+
+
+def _is_unicode(stream: TextIO) -> bool:
+    try:
+        "→…".encode(stream.encoding or "ascii")
+    except (UnicodeEncodeError, LookupError):
+        return False
+    return True
+
+
+def _write(stream: TextIO, text: str) -> None:
+    """Writes to a stream. Raises SpecError (Q0715) if that fails, for example on a full disk."""
+    encoding = stream.encoding or "ascii"
+    try:
+        stream.write(text.encode(encoding, "replace").decode(encoding))
+        stream.flush()
+    except BrokenPipeError:
+        silence(stream)
+    except OSError as error:
+        silence(stream)
+        hint = "check the free space on the disk"
+        raise SpecError([Diagnostic("Q0715", f"the output cannot be written: {error.strerror}", hint=hint)]) from None
+
+
+def silence(stream: TextIO) -> None:
+    """Redirect a stream to the null device, so that closing it at exit does not fail again."""
+    os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())

@@ -1,0 +1,86 @@
+"""State graphs written by `quorate check`, with limits on their size."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from quorate.cli.errors import usage
+from quorate.cli.output.console import Console
+from quorate.source import SpecError, did_you_mean
+from quorate.support.frozen import frozen
+
+if TYPE_CHECKING:
+    from quorate.language.ir import InstanceDecl, Spec
+    from quorate.verdict import StateGraph, Verdict
+
+DRAWN = 4_000
+"""The maximal number of nodes. Larger drawings are unreadable, and slow in browsers."""
+
+VISITED = 20_000
+"""The maximal number of states that are merged into nodes."""
+
+
+@frozen
+class Graphs:
+    """The requested graphs: files for DOT and HTML, and the variables by which states are merged."""
+
+    dot: str | None
+    page: str | None
+    by: str | None
+
+    @property
+    def option(self) -> str:
+        """The option that requested a graph, or an empty text."""
+        return "--dot" if self.dot else "--graph" if self.page else ""
+
+    def write(self, spec: Spec, decl: InstanceDecl, verdict: Verdict, depth: int | None, console: Console) -> None:
+        """Writes the graphs of an instance. Raises SpecError for too many states (Q0721) or unknown variables
+        (Q0719).
+        """
+        from quorate.cli.output.output_files import save_text
+        from quorate.cli.output.progress import SearchProgress
+        from quorate.explore.problem import Options
+        from quorate.explore.state_graph import TooManyStates, state_graph
+        from quorate.report.html.graph import dot, draw, graph_page
+
+        most = VISITED if self.by else DRAWN
+        counted = _counted(verdict)
+        if counted is not None and counted > most:
+            raise self._too_many(decl.name, f"{counted:,} states", most)
+        try:
+            with SearchProgress(console, f"graph of {decl.name}") as progress:
+                graph = state_graph(spec, decl, most, Options(depth=depth), progress)
+        except TooManyStates as many:
+            raise self._too_many(decl.name, f"more than {many.seen:,} states", most) from None
+        drawing = draw(graph, self._names(graph))
+        if len(drawing.nodes) > DRAWN:
+            raise self._too_many(decl.name, f"{len(drawing.nodes):,} nodes by {', '.join(drawing.names)}", DRAWN)
+        if self.dot is not None:
+            save_text(dot(drawing), self.dot)
+        if self.page is not None:
+            save_text(graph_page(drawing), self.page)
+
+    def _names(self, graph: StateGraph) -> list[str] | None:
+        if self.by is None:
+            return None
+        known = {name for v in graph.variables for name in (v.short_name, v.full_name)}
+        names = [name.strip() for name in self.by.split(",") if name.strip()]
+        for name in names:
+            if name not in known:
+                hint = did_you_mean(name, known) or f"the variables are {', '.join(sorted(known))}"
+                raise usage("Q0719", f"`--by`: there is no variable `{name}`", hint)
+        return names
+
+    def _too_many(self, instance: str, found: str, most: int) -> SpecError:
+        ways = "use `--depth N` to draw only the first N steps, `--set` to make the instance smaller"
+        ways += "" if self.by else ", or `--by VARIABLE` to merge states with the same value of a variable"
+        return usage("Q0721", f"`{instance}` has {found}; at most {most:,} can be drawn", ways)
+
+
+def _counted(verdict: Verdict) -> int | None:
+    """The number of states, if the verdict is exhaustive and without symmetry reduction."""
+    from quorate.verdict import Assurance
+
+    if verdict.assurance is Assurance.EXHAUSTIVE and not verdict.census.symmetry:
+        return verdict.census.states
+    return None

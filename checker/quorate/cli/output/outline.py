@@ -1,0 +1,115 @@
+"""The outline of a spec: its declarations with their types, without bodies, as text or JSON."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from quorate.language import ir
+from quorate.language.types import Type, show
+from quorate.report.text.style import Look
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Entry:
+    """One declaration: its kind, name, signature (`rest`), line number, and role."""
+
+    kind: str
+    name: str
+    rest: str
+    line: int
+    role: str | None = None
+
+
+def entries(spec: ir.Spec) -> tuple[Entry, ...]:
+    """The declarations of a spec, in the order of the file."""
+    found = [*_types(spec), *_state(spec), *_behaviour(spec), *_properties(spec)]
+    return tuple(sorted(found, key=lambda entry: entry.line))
+
+
+def _types(spec: ir.Spec) -> list[Entry]:
+    found = [Entry("sort", d.name, "", d.span.line) for d in spec.sorts]
+    found += [Entry("order", d.name, "from zero" if d.from_zero else "", d.span.line) for d in spec.orders]
+    for q in spec.quorums:
+        meets = "" if q.meets == (q.name,) else f" meets {', '.join(q.meets)}" if q.meets else ""
+        found.append(Entry("quorum", q.name, f"of {show(q.of)}{meets}", q.span.line))
+    found += [Entry("enum", d.name, f"= {', '.join(d.values)}", d.span.line) for d in spec.enums]
+    found += [Entry("record", d.name, _fields(d.fields), d.span.line) for d in spec.records]
+    for m in spec.messages:
+        ends = (f" from {show(m.sender)}" if m.sender else "") + (f" to {show(m.receiver)}" if m.receiver else "")
+        found.append(Entry("message", m.name, _fields(m.fields) + ends, m.span.line))
+    if spec.network and spec.network.span:
+        found.append(Entry("network", "", spec.network.span.text.removeprefix("network "), spec.network.span.line))
+    return found
+
+
+def _state(spec: ir.Spec) -> list[Entry]:
+    found = [Entry("constant", d.name, f": {show(d.type)}", d.span.line) for d in spec.constants]
+    for v in spec.variables:
+        if v.of_network or v.kind == "limit":
+            continue
+        type_ = v.type if v.role is None else getattr(v.type, "value", v.type)
+        start = " = any" if v.initial is None else ""
+        found.append(Entry(v.kind, v.short_name, f": {show(type_)}{start}", v.span.line, v.role))
+    return found
+
+
+def _behaviour(spec: ir.Spec) -> list[Entry]:
+    found = [Entry("role", d.name, "", d.span.line) for d in spec.roles]
+    for a in spec.actions:
+        if a.kind in ("crash", "stop", "lie", "lose", "partition", "heal"):
+            continue
+        hidden = ("self",) if a.role else ()
+        parameters = [b for b in a.parameters if b.name not in hidden]
+        if a.kind == "on":
+            found.append(Entry("on", str(a.message), _binders(parameters[-1:], named_only=True), a.span.line, a.role))
+        else:
+            found.append(Entry(a.kind, a.name, _binders(parameters), a.span.line, a.role))
+    for p in spec.procedures:
+        found.append(Entry("procedure", p.name, _binders([b for b in p.parameters if b.name != "self"]), p.span.line))
+    for d in spec.definitions:
+        binders = _binders([b for b in d.parameters if b.name != "self"])
+        found.append(Entry("define", d.name, f"{binders}: {show(d.type)}", d.span.line))
+    return found
+
+
+def _properties(spec: ir.Spec) -> list[Entry]:
+    found = [Entry(p.kind, p.name, "", p.span.line) for p in spec.claims]
+    found += [Entry("proof", p.name, f"from {', '.join(p.premises)}", p.span.line) for p in spec.proofs]
+    found += [
+        Entry("proof", p.name, f"by {p.action} from {', '.join(p.premises)}", p.span.line) for p in spec.step_proofs
+    ]
+    found += [Entry("proof", r.name, "by ranking", r.span.line) for r in spec.rankings]
+    for i in spec.instances:
+        sizes = [f"{name} = {size}" for name, size in i.sizes] + [f"{name} <= {n}" for name, n in i.limits]
+        found.append(Entry("instance", i.name, f"({', '.join(sizes)})" if sizes else "", i.span.line))
+    return found
+
+
+def _fields(fields: tuple[tuple[str, Type], ...]) -> str:
+    return f"({', '.join(f'{name}: {show(type_)}' for name, type_ in fields)})" if fields else ""
+
+
+def _binders(binders: list[ir.Binder] | tuple[ir.Binder, ...], *, named_only: bool = False) -> str:
+    if not binders:
+        return ""
+    return f"({', '.join(b.name if named_only else f'{b.name}: {show(b.type)}' for b in binders)})"
+
+
+def outline_text(spec: ir.Spec, look: Look) -> str:
+    """The outline as text, with members of a role indented below it."""
+    lines = [look.paint(f"spec {spec.name}", "strong") + look.paint(f"  {spec.source.name}", "soft")]
+    for e in entries(spec):
+        inside = e.role is not None or "." in e.name
+        name = e.name.rsplit(".", 1)[-1]
+        glue = "" if e.rest[:1] in ("(", ":", "") else " "
+        lines.append("  " * (1 + inside) + f"{e.kind} {look.paint(name, 'name')}{glue}{e.rest}".replace("  ", " "))
+    return "\n".join(lines)
+
+
+def outline_to_json(spec: ir.Spec) -> dict[str, Any]:
+    """The outline as JSON: the spec's name and its declarations."""
+    found = [
+        {"kind": e.kind, "name": e.name, "signature": e.rest, "line": e.line, "role": e.role} for e in entries(spec)
+    ]
+    return {"spec": spec.name, "declarations": found}

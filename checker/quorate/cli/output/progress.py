@@ -1,0 +1,111 @@
+"""Progress of a search on stderr: a live line on a terminal, otherwise a line every few seconds.
+
+Short runs show no progress, and do not import the library for it.
+"""
+
+from __future__ import annotations
+
+import sys
+import time
+from typing import TYPE_CHECKING, Any, Self
+
+from quorate.report.text.style import printable, seconds
+
+if TYPE_CHECKING:
+    from quorate.cli.output.console import Console
+    from quorate.explore.search import DiskProgress, Progress
+
+FIRST_PLAIN, EVERY_PLAIN = 2.0, 5.0
+"""Seconds before the first plain line, and between plain lines."""
+
+FIRST_LIVE = 0.7
+"""Seconds before the live line appears."""
+
+
+def sentence(progress: Progress, memory: int) -> str:
+    """The statistics of a running search on one line. `memory` is in bytes, or 0 if unknown."""
+    new = progress.states - (progress.disk.inherited if progress.disk else 0)
+    rate = new / progress.seconds if progress.seconds > 0 else 0.0
+    parts = [
+        seconds(progress.seconds),
+        f"{progress.states:,} states",
+        f"{progress.frontier:,} in the frontier",
+        f"depth {progress.depth:,}",
+        f"{rate:,.0f} states/s",
+    ]
+    parts += [f"{memory / (1 << 20):,.0f} MiB"] if memory else []
+    return ", ".join(parts + ([_on_disk(progress.disk)] if progress.disk else []))
+
+
+def _on_disk(disk: DiskProgress) -> str:
+    used = f"{disk.bytes / (1 << 20):,.0f} MiB on disk"
+    if not disk.left:
+        return used
+    if disk.total is None:
+        return f"{used}; estimate: {seconds(disk.left)} left in this level"
+    return f"{used}; estimate: {round(disk.total, 2 - len(str(disk.total))):,} states, {seconds(disk.left)} left"
+
+
+class ProgressLine:
+    """The progress line of one task, a context manager that removes a live line at the end."""
+
+    def __init__(self, console: Console, label: str) -> None:
+        self.console, self.label = console, label
+        self.live = not console.quiet and console.on_terminal
+        self.status: Any = None
+        self.next = FIRST_LIVE if self.live else FIRST_PLAIN
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        if self.status is not None:
+            self.status.stop()
+
+    def due(self, elapsed: float) -> bool:
+        """Whether the line must be updated, `elapsed` seconds after the start."""
+        return not self.console.quiet and elapsed >= self.next
+
+    def show(self, text: str, elapsed: float) -> None:
+        line = printable(f"{self.label}: {text}")
+        if self.live:
+            self._renew(line)
+        else:
+            self.next = elapsed + EVERY_PLAIN
+            self.console.note(line, "soft")
+
+    def _renew(self, line: str) -> None:
+        if self.status is None:
+            from rich.console import Console as RichConsole
+            from rich.markup import escape
+            from rich.status import Status
+
+            self.escape = escape
+            self.status = Status(escape(line), console=RichConsole(file=sys.stderr))
+            self.status.start()
+        else:
+            self.status.update(self.escape(line))
+
+
+class SearchProgress(ProgressLine):
+    """The progress callback of a search."""
+
+    def __call__(self, progress: Progress) -> None:
+        if self.due(progress.seconds):
+            from quorate.explore.search import memory_used
+
+            self.show(sentence(progress, memory_used()), progress.seconds)
+
+
+class CountProgress(ProgressLine):
+    """The progress callback of a task with items. `label` is their name, and their number is 0 if it is unknown."""
+
+    def __init__(self, console: Console, label: str) -> None:
+        super().__init__(console, label)
+        self.began = time.monotonic()
+
+    def __call__(self, done: int, of: int) -> None:
+        elapsed = time.monotonic() - self.began
+        if self.due(elapsed):
+            total = f" of {of:,}" if of else ""
+            self.show(f"{done:,}{total}, {seconds(elapsed)}", elapsed)

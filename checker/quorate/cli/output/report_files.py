@@ -1,0 +1,240 @@
+"""Report files: one option for each format. All formats are generated from the same `Report`."""
+
+from __future__ import annotations
+
+import functools
+import os
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from importlib import import_module
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from quorate import __version__
+from quorate.cli.errors import usage
+from quorate.cli.exit_codes import Exit
+from quorate.cli.output.console import Console
+from quorate.source import SUFFIXES
+from quorate.support.frozen import frozen
+
+if TYPE_CHECKING:
+    from quorate.report.formats.json import JsonObject
+    from quorate.report.results import Report, Result
+    from quorate.source import Diagnostic
+    from quorate.verdict import Trace
+
+STDOUT = "-"
+
+_TEXTS = {
+    "junit": "quorate.report.formats.junit",
+    "sarif": "quorate.report.formats.sarif",
+    "gitlab": "quorate.report.formats.gitlab",
+    "html": "quorate.report.html.page",
+}
+"""Formats with one text for the whole report: the name of the option, and the module with a function of that name."""
+
+_ANY_FILE = ("itf",)
+"""Options that may name a directory."""
+
+
+@frozen
+class Formats:
+    """The requested formats, each with its target: `-` for stdout, or a file. The target of `itf` can be a directory.
+
+    `witnesses` names the `reachable` properties whose witnesses are written as traces too.
+    """
+
+    targets: tuple[tuple[str, str], ...] = ()
+    witnesses: frozenset[str] = frozenset()
+
+    @property
+    def fill_stdout(self) -> bool:
+        """Whether a format goes to stdout, so that other output must not."""
+        return any(target == STDOUT for _, target in self.targets)
+
+    def write(self, console: Console, report: Report, document: JsonObject | None = None) -> None:
+        """Writes all files. Raises SpecError (Q0715) if one cannot be written.
+
+        `document` is the JSON of commands whose result is not just a verdict.
+        """
+        for name, target in self.targets:
+            if name == "itf":
+                self._write_traces(console, report, Path(target))
+            elif name == "json":
+                _put(_json(report) if document is None else _dumped(document), target, console)
+            else:
+                _put(_text(name, report), target, console)
+
+    def write_trace(self, console: Console, trace: Trace) -> None:
+        """Writes a trace without a verdict as HTML. Raises SpecError (Q0717) for other formats, which need a
+        verdict.
+        """
+        from quorate.report.html.page import page
+
+        for name, target in self.targets:
+            if name != "html":
+                hint = "this format needs a verdict, written by `quorate check --json=FILE`"
+                raise usage("Q0717", f"`--{name}`: the file contains only a trace", hint)
+            _put(page(trace), target, console)
+
+    def _write_traces(self, console: Console, report: Report, target: Path) -> None:
+        """Writes the first trace to a file, or all traces to a directory."""
+        from quorate.cli.output.output_files import save_text
+        from quorate.report.formats.itf import itf, traces
+
+        found = traces(report, self.witnesses)
+        if not found:
+            console.note(f"there is no counterexample, so {target} is not written", "soft")
+            return
+        if target.suffix == ".json":
+            save_text(itf(found[0], report), str(target))
+            if len(found) > 1:
+                console.note(
+                    f"{target} contains the first of {len(found)} traces; use `--itf DIRECTORY` to write all", "soft"
+                )
+            return
+        try:
+            target.mkdir(parents=True, exist_ok=True)
+        except OSError as error:
+            raise usage("Q0715", f"`{target}` cannot be written: {error.strerror}") from None
+        for shown in found:
+            save_text(itf(shown, report), str(target / shown.file_name))
+
+
+def _json(report: Report) -> str:
+    from quorate.report.formats.json import document
+
+    return _dumped(document(report))
+
+
+def _dumped(document: JsonObject) -> str:
+    import json
+
+    return json.dumps(document, ensure_ascii=True, indent=1) + "\n"
+
+
+def _text(name: str, report: Report) -> str:
+    text: str = getattr(import_module(_TEXTS[name]), name)(report)
+    return text
+
+
+def _put(text: str, target: str, console: Console) -> None:
+    from quorate.cli.output.output_files import save_text
+
+    if target == STDOUT:
+        console.document(text.removesuffix("\n"))
+    else:
+        save_text(text, target)
+
+
+def report_of(
+    results: Iterable[Result], warnings: Iterable[Diagnostic] = (), exit_code: int = 0, started: str = ""
+) -> Report:
+    """The report of a command, with the version and the directories of this run."""
+    from quorate.report.results import Report
+
+    root = repository()
+    base = Path.cwd().relative_to(root).as_posix()
+    return Report(tuple(results), tuple(warnings), exit_code, __version__, root.as_posix(), base, started or now())
+
+
+def now() -> str:
+    """The current time in ISO 8601, for reports."""
+    from datetime import UTC, datetime
+
+    return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
+def repository() -> Path:
+    """The root of the repository that contains the working directory, or the working directory."""
+    here = Path.cwd()
+    return next((place for place in (here, *here.parents) if (place / ".git").exists()), here)
+
+
+# --- options ----------------------------------------------------------------------------------------
+
+
+def target(context: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
+    """Checks a target: `-` for stdout, or an output file."""
+    return value if value == STDOUT else output_file(context, parameter, value)
+
+
+def output_file(_: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
+    """Checks that an output file can be written and is not a spec."""
+    if value is None:
+        return value
+    if value.endswith(SUFFIXES):
+        raise click.BadParameter(f"`{value}` is a spec, which would be overwritten")
+    path = Path(value)
+    if parameter.name in _ANY_FILE and path.suffix != ".json":
+        return value
+    there = os.path.exists(path)  # unlike a Path, it takes a name that is too long
+    writable = not path.is_dir() and os.access(path, os.W_OK) if there else os.access(path.parent, os.W_OK)
+    if not writable:
+        raise usage("Q0715", f"`{value}` cannot be written", "check that the directory exists and is writable")
+    return value
+
+
+class JsonCommand(click.Command):
+    """A command with an option `--json` whose value is optional: `--json`, `--json=FILE` or `--json NAME.json`.
+
+    Other arguments after `--json` are not its value, because they are probably specs.
+    """
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        joined: list[str] = []
+        rest = iter(args)
+        for argument in rest:
+            if argument == "--":
+                joined += [argument, *rest]
+            elif argument != "--json":
+                joined.append(argument)
+            else:
+                following = next(rest, None)
+                if following is not None and following.endswith(".json"):
+                    joined.append(f"--json={following}")
+                else:
+                    joined += ["--json=-", *([] if following is None else [following])]
+        return super().parse_args(ctx, joined)
+
+
+json_option = click.option(
+    "--json", "json_target", callback=target, metavar="[=FILE]", help="Print JSON, or write it to a file."
+)
+
+_OPTIONS = (
+    json_option,
+    click.option(
+        "--junit", callback=target, metavar="FILE", help="Write JUnit XML with a test case for each property."
+    ),
+    click.option("--sarif", callback=target, metavar="FILE", help="Write SARIF 2.1.0 for code scanning."),
+    click.option("--gitlab", callback=target, metavar="FILE", help="Write GitLab's code-quality JSON."),
+    click.option("--html", callback=target, metavar="FILE", help="Write an HTML page with the traces."),
+    click.option(
+        "--itf",
+        callback=target,
+        metavar="PATH",
+        help="Write counterexamples in the ITF format: FILE.json, or a directory.",
+    ),
+)
+
+
+def format_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
+    """Adds the options of all formats, which are passed as one argument `formats`. Requires a `JsonCommand`."""
+
+    @functools.wraps(body)
+    def command(**given: Any) -> Exit:
+        where = {"json": given.pop("json_target"), **{name: given.pop(name) for name in (*_TEXTS, *_ANY_FILE)}}
+        requested = tuple((name, target) for name, target in where.items() if target is not None)
+        if sum(target == STDOUT for _, target in requested) > 1:
+            raise usage("Q0714", "only one format can be written to stdout", "name a file for each of the others")
+        formats = Formats(requested)
+        if given.get("witness"):
+            formats = replace(formats, witnesses=frozenset(given["witness"]))
+        return body(formats=formats, **given)
+
+    for option in reversed(_OPTIONS):
+        command = option(command)
+    return command

@@ -1,0 +1,396 @@
+"""Comparison of a step of the spec with an event: the fields after the step, and the messages that it sends."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
+from functools import cached_property
+
+from quorate.conform.match.candidate_steps import (
+    END,
+    Candidate,
+    EventResolver,
+    KnownValue,
+    Pattern,
+    ResolvedEvent,
+    get,
+    put,
+)
+from quorate.conform.stepping.action_bodies import sends, writes
+from quorate.conform.stepping.folding import Undecided, same
+from quorate.conform.stepping.single_step import Done, Driver
+from quorate.interpret.display import to_value
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.interpreter import State
+from quorate.interpret.replay import TraceWriter
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.support.frozen import frozen
+from quorate.verdict import MapValue, ShownValue, show
+
+_LONGEST = 120  # characters of a value in a sentence
+_MOST_DIFFERENCES = 8  # that a report shows for one step
+
+SentMessages = tuple[tuple[str, Value], ...]
+
+_Difference = tuple[str, Value, Value, ty.Type]
+"""The name of a part of the state, its value in the spec, its value in the trace, and its type."""
+
+
+@frozen
+class EventMatcher:
+    """Compares steps with events of one trace."""
+
+    driver: Driver
+    resolver: EventResolver
+    initial: State
+
+    @cached_property
+    def domains(self) -> Domains:
+        return self.driver.domains(self.initial)
+
+    @cached_property
+    def writes(self) -> list[frozenset[int]]:
+        """For each action, the variables that it may change."""
+        return [writes(self.driver.spec, action) for action in self.driver.spec.actions]
+
+    @cached_property
+    def sends(self) -> list[set[str]]:
+        """For each action, the kinds of messages that it may send."""
+        return [sends(self.driver.spec, action) for action in self.driver.spec.actions]
+
+    def possible(self, resolved: ResolvedEvent, state: State) -> Sequence[Candidate]:
+        """The candidates of an event. Without a name, only those that can make its changes and send its messages."""
+        if resolved.event.action is not None:
+            return resolved.candidates
+        changed, kinds = self.required(resolved, state)
+        return [c for c in resolved.candidates if changed <= self.writes[c.action] and kinds <= self.sends[c.action]]
+
+    def required(self, resolved: ResolvedEvent, state: State) -> tuple[set[int], set[str]]:
+        """The variables that the step of an event must change, and the kinds of messages that it must send."""
+        changed = {c.variable for c in (*resolved.set, *resolved.present) if _differs(state, c)}
+        return changed, {pattern.kind for _, pattern in resolved.sent or ()} & self._stored
+
+    def fits(self, resolved: ResolvedEvent, before: State, done: Done, sent: SentMessages) -> bool:
+        """Whether the step agrees with the event."""
+        after = done.taken.state
+        return (
+            next(self._differing_fields(resolved, before, after), None) is None
+            and (
+                resolved.sent is None
+                or not (resolved.sent or sent)
+                or next(self.assignments(resolved, sent), None) is not None
+            )
+            and not (resolved.event.args and self._other_picks(resolved, done))
+        )
+
+    def sent(self, before: State, done: Done) -> SentMessages:
+        """The messages that the step sent, with their kinds. They are in order if the network has queues."""
+        network = self.driver.spec.network
+        if network is None:
+            return ()
+        if network.kind == "set":
+            return tuple((self.kind(i), message) for i, message in done.sent)
+        action = self.driver.spec.actions[done.taken.action]
+        # Messages without a handler are never in transit. They are only in the record of sent messages.
+        recorded = ((self.kind(i), message) for i, message in done.sent)
+        return (
+            *self._writer.sent(before, done.taken.state, consumed(action, done)),
+            *((kind, message) for kind, message in recorded if kind not in self.handled),
+        )
+
+    @cached_property
+    def _writer(self) -> TraceWriter:
+        return TraceWriter(self.driver, self.initial)  # all worlds of a trace have the same domains
+
+    @cached_property
+    def handled(self) -> frozenset[str]:
+        """The kinds of messages that have a handler."""
+        return frozenset(a.message for a in self.driver.spec.actions if a.kind == "on" and a.message is not None)
+
+    @cached_property
+    def _stored(self) -> frozenset[str]:
+        """The kinds of messages that a state contains. Sending any other message has no effect in the spec."""
+        return self.handled | {v.message for v in self.driver.spec.variables if v.message is not None}
+
+    def assignments(self, resolved: ResolvedEvent, sent: SentMessages) -> Iterator[tuple[SentMessages, ...]]:
+        """All ways to assign the messages that a step sent to those of the event, with none left over.
+
+        Each result has, for each message of the event, the message of the step, or all copies if it went to all nodes.
+        """
+        patterns = [pattern for _, pattern in resolved.sent or ()]
+        if len(patterns) == len(sent) == 1 and not patterns[0].to_all:
+            if patterns[0].kind == sent[0][0] and patterns[0].fits(sent[0][1]):
+                yield (sent,)
+            return
+        yield from self._assignments(patterns, sent)
+
+    def _assignments(self, patterns: Sequence[Pattern], left: SentMessages) -> Iterator[tuple[SentMessages, ...]]:
+        if not patterns:
+            if not left:
+                yield ()
+            return
+        pattern, rest = patterns[0], patterns[1:]
+        if pattern.kind not in self._stored:
+            yield from (((), *others) for others in self._assignments(rest, left))
+            return
+        network = self.driver.spec.network
+        tried: set[tuple[str, Value]] = set()
+        for i, (kind, message) in enumerate(left):
+            if kind != pattern.kind or (kind, message) in tried or not pattern.fits(message):
+                continue
+            if network is not None and network.kind == "fifo" and any(m[-2:] == message[-2:] for _, m in left[:i]):
+                continue  # an earlier message in the same queue is not assigned yet
+            tried.add((kind, message))
+            copies = self._to_all(left, i) if pattern.to_all else (left[i],)
+            if copies:
+                others = list(left)
+                for copy in copies:
+                    others.remove(copy)
+                yield from ((copies, *following) for following in self._assignments(rest, tuple(others)))
+
+    def _to_all(self, left: SentMessages, i: int) -> SentMessages:
+        """The copies of a message to all nodes; none if a possible receiver other than the sender has no copy."""
+        kind, message = left[i]
+        copies = tuple(dict.fromkeys(each for each in left if _alike(each, left[i])))
+        (*_, (_, receiver)) = layout = self.resolver.reader.fields(ty.Message(kind))
+        if receiver not in self.resolver.roles.values():
+            return copies  # the receivers are not nodes of a role, so it is not known how many there are
+        sender = message[-2] if len(layout) > 1 and layout[-2] == ("from", receiver) else None
+        missing = {*range(self.domains.size(receiver))} - {m[-1] for _, m in copies}
+        return copies if missing <= {sender} else ()
+
+    def kind(self, variable: int) -> str:
+        message = self.driver.spec.variables[variable].message
+        assert message is not None
+        return message
+
+    # --- fields -------------------------------------------------------------------------------------
+
+    def unchanged(self, resolved: ResolvedEvent, state: State) -> bool:
+        """Whether the state already has all values of the event, so that the event does not have to be a step."""
+        return not any(True for _ in self._differing_fields(resolved, state, state))
+
+    def count_differing(self, resolved: ResolvedEvent, state: State) -> int:
+        """How much a state differs from the event; 0 if it has all of its values."""
+        return sum(_distance(type_, new, old) for _, new, old, type_ in self._differing_fields(resolved, state, state))
+
+    def _differing_fields(self, resolved: ResolvedEvent, before: State, after: State) -> Iterator[_Difference]:
+        """Each part of the state after a step that differs from the event.
+
+        If `set` mentions a variable, exactly the given parts of it must change. A variable that is `complete`, and that
+        `set` does not mention, must not change.
+        """
+        changes: dict[int, list[KnownValue]] = {}
+        for change in resolved.set:
+            changes.setdefault(change.variable, []).append(change)
+        for i in {*changes, *resolved.complete}:
+            if i not in changes and after[i] is before[i] and not resolved.restored:
+                continue
+            expected = self.before_changes(resolved, i, before)
+            for change in changes.get(i, ()):
+                try:
+                    expected = put(expected, change.path, change.value)
+                except LookupError:
+                    yield change.text, get(after[i], change.path), change.value, change.type
+                    break
+            else:
+                if expected != after[i]:
+                    yield from self._differing(i, expected, after[i], self._nodes(resolved, i, changes.get(i, ())))
+        for change in resolved.present:
+            found = get(after[change.variable], change.path)
+            if found != change.value:
+                yield change.text, found, change.value, change.type
+
+    def _nodes(self, resolved: ResolvedEvent, i: int, changes: Sequence[KnownValue]) -> Collection[int] | None:
+        """The nodes whose field is compared: those that `set` names, and the event's own if complete; None for all."""
+        role = self.driver.spec.variables[i].role
+        if role is None or (resolved.node is None and i in resolved.complete):
+            return None
+        own = (
+            {resolved.node[1]}
+            if resolved.node is not None and resolved.node[0] == role and i in resolved.complete
+            else set()
+        )
+        return own | {change.path[0].number for change in changes}
+
+    def before_changes(self, resolved: ResolvedEvent, i: int, before: State) -> Value:
+        """The expected value of a variable before the changes in `set` are applied.
+
+        For durable fields in a restart this is the initial value, except up to its base; see `docs/trace-format.md`.
+        """
+        if not resolved.restored:
+            return before[i]
+        type_ = self.driver.spec.variables[i].type
+        assert resolved.node is not None and isinstance(type_, ty.Map)
+        number = resolved.node[1]
+        own, kept = self.initial[i][number], self.before_base(resolved, type_.value)
+        if kept:
+            own = (*own[: kept.start], *before[i][number][kept.start : kept.stop], *own[kept.stop :])
+        return (*before[i][:number], own, *before[i][number + 1 :])
+
+    def before_base(self, resolved: ResolvedEvent, type_: ty.Type) -> range:
+        """The keys of a map up to the base of the event, without `zero`."""
+        for name, base in resolved.base:
+            if isinstance(type_, ty.Map) and type_.key == ty.Order(name):
+                return range(any(o.name == name and o.from_zero for o in self.driver.spec.orders), base + 1)
+        return range(0)
+
+    def _differing(self, i: int, expected: Value, found: Value, nodes: Collection[int] | None) -> Iterator[_Difference]:
+        """The smallest parts of a variable that differ, for these nodes only."""
+        variable, domains = self.driver.spec.variables[i], self.domains
+        if variable.role is None or not isinstance(variable.type, ty.Map):
+            yield from _parts(domains, variable.name, variable.type, found, expected)
+            return
+        keys = domains.values(variable.type.key, variable.span)
+        for number, (key, new, old) in enumerate(zip(keys, found, expected, strict=True)):
+            if new != old and (nodes is None or number in nodes):
+                name = f"{show(to_value(domains, variable.type.key, key))}.{variable.short_name}"
+                yield from _parts(domains, name, variable.type.value, new, old)
+
+    def _shown(self, type_: ty.Type, value: Value) -> str:
+        if value is END:
+            return "none"
+        text = show(_without_none(to_value(self.domains, type_, value)))
+        return text if len(text) <= _LONGEST else text[: _LONGEST - 3] + "..."
+
+    # --- picks --------------------------------------------------------------------------------------
+
+    def _other_picks(self, resolved: ResolvedEvent, done: Done) -> list[str]:
+        """The names for which the step picked another value than the event."""
+        picks = [each for c in resolved.candidates if c.action == done.taken.action for each in c.picks.items()]
+        return [name for name, value in picks if self._picked(done, name) != value]
+
+    def _picked(self, done: Done, name: str) -> Value:
+        return next((value for binder, value in reversed(done.taken.choices) if binder.name == name), None)
+
+    # --- words --------------------------------------------------------------------------------------
+
+    def distance(self, resolved: ResolvedEvent, before: State, done: Done) -> int:
+        """The number of differences between the step and the event."""
+        return len(self._differences(resolved, before, done))
+
+    def differences(
+        self, resolved: ResolvedEvent, before: State, done: Done | None
+    ) -> tuple[tuple[str, ...], tuple[str, ...]]:
+        """The names of the fields and messages in which a step differs from the event, and the differences as
+        sentences. Without a step, the event is compared with the state."""
+        found = self._differences(resolved, before, done)
+        sentences = [sentence for _, sentence in found[:_MOST_DIFFERENCES]]
+        if len(found) > _MOST_DIFFERENCES:
+            sentences.append(f"and {len(found) - _MOST_DIFFERENCES:,} more")
+        return tuple(sorted({name for name, _ in found})), tuple(sentences)
+
+    def _differences(self, resolved: ResolvedEvent, before: State, done: Done | None) -> list[tuple[str, str]]:
+        after, verb = (before, "was") if done is None else (done.taken.state, "would be")
+        found: list[tuple[str, str]] = []
+        with suppress(Undecided):
+            for each in self._differing_fields(resolved, before, after):
+                found.append((each[0].partition("[")[0].rpartition(".")[2], self._sentence(each, verb)))
+            if done is not None and resolved.sent is not None:
+                found += self._unlike(resolved, self.sent(before, done))
+            if done is not None:
+                picks = self._other_picks(resolved, done)
+                found += [(name, f"it would pick another value for `{name}`") for name in picks]
+        return found
+
+    def _sentence(self, difference: _Difference, verb: str) -> str:
+        place, new, traced, type_ = difference
+        return f"{place} {verb} {self._shown(type_, new)}; the trace has {self._shown(type_, traced)}"
+
+    def _unlike(self, resolved: ResolvedEvent, sent: SentMessages) -> Iterator[tuple[str, str]]:
+        """The differences between the messages that a step sends and those of the event."""
+        if next(self.assignments(resolved, sent), None) is not None:
+            return
+        left, missing = list(sent), []
+        for _, pattern in resolved.sent or ():
+            equal = next((m for kind, m in left if pattern.kind == kind and pattern.fits(m)), None)
+            if equal is not None:
+                _remove(left, pattern, equal)
+            elif pattern.kind in self._stored:
+                missing.append(pattern)
+        if not left and not missing:
+            yield "the messages", "it would send these messages in another order, or to other nodes"
+        for pattern in missing:
+            if (similar := pattern.closest(left)) is None:
+                yield pattern.kind, f"it would not send {self.describe(pattern)}, which the trace has"
+            else:
+                _remove(left, pattern, similar)
+                yield from self._unlike_fields(pattern, similar)
+        for kind, message in left:
+            text = self.describe(Pattern(kind, tuple(enumerate(message))))
+            yield kind, f"it would send {text}, which the trace does not have"
+
+    def _unlike_fields(self, pattern: Pattern, message: Value) -> Iterator[tuple[str, str]]:
+        layout = self.resolver.reader.fields(ty.Message(pattern.kind))
+        for i, value in pattern.places:
+            if not same(message[i], value):
+                name = f"{pattern.kind}.{layout[i][0]}"
+                for each in _parts(self.domains, name, layout[i][1], message[i], value):
+                    yield name, self._sentence(each, "would be")
+
+    def describe(self, pattern: Pattern) -> str:
+        """The known fields of a message, as text."""
+        layout = self.resolver.reader.fields(ty.Message(pattern.kind))
+        given = [(layout[i][0], self._shown(layout[i][1], value)) for i, value in pattern.places]
+        inside = ", ".join(f"{name}: {value}" for name, value in given if name not in ("from", "to"))
+        to = "".join(f" to {value}" for name, value in given if name == "to")
+        return pattern.kind + (f"({inside})" if inside else "") + to
+
+
+def consumed(action: ir.ActionDecl, done: Done) -> tuple[str, Value] | None:
+    """The message that the step removed from the network, with its kind."""
+    if action.kind not in ("on", "lose") or action.message is None:
+        return None
+    return action.message, done.taken.choices[len(action.parameters) - 1][1]
+
+
+def _without_none(value: ShownValue) -> ShownValue:
+    """A map without the keys whose value is `none`."""
+    return (
+        MapValue(tuple(each for each in value.entries if each[1] is not None)) if isinstance(value, MapValue) else value
+    )
+
+
+def _differs(state: State, change: KnownValue) -> bool:
+    try:
+        return bool(get(state[change.variable], change.path) != change.value)
+    except Undecided:
+        return False
+
+
+def _distance(type_: ty.Type, new: Value, old: Value) -> int:
+    """How much two different values differ: by how many steps of an order, or by how many items."""
+    if any(value is None or value is END for value in (new, old)):
+        return 1
+    match type_:
+        case ty.Order() | ty.Range():
+            return int(abs(new - old))
+        case ty.Set():
+            return len((new | old) - (new & old))
+        case ty.Seq():
+            return abs(len(new) - len(old)) + sum(a != b for a, b in zip(new, old, strict=False))
+        case _:
+            return 1
+
+
+def _remove(left: list[tuple[str, Value]], pattern: Pattern, message: Value) -> None:
+    """Remove a message, and its other copies if it goes to all nodes."""
+    left.remove((pattern.kind, message))
+    if pattern.to_all:
+        left[:] = [each for each in left if not _alike(each, (pattern.kind, message))]
+
+
+def _alike(one: tuple[str, Value], other: tuple[str, Value]) -> bool:
+    """Whether two messages are equal except for the receiver, which is the last value."""
+    return one[0] == other[0] and one[1][:-1] == other[1][:-1]
+
+
+def _parts(domains: Domains, name: str, type_: ty.Type, new: Value, old: Value) -> Iterator[_Difference]:
+    """The parts of a value that differ. A map is compared key by key."""
+    if not isinstance(type_, ty.Map):
+        yield name, new, old, type_
+        return
+    for key, a, b in zip(domains.values(type_.key, domains.spec.span), new, old, strict=True):
+        if a is not b and a != b:
+            yield f"{name}[{show(to_value(domains, type_.key, key))}]", a, b, type_.value

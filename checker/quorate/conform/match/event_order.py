@@ -1,0 +1,372 @@
+"""Causal order: merges the events of all nodes, with each message sent before it is received."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections import deque
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
+
+from quorate.conform.match.candidate_steps import ResolvedEvent
+from quorate.conform.match.map_file import Renaming
+from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
+from quorate.support.frozen import frozen
+
+
+class Lines:
+    """Translates lines into events with the names of the spec, and counts missing lines by `seq`.
+
+    Lines that the map file excludes are not missing.
+    """
+
+    def __init__(self, renaming: Renaming, header: Header) -> None:
+        self._started = bool(header.start)
+        self._renaming = renaming
+        self._last: dict[EventSource, int] = {}  # by lane: the `seq` of the last line
+        self._missing: dict[EventSource, int] = {}  # how many lines are missing since the last event
+
+    def event(self, line: Event) -> Event | None:
+        """The event of the next line; None if the map file excludes it. Raises SpecError (Q1001)."""
+        self._count_missing(line)
+        event = self._renaming.event(line)
+        if event is None or line.lane not in self._missing:
+            return event
+        return replace(event, missing=self._missing.pop(line.lane))
+
+    def _count_missing(self, line: Event) -> None:
+        if line.seq is None:
+            return
+        anywhere = self._started or line.base is not None
+        before = self._last.get(line.lane, max(line.seq - 1, 0) if anywhere else 0)
+        self._last[line.lane] = line.seq
+        if line.seq <= before:
+            hint = "number the lines of each node 1, 2, 3, ..."
+            raise line.where.error("Q1001", f"`seq` is {line.seq}, but must be greater than {before}", hint)
+        if line.seq > before + 1:
+            self._missing[line.lane] = self._missing.get(line.lane, 0) + line.seq - before - 1
+
+
+def read(trace: TraceFiles, renaming: Renaming) -> Iterator[Event]:
+    """All events with the names of the spec, file by file and line by line."""
+    lines = Lines(renaming, trace.header)
+    for file in trace.files:
+        yield from (event for line in trace.events(file) if (event := lines.event(line)) is not None)
+
+
+def in_order(
+    trace: TraceFiles,
+    renaming: Renaming,
+    sent: Collection[str],
+    after: Mapping[Nth, Collection[Nth]],
+    side_by_side: bool,
+) -> Iterator[tuple[Event, str]]:
+    """All events, each after those on which it depends.
+
+    `sent` has the ids of all messages whose sending is in the trace. `after` has the other dependencies (see `Breaks`).
+    Files are read in parallel (`side_by_side`), unless a node has events in several files. Events that wait for others
+    are buffered. Events in a cycle of dependencies come last, each with a text that names what it waits for.
+    """
+    if trace.header.ordered:
+        yield from ((event, "") for event in read(trace, renaming))
+        return
+    merge, lines = _Merge(sent, after), Lines(renaming, trace.header)
+    sources = deque(_Source(trace.events(file)) for file in trace.files)
+    while sources:
+        # Do not read the file of a waiting node, unless all nodes wait: this limits the buffer.
+        source = next((s for s in sources if not merge.is_waiting(s.lane)), sources[0]) if side_by_side else sources[0]
+        sources.remove(source)
+        line = next(source.events, None)
+        if line is None:
+            continue
+        if side_by_side:
+            sources.append(source)
+        else:
+            sources.appendleft(source)
+        event = lines.event(line)
+        if event is not None:
+            source.lane = event.lane
+            yield from ((each, "") for each in merge.take(event))
+    yield from merge.rest()
+
+
+def piece_in_order(events: Iterable[Event], sent: Collection[str], ordered: bool) -> Iterator[tuple[Event, str]]:
+    """Like `in_order`, for events that are in memory."""
+    merge = _Merge(sent, {})
+    for event in events:
+        for each in (event,) if ordered else merge.take(event):
+            yield each, ""
+    yield from merge.rest()
+
+
+@dataclass(eq=False)
+class _Source:
+    """An open file, and the lane of its last event."""
+
+    events: Iterator[Event]
+    lane: EventSource | None = None
+
+
+class _Merge:
+    """Topological sort of a stream of events."""
+
+    def __init__(self, sent: Collection[str], after: Mapping[Nth, Collection[Nth]]) -> None:
+        self._sent, self._after = sent, after
+        self._out: set[str] = set()  # the ids of messages whose sending was returned
+        self._taken: dict[EventSource, int] = {}  # how many events of each lane were returned
+        self._awaited = {before for each in after.values() for before in each}
+        self._queues: dict[EventSource, deque[Event]] = {}
+        self._waiting: dict[str | Nth, set[EventSource]] = {}  # lanes, by the message or event that they wait for
+
+    def is_waiting(self, lane: EventSource | None) -> bool:
+        return lane is not None and bool(self._queues.get(lane))
+
+    def take(self, event: Event) -> Iterator[Event]:
+        queue = self._queues.setdefault(event.lane, deque())
+        queue.append(event)
+        if len(queue) == 1:
+            yield from self._advance(event.lane)
+
+    def rest(self) -> Iterator[tuple[Event, str]]:
+        """The events in a cycle of dependencies, each with what it waits for."""
+        for queue in self._queues.values():
+            yield from ((event, self._awaits(event)) for event in queue)
+
+    def _awaits(self, event: Event) -> str:
+        missing = self._missing(event)
+        if missing is None or isinstance(missing, str):
+            return f"the sending of {missing}" if missing is not None else "an earlier event of its node"
+        return f"event {missing[1] + 1} of {missing[0]}"
+
+    def _missing(self, event: Event) -> str | Nth | None:
+        """A message or event for which the event must wait; None if it is ready."""
+        for message in event.needs:
+            if message in self._sent and message not in self._out:
+                return message
+        for other in self._after.get((event.lane, self._taken.get(event.lane, 0)), ()):
+            if self._taken.get(other[0], 0) <= other[1]:
+                return other
+        return None
+
+    def _advance(self, lane: EventSource) -> Iterator[Event]:
+        ready = [lane]
+        while ready:
+            lane = ready.pop()
+            queue = self._queues[lane]
+            while queue:
+                missing = self._missing(queue[0])
+                if missing is not None:
+                    self._waiting.setdefault(missing, set()).add(lane)
+                    break
+                event = queue.popleft()
+                yield event
+                nth = self._taken.get(lane, 0)
+                self._taken[lane] = nth + 1
+                if (lane, nth) in self._awaited:
+                    ready.extend(self._waiting.pop((lane, nth), ()))
+                for message in event.sent or ():
+                    name = message.get("id")
+                    if name is not None and name not in self._out:
+                        self._out.add(name)
+                        ready.extend(self._waiting.pop(name, ()))
+
+
+# --- other orders -----------------------------------------------------------------------------------
+
+
+@frozen
+class OrderedEvent:
+    """An event on the tape. `after` has the positions of the events of other nodes that must come before it.
+
+    `order_error`: the reason why the event cannot be in any order.
+    """
+
+    resolved: ResolvedEvent
+    after: tuple[int, ...] = ()
+    order_error: str = ""
+
+
+class Tape:
+    """The events of a trace in one possible order, and the constraints on other orders.
+
+    Events are read when they are needed, and kept until `forget` is called.
+    """
+
+    def __init__(
+        self,
+        events: Iterator[tuple[Event, str]],
+        resolve: Callable[[Event], ResolvedEvent],
+        lanes: Mapping[EventSource, int],
+        after: Mapping[Nth, Collection[Nth]],
+        is_sent: Callable[[str], bool],
+        open_order: bool,
+    ) -> None:
+        """`lanes`: the number of events of each; `is_sent`: whether the trace must contain the sending of a message."""
+        self._events, self._resolve, self._counts = events, resolve, lanes
+        self._after, self._is_sent, self._open = after, is_sent, open_order
+        self._ordered: dict[int, OrderedEvent] = {}
+        self._kept, self._read = 0, 0  # the first position that is kept, and the first that was not read
+        self._senders: dict[str, int] = {}
+        self._places: dict[Nth, int] = {}
+        self._awaited = {before for each in after.values() for before in each}
+        self._lanes: dict[EventSource, list[int]] = {lane: [] for lane in lanes}
+        self._ends: dict[EventSource, int] = dict.fromkeys(lanes, 0)  # how many events of each lane were read
+
+    def at(self, place: int) -> OrderedEvent | None:
+        """The event at a position; None after the last one."""
+        while place >= self._read:
+            if not self._next():
+                return None
+        return self._ordered[place]
+
+    def heads(self, first: int, ahead: Collection[int]) -> Iterator[int]:
+        """The positions of the events that may come next.
+
+        `first` is the position of the first event that was not taken. `ahead` has the later ones that were taken.
+        """
+        if self.at(first) is None:
+            return
+        yield first
+        if not self._open:
+            return
+        for lane, places in self._lanes.items():
+            place = self._head(lane, places, first, ahead)
+            if place is None or place == first:
+                continue
+            ordered = self._ordered[place]
+            if not ordered.order_error and all(before < first or before in ahead for before in ordered.after):
+                yield place
+
+    def forget(self, first: int) -> None:
+        """Drop the events before this position."""
+        for place in range(self._kept, first):
+            ordered = self._ordered.pop(place)
+            if self._open:
+                places = self._lanes[ordered.resolved.event.lane]
+                del places[: bisect_left(places, first)]
+        self._kept = max(self._kept, first)
+
+    def _head(self, lane: EventSource, places: list[int], first: int, ahead: Collection[int]) -> int | None:
+        i = bisect_left(places, first)
+        while True:
+            while i == len(places):
+                if self._ends[lane] == self._counts[lane] or not self._next():
+                    return None
+            if places[i] not in ahead:
+                return places[i]
+            i += 1
+
+    def _next(self) -> bool:
+        event, awaited = next(self._events, (None, ""))
+        if event is None:
+            return False
+        place, self._read = self._read, self._read + 1
+        order_error = f"this event depends on {awaited}, which depends on this event" if awaited else ""
+        if event.heard and not order_error:
+            late = (name for name in event.heard if name not in self._senders and self._is_sent(name))
+            order_error = next((f"the message {name} was not sent before" for name in late), "")
+        before = self._before(event, place) if self._open else ()
+        self._ordered[place] = OrderedEvent(self._resolve(event), before, order_error)
+        for message in event.sent or ():
+            if message.get("id") is not None:
+                self._senders.setdefault(message["id"], place)
+        return True
+
+    def _before(self, event: Event, place: int) -> tuple[int, ...]:
+        """The positions of the events that must come before this one, which is the next event of its lane."""
+        here = (event.lane, self._ends[event.lane])
+        before = [self._senders[name] for name in event.needs if name in self._senders]
+        before += [self._places[nth] for nth in self._after.get(here, ()) if nth in self._places]
+        self._ends[event.lane] += 1
+        self._lanes[event.lane].append(place)
+        if here in self._awaited:
+            self._places[here] = place
+        return tuple(before)
+
+
+# --- channels that a crash breaks -------------------------------------------------------------------
+
+
+@dataclass
+class _Sent:
+    """A sent message, with the sender's state at that time."""
+
+    id: str
+    kind: str
+    by: Nth
+    start: int  # the number of the sender's restarts before
+    to: EventSource | None = None
+
+
+@dataclass
+class Breaks:
+    """The constraints of restarts on the order of events, if channels are queues that a crash breaks.
+
+    A restart empties the queues to and from its node. So there are three constraints:
+
+    * A message that the node sent before the restart is received before the restart.
+    * A message that the node receives after the restart is sent after the restart.
+    * If a message of the same sender is older and was never received, it was lost in the restart. So it was sent
+      before the restart. This holds only if no step without an event can receive or lose messages of this kind.
+
+    All orders that satisfy these constraints are equivalent. A crash without a restart has the same effect.
+    """
+
+    _sent: list[_Sent] = field(default_factory=list)  # the messages of each sender are in order
+    _received: dict[str, tuple[Nth, int]] = field(
+        default_factory=dict
+    )  # by id: the event, and the receiver's restarts before it
+    _restarts: dict[EventSource, list[Nth]] = field(default_factory=dict)
+    _crashed: set[EventSource] = field(default_factory=set)  # the lanes whose last event is a crash
+
+    def note(self, event: Event, nth: int, breaks: bool, receives: bool) -> None:
+        """Record the next event of a node. `breaks`: it breaks channels; `receives`: it removes a message from one."""
+        lane, here = event.lane, (event.lane, nth)
+        restarts = self._restarts.setdefault(lane, [])
+        if breaks:
+            if lane in self._crashed and event.action == "restart":
+                restarts.pop()
+            restarts.append(here)
+        (self._crashed.add if event.action == "crash" else self._crashed.discard)(lane)
+        if receives and isinstance(event.received, str):
+            self._received[event.received] = (here, len(restarts))
+        for message in event.sent or ():
+            if message.get("id") is not None:
+                self._sent.append(_Sent(message["id"], message["type"], here, len(restarts), message.get("to")))
+
+    def knows_receivers(self, kinds: Collection[str]) -> bool:
+        """Whether the receiver of each message of these kinds is known."""
+        return all(m.to is not None or m.id in self._received for m in self._sent if m.kind in kinds)
+
+    def after(self, followed: Collection[str]) -> dict[Nth, set[Nth]]:
+        """The events that must come before each event.
+
+        `followed`: the kinds of messages that are lost only in restarts, which are in the trace.
+        """
+        found: dict[Nth, set[Nth]] = {}
+        channels: dict[tuple[EventSource, EventSource | None], list[_Sent]] = {}
+        for message in self._sent:
+            to = self._received[message.id][0][0] if message.id in self._received else message.to
+            channels.setdefault((message.by[0], to), []).append(message)
+        for (sender, to), messages in channels.items():
+            restarts = [] if to is None else self._restarts.get(to, [])
+            for later, earlier in self._in_channel(self._restarts[sender], restarts, messages, followed):
+                found.setdefault(later, set()).add(earlier)
+        return found
+
+    def _in_channel(
+        self, sender: list[Nth], receiver: list[Nth], messages: Iterable[_Sent], followed: Collection[str]
+    ) -> Iterator[tuple[Nth, Nth]]:
+        """Pairs of events; the second must come before the first. `sender` and `receiver` are their restarts."""
+        start, lost = 0, None  # the receiver's restarts at its last receipt; the last message since then that was lost
+        for message in messages:
+            if message.id not in self._received:
+                lost = message if message.kind in followed else lost
+                continue
+            receipt, now = self._received[message.id]
+            if message.start < len(sender) and receipt[0] != message.by[0]:
+                yield sender[message.start], receipt
+            if now > start:
+                yield message.by, receiver[now - 1]
+                if lost is not None and lost.start == message.start:
+                    yield receiver[now - 1], lost.by
+            start, lost = now, None

@@ -1,0 +1,242 @@
+"""Map files: translation of the names in a trace to those of the spec; see `docs/conformance.md`.
+
+This module translates names and values without their types. Only `ValueReader` knows which values are nodes, so it
+translates the names of nodes within values.
+"""
+
+from __future__ import annotations
+
+import math
+import tomllib
+from collections.abc import Iterable, Mapping
+from dataclasses import field, replace
+from functools import cached_property
+
+from quorate.conform.read.events import Event, Header, Json, TraceFiles, is_name
+from quorate.conform.stepping.trace_values import InvalidValue, parts
+from quorate.source import Diagnostic, SpecError, did_you_mean, unreadable
+from quorate.support.frozen import frozen
+
+_TABLES = {
+    "actions": dict,
+    "fields": dict,
+    "messages": dict,
+    "nodes": dict,
+    "values": dict,
+    "none": dict,
+    "constants": dict,
+    "node_of": dict,
+    "ignore": list,
+    "unlogged": list,
+    "hidden": list,
+    "most_hidden": int,
+    "lost_steps": bool,
+}
+
+
+@frozen
+class Renaming:
+    """The content of a map file. The keys are names in the trace.
+
+    `fields`, `values` and `none` are searched for the name with its scope first, such as `Vote.granted`, and then for
+    `granted`. The scope is the action or the message. For a record within a field, it is this field. `node_of` has, by
+    action, the argument that contains the node.
+    """
+
+    actions: Mapping[str, str] = field(default_factory=dict)
+    fields: Mapping[str, str] = field(default_factory=dict)
+    messages: Mapping[str, str] = field(default_factory=dict)
+    nodes: Mapping[str, str | int] = field(default_factory=dict)
+    values: Mapping[str, Mapping[str, Json]] = field(default_factory=dict)
+    none: Mapping[str, Json] = field(default_factory=dict)
+    constants: Mapping[str, Json] = field(default_factory=dict)
+    node_of: Mapping[str, str] = field(default_factory=dict)
+    ignore: frozenset[str] = frozenset()
+    unlogged: frozenset[str] = frozenset()
+    hidden: tuple[str, ...] = ()
+    most_hidden: int = 1
+    lost_steps: bool = True
+
+    def trace(self, trace: TraceFiles) -> TraceFiles:
+        """The trace, with headers that use the names of the spec."""
+        headers = {file: self.header(header) for file, header in trace.headers.items()}
+        return replace(trace, header=self.header(trace.header), headers=headers)
+
+    def header(self, header: Header) -> Header:
+        """The header with the names of the spec, except for the names of nodes."""
+        complete = frozenset(self.fields.get(name, name) for name in header.complete) - self.unlogged
+        constants = {name: self._value("", name, value) for name, value in header.constants.items()}
+        start = tuple(self.event(each) or each for each in header.start)
+        return replace(header, complete=complete, constants={**constants, **self.constants}, start=start)
+
+    def event(self, event: Event) -> Event | None:
+        """The event with the names of the spec, except for nodes in values; None if the map file ignores the event.
+
+        Raises SpecError (Q1001) if two names become the same name, but have different values.
+        """
+        if self._changes_nothing:
+            return event
+        if event.action in self.ignore:
+            return None
+        try:
+            return self._event(event)
+        except InvalidValue as error:
+            raise event.where.error("Q1001", str(error), error.hint) from None
+
+    def _event(self, event: Event) -> Event:
+        action = event.action or ""
+        args = self._fields(action, event.args)
+        node = None if event.node is None else self._node(event.node)
+        if self.node_of.get(action) in args:
+            node = args.pop(self.node_of[action])
+            if not is_name(node):
+                raise InvalidValue(f"`{self.node_of[action]}` must be the name of a node")
+            node = self._node(node)
+        received = event.received
+        return replace(
+            event,
+            node=node,
+            action=self.actions.get(action, action) or None,
+            args=args,
+            received=self._message(received) if isinstance(received, Mapping) else received,
+            set=self._places(event.set),
+            present=self._places(event.present),
+            sent=None if event.sent is None else tuple(self._message(m) for m in event.sent),
+        )
+
+    @cached_property
+    def _changes_nothing(self) -> bool:
+        return self == Renaming()
+
+    def _node(self, name: str | int) -> str | int:
+        return self.nodes.get(str(name), name)
+
+    def _message(self, message: Mapping[str, Json]) -> dict[str, Json]:
+        kind = message["type"]
+        renamed: dict[str, Json] = dict(
+            message, type=self.messages.get(kind, kind), fields=self._fields(kind, message.get("fields") or {})
+        )
+        for end in ("from", "to"):
+            if renamed.get(end) is not None:
+                renamed[end] = self._node(renamed[end])
+        return renamed
+
+    def _fields(self, scope: str, given: Mapping[str, Json]) -> dict[str, Json]:
+        return _distinct((n, self._name(scope, n), self._value(scope, n, value)) for n, value in given.items())
+
+    def _places(self, given: Mapping[str, Json]) -> dict[str, Json]:
+        found = []
+        for place, value in given.items():
+            owner = max((name for name in self.nodes if place.startswith(f"{name}.")), key=len, default="")
+            name, rest = _split(place[len(owner) + 1 :] if owner else place)
+            new = self._name("", name)
+            if new not in self.unlogged:
+                front = f"{self._node(owner)}." if owner else ""
+                changed = front + new + "".join(self._part(name, part) for part in rest)
+                found.append((place, changed, self._value("", name, value)))
+        return _distinct(found)
+
+    def _part(self, field: str, part: str) -> str:
+        return part if part.startswith("[") else f".{self._name(field, part[1:])}"
+
+    def _name(self, scope: str, name: str) -> str:
+        return self.fields.get(f"{scope}.{name}") or self.fields.get(name, name)
+
+    def _value(self, scope: str, name: str, value: Json) -> Json:
+        for key in (f"{scope}.{name}", name):
+            if key in self.none and type(value) is type(self.none[key]) and value == self.none[key]:
+                return None
+            if key in self.values and isinstance(value, str | int):
+                table = self.values[key]
+                text = str(value).lower() if isinstance(value, bool) else str(value)
+                if text in table:
+                    return table[text]
+        match value:
+            case list():
+                return [self._value(scope, name, item) for item in value]
+            case dict():
+                return _distinct((k, self._name(name, k), self._value(name, k, v)) for k, v in value.items())
+            case _:
+                return value
+
+
+def _distinct(words: Iterable[tuple[str, str, Json]]) -> dict[str, Json]:
+    """The values by their names in the spec. Raises InvalidValue if one name has two different values.
+
+    Each item of `words` is a name in the trace, the name in the spec, and the value.
+    """
+    found: dict[str, Json] = {}
+    names: dict[str, str] = {}
+    for old, new, value in words:
+        if new in found and found[new] != value:
+            hint = "rename one of them to another name"
+            raise InvalidValue(
+                f"the map file renames both `{names[new]}` and `{old}` to `{new}`, but their values differ", hint
+            )
+        found[new], names[new] = value, old
+    return found
+
+
+def _split(place: str) -> tuple[str, list[str]]:
+    """The name with which a place begins, and its parts. An invalid place is returned as a name without parts."""
+    try:
+        name, *rest = parts(place)
+    except InvalidValue:
+        return place, []
+    return name, rest
+
+
+def read_map(path: str) -> Renaming:
+    """Read a map file. Raises SpecError (Q0701, Q0705, Q1004)."""
+    try:
+        with open(path, "rb") as stream:
+            content = tomllib.load(stream)
+    except OSError as error:
+        raise unreadable(path, error) from None
+    except (tomllib.TOMLDecodeError, UnicodeDecodeError) as error:
+        raise _invalid(path, f"it is not valid TOML: {error}") from None
+    except RecursionError:
+        raise _invalid(path, "it is nested too deeply") from None
+    for name, value in content.items():
+        if name not in _TABLES:
+            hint = did_you_mean(name, _TABLES) or f"the keys are {', '.join(_TABLES)}"
+            raise _invalid(path, f"it has an unknown key `{name}`", hint)
+        if type(value) is not _TABLES[name]:
+            raise _invalid(path, f"`{name}` must be {_KINDS[_TABLES[name]]}")
+        if not _is_json(value):
+            raise _invalid(path, f"`{name}` has a value that a trace cannot contain, such as a date")
+    for name in ("actions", "fields", "messages", "nodes", "node_of"):
+        for key, value in content.get(name, {}).items():
+            if not isinstance(value, str) and not (name == "nodes" and type(value) is int):
+                raise _invalid(path, f"`{key}` in `{name}` must be a name")
+    for key, value in content.get("values", {}).items():
+        if not isinstance(value, dict):
+            raise _invalid(path, f"`{key}` in `values` must be a table")
+    for name in ("ignore", "unlogged", "hidden"):
+        if not all(isinstance(value, str) for value in content.get(name, ())):
+            raise _invalid(path, f"`{name}` must be a list of names")
+    if content.get("most_hidden", 0) < 0:
+        raise _invalid(path, "`most_hidden` must be 0 or greater")
+    for name in ("ignore", "unlogged"):
+        content[name] = frozenset(content.get(name, ()))
+    content["hidden"] = tuple(content.get("hidden", ()))
+    return Renaming(**content)
+
+
+_KINDS = {dict: "a table", list: "a list", int: "an integer", bool: "true or false"}
+
+
+def _invalid(path: str, reason: str, hint: str | None = None) -> SpecError:
+    return SpecError([Diagnostic("Q1004", f"the map file `{path}` is invalid: {reason}", hint=hint)])
+
+
+def _is_json(value: Json) -> bool:
+    match value:
+        case dict():
+            return all(map(_is_json, value.values()))
+        case list():
+            return all(map(_is_json, value))
+        case float():
+            return math.isfinite(value)
+        case _:
+            return isinstance(value, str | int)

@@ -1,0 +1,481 @@
+"""Message matching: which messages an event may have received, and which message has which id.
+
+If the network duplicates messages, a message can be received many times. Otherwise each copy is received once.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import field, replace
+from itertools import combinations, islice
+from typing import Final, NamedTuple, TypeAlias, TypeVar
+
+from quorate.conform.match.candidate_steps import (
+    Candidate,
+    EventResolver,
+    Pattern,
+    ResolvedEvent,
+    Selector,
+    message_parameter,
+    put,
+)
+from quorate.conform.match.event_matching import EventMatcher, SentMessages, consumed
+from quorate.conform.match.partial_order_reduction import looked_up
+from quorate.conform.match.trace_instance import Survey
+from quorate.conform.stepping.folding import same
+from quorate.conform.stepping.single_step import Done, Driver
+from quorate.interpret.bags_and_queues import without
+from quorate.interpret.domains import Value
+from quorate.interpret.interpreter import State
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.support.frozen import frozen
+
+KEPT = 8
+"""The number of steps before a state that are kept for the report."""
+
+MOST_ASSIGNMENTS = 256
+"""The maximal number of assignments of an event's messages to those of a step."""
+
+T = TypeVar("T")
+
+GONE: Final = -1
+
+Copy: TypeAlias = tuple[str, Value, int]
+"""A sent message: its kind, its value, and its position in its queue. The position is 0 if the network has no queues,
+and GONE if the message is no longer in transit."""
+
+UNKNOWN_CONTENT: Final[tuple[Copy, ...]] = (("", (), GONE),)
+"""The copies of a message that an unchecked event sent, if the trace does not give its fields."""
+
+
+class AwaitedMessages(dict[str, tuple[int, tuple[Copy, ...]]]):
+    """By id, the messages that later events receive: the number of remaining receipts, and the copies. Immutable."""
+
+    def __hash__(self) -> int:  # type: ignore[override]
+        return hash(frozenset(self.items()))
+
+
+_NOTHING = AwaitedMessages()
+
+
+class Posted(NamedTuple):
+    """The messages that one step sent, and those with an id among them; a list from the last step to the first."""
+
+    before: Posted | None
+    named: AwaitedMessages
+    sent: SentMessages
+
+
+@frozen
+class Hypothesis:
+    """A possible state of the run. `past` has the last steps before it, `steps` the number of steps of each action, and
+    `unseen` the number of hidden and missing steps. `lost` counts the steps that a kill kept out of the trace. `posted`
+    has all sent messages, if a lost step or a later piece can need them."""
+
+    state: State
+    known: AwaitedMessages = _NOTHING
+    past: tuple[tuple[State, Done], ...] = field(default=(), compare=False)
+    steps: Mapping[int, int] = field(default_factory=dict, compare=False)
+    unseen: int = field(default=0, compare=False)
+    lost: int = field(default=0, compare=False)
+    posted: Posted | None = field(default=None, compare=False, repr=False)
+
+    def mail(self) -> Iterator[Posted]:
+        posted = self.posted
+        while posted is not None:
+            yield posted
+            posted = posted.before
+
+    def copies(self, name: str) -> tuple[Copy, ...] | None:
+        return self.known[name][1] if name in self.known else None
+
+    def after(
+        self, done: Done, state: State, known: AwaitedMessages, posted: Posted | None, unseen: int = 0
+    ) -> Hypothesis:
+        """The hypothesis after a step. `state` is its result, without the messages that are forgotten."""
+        past = (*self.past[1 - KEPT :], (self.state, done))
+        steps = {**self.steps, done.taken.action: self.steps.get(done.taken.action, 0) + 1}
+        return Hypothesis(state, known, past, steps, self.unseen + unseen, self.lost, posted)
+
+
+class MessageMatcher:
+    """Matches the messages of one trace. It removes them from the states if no later step can receive them.
+
+    `all_sent`: the kinds of messages for which the trace gives every sent message, with its id. `unseen`: the kinds
+    that steps without an event can receive. `open_ids` collects the ids whose content differs between hypotheses.
+    """
+
+    def __init__(
+        self, matcher: EventMatcher, survey: Survey, all_sent: frozenset[str], unseen: Collection[str]
+    ) -> None:
+        self.matcher, self.survey, self.all_sent = matcher, survey, all_sent
+        self.driver: Driver = matcher.driver
+        self.resolver: EventResolver = matcher.resolver
+        network = self.driver.spec.network
+        self._kind = "set" if network is None else network.kind
+        self.consumes = self._kind != "set"
+        self.forgetful = {} if self.consumes else {k: i for k, i in self._unread().items() if k not in unseen}
+        self.places = {m.name: self._place(m) for m in self.driver.spec.messages}
+        self.cut = False
+        self.open_ids: set[str] = set()
+        self._contents: dict[str, tuple[Copy, ...]] = {}
+        self._patterns: dict[tuple[tuple[str, int] | None, int], Pattern] = {}
+        self._posts = survey.is_piece or bool(survey.killed)
+
+    def receipts(self, name: str) -> int:
+        """How many events receive a message. The next piece counts as one if the message can still be in transit."""
+        survey = self.survey
+        return survey.receipts.get(name, 0) + (survey.is_piece and self.consumes and name not in survey.consumed)
+
+    def why_not(self, here: Iterable[Hypothesis], resolved: ResolvedEvent) -> str:
+        """Why the message that the event receives by id cannot be received."""
+        name = resolved.received
+        if not isinstance(name, str):
+            return ""
+        if name not in self.survey.sent and name not in self.survey.sent_before:
+            return f"no {'recent ' * self.survey.is_piece}event sends the message {name}"
+        known = [copies for hypothesis in here if (copies := hypothesis.copies(name)) is not None]
+        if not known:
+            return f"the message {name} was not sent before"
+        if all(place == GONE for copies in known for _, _, place in copies):
+            return f"the message {name} was already received or lost"
+        return f"{name} is a {next(copies[0][0] for copies in known if copies)}, which this step does not receive"
+
+    # --- receiving ----------------------------------------------------------------------------------
+
+    def candidates(
+        self, hypothesis: Hypothesis, resolved: ResolvedEvent
+    ) -> Iterator[tuple[Candidate, Mapping[int, Value]]]:
+        """The candidate actions of the event, each with the message that it receives if the event gives one."""
+        for candidate in self.matcher.possible(resolved, hypothesis.state):
+            binder = message_parameter(self.driver.spec.actions[candidate.action])
+            if binder is None or resolved.received is None:
+                yield candidate, candidate.given
+                continue
+            for message in self._received(hypothesis, resolved, candidate, binder):
+                yield candidate, {**candidate.given, binder.uid: message}
+
+    def _received(
+        self, hypothesis: Hypothesis, resolved: ResolvedEvent, candidate: Candidate, binder: ir.Binder
+    ) -> Iterable[Value]:
+        assert isinstance(binder.type, ty.Message) and binder.domain is not None
+        kind, pattern = binder.type.name, Pattern(binder.type.name, ())
+        if isinstance(resolved.received, str):
+            copies = hypothesis.copies(resolved.received)
+            if copies is not None:
+                fits, takes = self._any_to(resolved, candidate, kind), self._takes(candidate.action)
+                there = [m for k, m, place in copies if k == kind and (place == 0 or not takes)]
+                return distinct(m for m in there if fits.fits(m))
+            if resolved.received in self.survey.sent or kind in self.all_sent:
+                return ()
+        elif resolved.received is not None:
+            pattern = resolved.received
+        if pattern.kind != kind:
+            return ()
+        pattern = self._addressed(resolved, candidate, pattern)
+        if pattern.full is not None:
+            return (pattern.full,)
+        try:
+            there = self.driver.evaluate(binder.domain, hypothesis.state, dict(candidate.given))
+        except KeyError:  # the domain depends on a choice that is not made yet, so the driver enumerates it
+            return ()
+        return [message for message in there if pattern.fits(message)]
+
+    def _takes(self, action: int) -> bool:
+        """Whether the action removes the message that it receives from the network."""
+        return self._kind != "set" and self.driver.spec.actions[action].kind == "on"
+
+    def _any_to(self, resolved: ResolvedEvent, candidate: Candidate, kind: str) -> Pattern:
+        """The pattern of all messages that the node can receive with this action."""
+        key = resolved.node, candidate.action
+        if key not in self._patterns:
+            self._patterns[key] = self._addressed(resolved, candidate, Pattern(kind, ()))
+        return self._patterns[key]
+
+    def _addressed(self, resolved: ResolvedEvent, candidate: Candidate, pattern: Pattern) -> Pattern:
+        if resolved.node is None or self.driver.spec.actions[candidate.action].role is None:
+            return pattern
+        return self.resolver.addressed(pattern, resolved.node)
+
+    # --- after a step -------------------------------------------------------------------------------
+
+    def after(
+        self, hypothesis: Hypothesis, resolved: ResolvedEvent, done: Done, sent: SentMessages
+    ) -> Iterator[Hypothesis]:
+        """The hypotheses after the event, if this step explains it."""
+        known, name = hypothesis.known, resolved.received if isinstance(resolved.received, str) else None
+        if name is not None:
+            known = self._without_receipt(known, name, done)
+        awaited = [
+            i
+            for i, (each, _) in enumerate(resolved.sent or ())
+            if each is not None and (self.survey.is_piece or self.receipts(each))
+        ]
+        named: Iterable[AwaitedMessages] = (_NOTHING,)
+        if awaited:
+            found = list(islice(self.matcher.assignments(resolved, sent), MOST_ASSIGNMENTS + 1))
+            self.cut |= len(found) > MOST_ASSIGNMENTS
+            named = distinct(self._named(resolved, each, awaited, sent, done) for each in found[:MOST_ASSIGNMENTS])
+        past = () if name is None else hypothesis.copies(name) or ()
+        for left in self._left(known, hypothesis.state, done, sent):
+            for new in named:
+                awaiting = _with_awaited(left, new)
+                state = self._forgotten(done.taken.state, awaiting, past, sent)
+                yield hypothesis.after(done, state, awaiting, self._posted(hypothesis, new, sent))
+
+    def _posted(self, hypothesis: Hypothesis, named: AwaitedMessages, sent: SentMessages) -> Posted | None:
+        if not self._posts or not (sent or named):
+            return hypothesis.posted
+        for name, (_, copies) in named.items():
+            first = self._contents.setdefault(name, copies)
+            if first is not copies and not same(first, copies):
+                self.open_ids.add(name)
+        return Posted(hypothesis.posted, named, sent)
+
+    def unseen(self, hypothesis: Hypothesis, done: Done, count: bool) -> Iterator[Hypothesis]:
+        """The hypotheses after a step without an event; `count`: the report counts it as added."""
+        sent = self.matcher.sent(hypothesis.state, done)
+        for left in self._left(hypothesis.known, hypothesis.state, done, sent):
+            yield hypothesis.after(done, done.taken.state, left, hypothesis.posted, count)
+
+    def lost(self, hypothesis: Hypothesis, done: Done) -> Iterator[Hypothesis]:
+        """The hypotheses after a step that a kill kept out of the trace."""
+        for after in self.unseen(hypothesis, done, count=False):
+            work = list(after.state)
+            for i in self.forgetful.values():
+                work[i] = hypothesis.state[i]
+            yield replace(after, state=tuple(work), lost=after.lost + 1)
+
+    def _without_receipt(self, known: AwaitedMessages, name: str, done: Done) -> AwaitedMessages:
+        """The known messages after the step has received the one with this id."""
+        binder = message_parameter(self.driver.spec.actions[done.taken.action])
+        assert binder is not None and isinstance(binder.type, ty.Message)
+        copy = (binder.type.name, next(value for chosen, value in done.taken.choices if chosen is binder), 0)
+        left, copies = known.get(name, (self.receipts(name), (copy,)))
+        if self._takes(done.taken.action) and copy in copies:
+            copies = _gone(copies, copy)
+        found = AwaitedMessages(known)
+        found[name] = (left - 1, copies)
+        if left == 1:
+            del found[name]
+        return found
+
+    def _named(
+        self,
+        resolved: ResolvedEvent,
+        assigned: Sequence[SentMessages],
+        awaited: Iterable[int],
+        sent: SentMessages,
+        done: Done,
+    ) -> AwaitedMessages:
+        """The messages of the event that later events receive, for one assignment to those that the step sent."""
+        places = self._places_of(assigned, sent, done) if self._kind == "fifo" else {}
+        found = AwaitedMessages()
+        for i in awaited:
+            name = (resolved.sent or ())[i][0]
+            assert name is not None
+            copies = tuple((kind, message, places.get((i, j), 0)) for j, (kind, message) in enumerate(assigned[i]))
+            found[name] = (self.receipts(name), copies)
+        return found
+
+    def _places_of(
+        self, assigned: Sequence[SentMessages], sent: SentMessages, done: Done
+    ) -> dict[tuple[int, int], int]:
+        """The positions of the new messages in their queues, which are in the order of sending."""
+        behind = Counter(message[-2:] for _, message in sent)
+        found = {}
+        for i, copies in enumerate(assigned):
+            for j, (kind, message) in enumerate(copies):
+                found[i, j] = len(self._queue(done.taken.state, kind, message)) - behind[message[-2:]]
+                behind[message[-2:]] -= 1
+        return found
+
+    # --- messages that a step removes from the network ----------------------------------------------
+
+    def _left(self, known: AwaitedMessages, before: State, done: Done, sent: SentMessages) -> Iterator[AwaitedMessages]:
+        """The known messages, without the copies that the step removed from the network."""
+        if self._kind == "set" or not known:
+            yield known
+        elif self._kind == "fifo":
+            yield self._left_in_queues(known, before, done, sent)
+        else:
+            yield from self._left_in_bag(known, done.taken.state)
+
+    def _left_in_queues(self, known: AwaitedMessages, before: State, done: Done, sent: SentMessages) -> AwaitedMessages:
+        off = consumed(self.driver.spec.actions[done.taken.action], done)
+        new = Counter(message[-2:] for _, message in sent)
+
+        def moved(copy: Copy) -> Copy:
+            kind, message, place = copy
+            if place == GONE:
+                return copy
+            old, now = (self._queue(state, kind, message) for state in (before, done.taken.state))
+            if old is not now:
+                place -= off is not None and off[1][-2:] == message[-2:] and old[:1] == (off,)
+            return kind, message, place if 0 <= place < len(now) - new[message[-2:]] else GONE
+
+        return AwaitedMessages((name, (left, tuple(map(moved, copies)))) for name, (left, copies) in known.items())
+
+    def _left_in_bag(self, known: AwaitedMessages, after: State) -> Iterator[AwaitedMessages]:
+        """Try each of several equal messages as the one that was removed."""
+        named = [(name, copy) for name, (_, copies) in known.items() for copy in copies if copy[2] != GONE]
+        for copy, count in Counter(copy for _, copy in named).items():
+            there = dict(after[self.places[copy[0]]]).get(copy[1], 0)
+            if count > there:
+                owners = [name for name, each in named if each == copy]
+                for gone in dict.fromkeys(combinations(owners, count - there)):
+                    yield from self._left_in_bag(_taken_away(known, copy, gone), after)
+                return
+        yield known
+
+    def _queue(self, state: State, kind: str, message: Value) -> Value:
+        return state[self.places[kind]][message[-2]][message[-1]]
+
+    def _place(self, message: ir.MessageDecl) -> int:
+        """The variable that holds the messages of a kind in transit; -1 if there is none."""
+        for i, variable in enumerate(self.driver.spec.variables):
+            match variable.type:
+                case ty.Bag(ty.Message(name)) if name == message.name:
+                    return i
+                case ty.Map(sender, ty.Map(receiver, ty.Queue())) if (sender, receiver) == (
+                    message.sender,
+                    message.receiver,
+                ):
+                    return i
+        return -1
+
+    # --- changes without a step ---------------------------------------------------------------------
+
+    def with_message(self, state: State, kind: str, message: Value) -> State:
+        """The state in which this message was also sent."""
+        work = list(state)
+        for i, variable in enumerate(self.driver.spec.variables):
+            if variable.message == kind and isinstance(variable.type, ty.Set):
+                work[i] = work[i] | {message}
+            elif i == self.places[kind] and self._kind == "bag":
+                counts = Counter(dict(work[i])) + Counter([message])
+                work[i] = tuple((m, counts[m]) for m in sorted(counts, key=self.matcher.domains.key(ty.Message(kind))))
+            elif i == self.places[kind] and kind in self.matcher.handled:
+                work[i] = _with_queue(work[i], message, (*self._queue(state, kind, message), (kind, message)))
+        return tuple(work)
+
+    def with_sent(self, run: Hypothesis, name: str | None, sent: SentMessages) -> Hypothesis:
+        """The run with these copies of a message. An id without copies belongs to a message of unknown content."""
+        state, copies = run.state, []
+        for kind, message in sent:
+            queued = self._kind == "fifo" and self.places[kind] >= 0
+            copies.append((kind, message, len(self._queue(state, kind, message)) if queued else 0))
+            state = self.with_message(state, kind, message)
+        named = AwaitedMessages({} if name is None else {name: (self.receipts(name), tuple(copies) or UNKNOWN_CONTENT)})
+        known = _with_awaited(run.known, named)
+        state = self._forgotten(state, known, (), sent)
+        return replace(run, state=state, known=known, posted=self._posted(run, named, sent))
+
+    def without_received(self, run: Hypothesis, resolved: ResolvedEvent, done: Done | None) -> Hypothesis:
+        """The run after the message of an event has left the network, even if it was not at the head of its queue."""
+        name = resolved.received if isinstance(resolved.received, str) else ""
+        if name not in run.known:
+            taken = done and consumed(self.driver.spec.actions[done.taken.action], done)
+            return self._without_copy(run, (*taken, 0)) if taken and self.consumes else run
+        known, (left, copies) = AwaitedMessages(run.known), run.known[name]
+        own = None
+        if resolved.node is not None and any(self._takes(c.action) for c in resolved.candidates):
+            there = (c for c in copies if c[2] != GONE and c[0] in self.matcher.handled)
+            own = next((c for c in there if self.resolver.addressed(Pattern(c[0], ()), resolved.node).fits(c[1])), None)
+        known[name] = (left - 1, copies if own is None else _gone(copies, own))
+        if left == 1:
+            del known[name]
+        run = replace(run, state=self._forgotten(run.state, known, copies, ()), known=known)
+        return run if own is None else self._without_copy(run, own)
+
+    def _without_copy(self, run: Hypothesis, copy: Copy) -> Hypothesis:
+        kind, message, place = copy
+        work, i = list(run.state), self.places[kind]
+        if self._kind == "bag":
+            work[i] = without(work[i], message)
+            return replace(run, state=tuple(work), known=next(self._left_in_bag(run.known, tuple(work))))
+        queue = self._queue(run.state, kind, message)
+        work[i] = _with_queue(work[i], message, queue[:place] + queue[place + 1 :])
+
+        def moved(other: Copy) -> Copy:
+            if other[2] < place or self.places[other[0]] != i or other[1][-2:] != message[-2:]:
+                return other
+            return *other[:2], GONE if other[2] == place else other[2] - 1
+
+        known = AwaitedMessages((name, (left, tuple(map(moved, each)))) for name, (left, each) in run.known.items())
+        return replace(run, state=tuple(work), known=known)
+
+    # --- forgetting ---------------------------------------------------------------------------------
+
+    def _forgotten(self, state: State, known: AwaitedMessages, past: Iterable[Copy], sent: SentMessages) -> State:
+        """Remove the messages just received or sent that no later event can receive."""
+        old = (*[(kind, message) for kind, message, _ in past], *sent)
+        gone = [each for each in old if each[0] in self.forgetful and not _is_awaited(known, *each)]
+        if not gone:
+            return state
+        work = list(state)
+        for kind, message in gone:
+            i = self.forgetful[kind]
+            work[i] = work[i] - {message}
+        return tuple(work)
+
+    def forgotten_for(self, run: Hypothesis, node: tuple[str, int]) -> dict[str, list[Value]]:
+        """By kind, the messages to a node that can have been removed from the state."""
+        patterns = {kind: self.resolver.addressed(Pattern(kind, ()), node) for kind in self.forgetful}
+        found: dict[str, list[Value]] = {}
+        for kind, message in (each for posted in run.mail() for each in posted.sent):
+            if kind in patterns and patterns[kind].fits(message):
+                found.setdefault(kind, []).append(message)
+        return found
+
+    def _unread(self) -> dict[str, int]:
+        """The kinds of messages that can be removed after their last receipt, with their variables: no step reads them
+        except to receive them, and every receipt gives the id."""
+        spec, analysis = self.driver.spec, Analysis(self.driver.spec)
+        read = {name for a in spec.actions for name in looked_up(spec, analysis, a, a.kind in ("on", "lose"))}
+        return {
+            v.message: i
+            for i, v in enumerate(spec.variables)
+            if v.message is not None and v.message not in self.survey.unnamed and v.name not in read
+        }
+
+
+def distinct(items: Iterable[T]) -> list[T]:
+    """The items without repetitions. A single item is not hashed, because states are large."""
+    found = list(items)
+    return found if len(found) < 2 else list(dict.fromkeys(found))
+
+
+def _with_awaited(known: AwaitedMessages, new: AwaitedMessages) -> AwaitedMessages:
+    awaited = {name: each for name, each in new.items() if each[0]}
+    return AwaitedMessages(known | awaited) if awaited else known
+
+
+def _with_queue(channels: Value, message: Value, queue: Value) -> Value:
+    """The channels with another queue from the sender of the message to its receiver."""
+    return put(channels, (Selector("place", message[-2]), Selector("place", message[-1])), queue)
+
+
+def _is_awaited(known: AwaitedMessages, kind: str, message: Value) -> bool:
+    for _, copies in known.values():
+        for copy in copies:
+            if copy[0] == kind and (copy[1] is message or same(copy[1], message)):
+                return True
+    return False
+
+
+def _taken_away(known: AwaitedMessages, copy: Copy, owners: Iterable[str]) -> AwaitedMessages:
+    """The known messages after one copy of each of these was removed from the network."""
+    found = AwaitedMessages(known)
+    for name in owners:
+        found[name] = (found[name][0], _gone(found[name][1], copy))
+    return found
+
+
+def _gone(copies: tuple[Copy, ...], copy: Copy) -> tuple[Copy, ...]:
+    """The copies, one of them marked as no longer in transit."""
+    at = copies.index(copy)
+    return (*copies[:at], (*copy[:2], GONE), *copies[at + 1 :])

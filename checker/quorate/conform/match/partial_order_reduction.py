@@ -1,0 +1,127 @@
+"""Partial order reduction: which events commute with all events of other nodes.
+
+Two steps commute if neither writes a variable that the other one reads or writes. Steps of different nodes commute
+unless they use the same link, or compete for a message. Actions at top level may use the fields of all nodes.
+"""
+
+from __future__ import annotations
+
+from typing import TypeAlias
+
+from quorate.conform.match.candidate_steps import ResolvedEvent, message_parameter
+from quorate.conform.match.trace_instance import EventKind, Survey, kind_of
+from quorate.conform.read.events import EventSource
+from quorate.conform.stepping.action_bodies import statements
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.traverse import expressions
+from quorate.support.frozen import frozen
+
+VariableNames: TypeAlias = frozenset[str]
+_NONE: VariableNames = frozenset()
+
+
+@frozen
+class Footprint:
+    """The variables that a step reads and writes. Of the `own` ones it uses only the part of its own node."""
+
+    reads: VariableNames = _NONE
+    writes: VariableNames = _NONE
+    own_reads: VariableNames = _NONE
+    own_writes: VariableNames = _NONE
+
+    def __or__(self, other: Footprint) -> Footprint:
+        return Footprint(
+            self.reads | other.reads,
+            self.writes | other.writes,
+            self.own_reads | other.own_reads,
+            self.own_writes | other.own_writes,
+        )
+
+    def commutes(self, other: Footprint) -> bool:
+        """Whether the two steps commute if different nodes take them."""
+        return not (self._disturbs(other) or other._disturbs(self))
+
+    def _disturbs(self, other: Footprint) -> bool:
+        touched = other.reads | other.writes
+        return bool(self.writes & (touched | other.own_reads | other.own_writes) or self.own_writes & touched)
+
+
+class Commuting:
+    """The footprints of all events of one trace."""
+
+    def __init__(self, spec: ir.Spec, found: Survey, hidden: bool) -> None:
+        self._spec, self._analysis, self._unnamed = spec, Analysis(spec), found.unnamed
+        self._breaks_known = found.breaks_known
+        self._never = hidden or (spec.network is not None and spec.network.synchronous)
+        self._messages = messages(spec)
+        self._actions = [self._footprint(action) for action in spec.actions]
+        self._lanes: dict[Footprint, set[EventSource]] = {}
+        for kind, lanes in found.kinds.items():
+            self._lanes.setdefault(self._of(kind), set()).update(lanes)
+        for (lane, _), gap in found.gaps.items():
+            for number, action in enumerate(spec.actions):
+                if action.role in (gap.node and gap.node[0], None):
+                    self._lanes.setdefault(self._actions[number], set()).add(lane)
+        self._known: dict[tuple[EventKind, EventSource], bool] = {}
+
+    def is_free(self, resolved: ResolvedEvent) -> bool:
+        """Whether the event commutes with all events of other nodes."""
+        if self._never:
+            return False
+        key = (kind_of(self._spec, resolved), resolved.event.lane)
+        if key not in self._known:
+            own = self._of(key[0])
+            self._known[key] = all(lanes == {key[1]} or own.commutes(other) for other, lanes in self._lanes.items())
+        return self._known[key]
+
+    def is_local(self) -> bool:
+        """Whether the events commute with each other, and with the steps that other nodes can take in other pieces."""
+        steps = [each for each, a in zip(self._actions, self._spec.actions, strict=True) if a.kind != "lose"]
+        return not self._never and all(own.commutes(other) for own in self._lanes for other in (*self._lanes, *steps))
+
+    def _of(self, kind: EventKind) -> Footprint:
+        numbers, own, others = kind
+        found = Footprint(reads=others, own_reads=own)
+        for number in numbers:
+            found |= self._actions[number]
+        return found
+
+    def _footprint(self, action: ir.ActionDecl) -> Footprint:
+        body = tuple(statements(self._spec, action.body))
+        writes = {s.variable for s in body if isinstance(s, ir.Assign)}
+        domains = [b.domain for b in action.parameters if b.domain is not None]
+        reads = {n for e in (*domains, *(e for s in body for e in expressions(s))) for n in self._analysis.reads(e)}
+        own = {v.name for v in self._spec.variables if v.role is not None and v.role == action.role}
+        message = message_parameter(action)
+        named = message is None or (isinstance(message.type, ty.Message) and message.type.name not in self._unnamed)
+        if action.kind in ("action", "timeout", "on", "lie") and named:
+            # Sending commutes with every step that does not read the messages, and no other node receives this message.
+            own |= self._messages - looked_up(self._spec, self._analysis, action, message is not None)
+        elif action.kind == "crash" and self._breaks_known:
+            own |= self._messages
+        return Footprint(
+            frozenset(reads - own), frozenset(writes - own), frozenset(reads & own), frozenset(writes & own)
+        )
+
+
+def looked_up(spec: ir.Spec, analysis: Analysis, action: ir.ActionDecl, receives: bool) -> VariableNames:
+    """The variables that an action reads, except to find the message that it `receives` and to send messages."""
+    message = message_parameter(action) if receives else None
+    sent = {v.name for v in spec.variables if v.kind == "sent"}
+    found = {n for b in action.parameters if b.domain and b is not message for n in analysis.reads(b.domain)}
+    for statement in statements(spec, action.body):
+        match statement:
+            case ir.Assign(name, ir.Binary(operator="union", right=new)) if name in sent:
+                found |= analysis.reads(new)
+            case ir.Assign(name, value):
+                found |= analysis.reads(value) - ({name} & messages(spec))
+            case _:
+                found |= {name for expr in expressions(statement) for name in analysis.reads(expr)}
+    return frozenset(found)
+
+
+def messages(spec: ir.Spec) -> VariableNames:
+    """The variables that hold messages."""
+    return frozenset(v.name for v in spec.variables if v.holds_messages)

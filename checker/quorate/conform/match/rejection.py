@@ -1,0 +1,115 @@
+"""Explanations of rejected events: for each candidate action, the obstacle and the relevant values."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from itertools import islice
+
+from quorate.conform.match.candidate_steps import Pattern, ResolvedEvent
+from quorate.conform.match.event_matching import EventMatcher
+from quorate.conform.stepping.obstacles import arguments, obstacle
+from quorate.conform.stepping.single_step import Blocked, Done
+from quorate.interpret.closures import Env
+from quorate.interpret.interpreter import State
+from quorate.interpret.replay import place
+from quorate.language import types as ty
+from quorate.verdict import Obstacle
+
+_MOST = 12  # obstacles in a report
+
+
+def explain(
+    matcher: EventMatcher,
+    resolved: ResolvedEvent,
+    states: Sequence[State],
+    tried: Iterable[tuple[State, Done | Blocked]],
+    received: str,
+) -> tuple[Obstacle, ...]:
+    """The obstacles, without repetitions. Attempts that came closest to the event are first.
+
+    `states` are the possible states before the event. `received` is the reason why the message with the event's id
+    cannot be received.
+    """
+    alike: dict[tuple[object, ...], list[tuple[State, Done | Blocked]]] = {}
+    for state, result in tried:
+        alike.setdefault(_key(result), []).append((state, result))
+    found = [_obstacle(matcher, resolved, attempts) for attempts in islice(alike.values(), _MOST)]
+    found = found or [_nothing(matcher, resolved, states, received)]
+    closest = {"effect": 0, "guard": 1, "message": 2, "undefined": 3}
+    return tuple(sorted(found, key=lambda obstacle: (closest[obstacle.kind], len(obstacle.fields))))
+
+
+def cause(obstacle: Obstacle) -> str:
+    """The obstacle in a few words and without values, so that it is the same for all events of one kind."""
+    if obstacle.clause is not None:
+        return f"`{' '.join(obstacle.clause.text.split())}` is false"
+    if obstacle.fields:
+        return f"differs in {', '.join(obstacle.fields)}"
+    if obstacle.kind == "guard":
+        return obstacle.differences[0]
+    return "no such message or step" if obstacle.kind == "message" else "the step cannot be evaluated"
+
+
+def _obstacle(
+    matcher: EventMatcher, resolved: ResolvedEvent, attempts: Sequence[tuple[State, Done | Blocked]]
+) -> Obstacle:
+    """The obstacle of attempts that failed in the same way. Of steps with other effects, it shows the closest one."""
+    _, result = attempts[0]
+    if isinstance(result, Blocked):
+        found = obstacle(matcher.driver, result, _absent(matcher, resolved, result))
+    else:
+        steps = [(state, done) for state, done in attempts if isinstance(done, Done)]
+        found = _unlike(matcher, resolved, *min(steps, key=lambda step: matcher.distance(resolved, *step)))
+    return replace(found, others=len(attempts) - 1)
+
+
+def _key(result: Done | Blocked) -> tuple[object, ...]:
+    if isinstance(result, Done):
+        return (result.taken.action, "effect")
+    return (result.action, id(result.condition), id(result.binder), str(result.stop))
+
+
+def _unlike(matcher: EventMatcher, resolved: ResolvedEvent, state: State, done: Done) -> Obstacle:
+    action = matcher.driver.spec.actions[done.taken.action]
+    fields, differences = matcher.differences(resolved, state, done)
+    names: Env = {binder.uid: value for binder, value in done.taken.choices}
+    return Obstacle(
+        action.qualified,
+        "effect",
+        arguments(matcher.driver, state, done.taken.action, names),
+        differences=differences,
+        place=place(action.span),
+        fields=fields,
+    )
+
+
+def _absent(matcher: EventMatcher, resolved: ResolvedEvent, blocked: Blocked) -> str:
+    """The description of the message that the step would receive, or an empty text."""
+    binder = blocked.binder
+    if binder is None or not isinstance(binder.type, ty.Message) or binder.uid not in blocked.env:
+        return ""
+    message = matcher.describe(Pattern(binder.type.name, tuple(enumerate(blocked.env[binder.uid]))))
+    name = f" ({resolved.received})" if isinstance(resolved.received, str) else ""
+    return f"{message}{name} is not in transit"
+
+
+def _nothing(matcher: EventMatcher, resolved: ResolvedEvent, states: Sequence[State], received: str) -> Obstacle:
+    """The obstacle if no step could be tried: there is no candidate action, or no such message."""
+    names = [matcher.driver.spec.actions[c.action].qualified for c in resolved.candidates]
+    if resolved.idle:
+        fields, differences = matcher.differences(resolved, states[0], None)
+        return Obstacle(resolved.event.action or "no step", "effect", differences=differences, fields=fields)
+    if resolved.candidates and not matcher.possible(resolved, states[0]):
+        changed, kinds = matcher.required(resolved, states[0])
+        fields = tuple(matcher.driver.spec.variables[i].short_name for i in sorted(changed))
+        effects = [*(f"changes `{name}`" for name in fields), *(f"sends {kind}" for kind in sorted(kinds))]
+        reason = f"no action that fits the event {' and '.join(effects)}"
+        return Obstacle("each action", "effect", differences=(reason,), fields=(*fields, *sorted(kinds)))
+    if isinstance(resolved.received, str):
+        reason = received
+    elif resolved.received is not None:
+        reason = f"{matcher.describe(resolved.received)} is not in transit"
+    else:
+        reason = "no step of the spec matches the event"
+    return Obstacle(", ".join(names) or (resolved.event.action or "no step"), "message", differences=(reason,))

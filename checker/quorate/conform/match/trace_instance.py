@@ -1,0 +1,394 @@
+"""The first pass over a trace: it finds the elements, messages and gaps, and an instance that is large enough."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from itertools import count, islice
+from typing import TypeAlias
+
+from quorate.conform.match.candidate_steps import EventResolver, Pattern, ResolvedEvent, message_parameter
+from quorate.conform.match.event_order import Breaks
+from quorate.conform.match.map_file import Renaming
+from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
+from quorate.conform.stepping.foldable import Foldable
+from quorate.conform.stepping.trace_values import ElementNames, InvalidValue, ValueReader, as_integer, sorts_in
+from quorate.interpret.domains import Value
+from quorate.interpret.instance import Computed, Instance, World, instantiate
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.specialise import for_instance
+from quorate.source import Diagnostic, SpecError, did_you_mean
+from quorate.support.frozen import frozen
+
+EventKind: TypeAlias = tuple[tuple[int, ...], frozenset[str], frozenset[str]]
+"""The actions that an event can be, and the variables that it mentions: first those of which it mentions only the part
+of its own node, then all others."""
+
+_EARLY = 1000
+"""If a trace starts in the middle, this many events of each node can receive messages from before the start."""
+
+
+def kind_of(spec: ir.Spec, resolved: ResolvedEvent) -> EventKind:
+    """The kind of an event."""
+    own = {i for i in resolved.complete if resolved.restored}
+    others: set[int] = set()
+    for change in (*resolved.set, *resolved.present):
+        role = spec.variables[change.variable].role
+        (own if role is not None and (role, change.path[0].number) == resolved.node else others).add(change.variable)
+    names = [frozenset(spec.variables[i].name for i in each) for each in (own, others)]
+    return tuple(c.action for c in resolved.candidates), names[0], names[1]
+
+
+@frozen
+class Gap:
+    """Missing events: how many, and the role and number of their node, if the spec has this node."""
+
+    size: int
+    node: tuple[str, int] | None
+
+
+@frozen
+class Earlier:
+    """The pieces before this one: the number of their events, in all and by node, and the nodes as in `EventResolver`.
+
+    `contents` has `Survey.sent` of the pieces that are remembered; `expired`: there are others. `before_start` and
+    `started` are as in `Survey`.
+    """
+
+    events: int = 0
+    nodes: Mapping[EventSource, int] = field(default_factory=dict)
+    down: frozenset[tuple[str, int]] = frozenset()
+    running: frozenset[tuple[str, int]] = frozenset()
+    contents: tuple[Mapping[str, int], ...] = ()
+    expired: bool = False
+    before_start: frozenset[str] = frozenset()
+    started: bool = False
+
+    def sent(self, ids: Mapping[str, object]) -> dict[str, int]:
+        """Those of the ids that were sent, with the hashes of their content."""
+        return {name: each[name] for each in self.contents for name in each.keys() & ids.keys()}
+
+
+@dataclass
+class Survey:
+    """The results of the first pass over the trace, or over one piece of it."""
+
+    names: ElementNames
+    ordered: bool
+    all_logged: bool  # each file says that all messages are logged
+    events: int = 0
+    lanes: Counter[EventSource] = field(default_factory=Counter)  # the number of events of each
+    sent: dict[str, int] = field(default_factory=dict)  # by the id of a message, a hash of its content
+    anonymous: set[str] = field(default_factory=set)  # kinds of messages of which some are sent without an id
+    receipts: Counter[str] = field(default_factory=Counter)  # how often each message is received, by id
+    unnamed: set[str] = field(default_factory=set)  # kinds of messages of which some are received without an id
+    gaps: dict[Nth, Gap] = field(default_factory=dict)  # by event, the missing events before it
+    restarts: set[Nth] = field(default_factory=set)
+    kinds: dict[EventKind, set[EventSource]] = field(default_factory=dict)  # the lanes that have events of each kind
+    after: dict[Nth, set[Nth]] = field(default_factory=dict)  # constraints on the order, besides those by messages
+    breaks_known: bool = False  # `after` has all constraints on restarts that break channels
+    side_by_side: bool = True  # no node has events in two files
+    is_piece: bool = False
+    earlier: Earlier = field(default_factory=Earlier)
+    started: bool = False  # the trace gives a first state
+    numbered: bool = False  # an event has `seq`
+    nodes: Counter[EventSource] = field(default_factory=Counter)  # like `lanes`, for the nodes of the spec
+    down: set[tuple[str, int]] = field(default_factory=set)  # as in `EventResolver`, after the last event
+    running: set[tuple[str, int]] = field(default_factory=set)
+    killed: dict[EventSource, tuple[str, int]] = field(default_factory=dict)  # nodes that can have lost steps
+    sent_before: set[str] = field(default_factory=set)  # ids from earlier pieces, or in transit at the start
+    before_start: set[str] = field(default_factory=set)  # ids of other messages that were sent before the start
+    received: set[tuple[str, EventSource]] = field(default_factory=set)  # only in a piece
+    consumed: set[str] = field(default_factory=set)  # in a piece, ids of messages to one node that a handler receives
+
+    def following(self, contents: tuple[Mapping[str, int], ...], expired: bool) -> Earlier:
+        """The pieces up to this one."""
+        return Earlier(
+            self.earlier.events + self.events,
+            self.nodes + Counter(self.earlier.nodes),
+            frozenset(self.down),
+            frozenset(self.running),
+            contents,
+            self.earlier.expired or expired,
+            self.earlier.before_start | self.before_start,
+            self.started,
+        )
+
+    @property
+    def open_order(self) -> bool:
+        """Whether the events can have happened in another order than that of the lines."""
+        return not self.ordered and len(self.lanes) > 1
+
+
+def without_properties(spec: ir.Spec) -> ir.Spec:
+    """The spec without properties, and without the ghost variables that only they read."""
+    assumed = tuple(p for p in spec.properties if p.kind == "assume")
+    decl = ir.InstanceDecl("trace", spec.span, (), (), (), (), ())
+    return for_instance(replace(spec, properties=assumed, liveness=()), decl)
+
+
+class Surveyor:
+    """The first pass. With `earlier`, the events are a piece of the trace."""
+
+    def __init__(
+        self, spec: ir.Spec, trace: TraceFiles, renaming: Renaming, foldable: Foldable, earlier: Earlier | None
+    ) -> None:
+        self._spec, self._header, self._renaming = spec, trace.header, renaming
+        names = replace(_nodes(spec, trace.header, renaming), rigid=lambda order: foldable.rigid.get(order))
+        found = self._found = Survey(names, trace.header.ordered, trace.header.messages, is_piece=earlier is not None)
+        found.earlier = earlier or Earlier()
+        found.started = found.earlier.started or bool(trace.header.start)
+        self._resolver = EventResolver(spec, trace, ValueReader(spec, names), found.earlier.down, found.earlier.running)
+        found.down, found.running = self._resolver.down, self._resolver.running
+        breaking = spec.network is not None and spec.network.breaking
+        self._breaks = Breaks() if breaking and not found.ordered else None
+        self._receives = [received_by([action]) for action in spec.actions]
+        self._unsent: dict[str, set[str]] = {}  # by the id of a needed message that was not sent before: its kinds
+        self._early: set[str] = set()  # those that one of the first events of a node needs
+        self._to_one: set[str] = set()
+        self._files: dict[EventSource, str] = {}
+        self._steps: set[str] = set()  # the kinds of steps that events may be
+
+    def survey(self, events: Iterable[Event]) -> Survey:
+        """Read the events once. Raises SpecError at the first name or value that does not fit the spec."""
+        spec, found = self._spec, self._found
+        _ = self._resolver.complete
+        for start in () if found.earlier.events else self._header.start:
+            self._resolver.start(start)
+            _sent(found, start)
+            found.sent_before.update(start.ids)
+        for event in events:
+            resolved = self._resolver.resolve(event)
+            self._count(event, resolved)
+            self._messages(event, resolved)
+            if self._breaks is not None:
+                self._note_breaks(self._breaks, resolved)
+        self._find_senders(events)
+        for name in self._header.constants:
+            _constant(spec, self._header, name, ValueReader(spec, found.names))
+        found.names.settle()
+        if self._breaks is not None:
+            _order_restarts(spec, found, self._breaks, self._steps, self._renaming)
+        return found
+
+    def _count(self, event: Event, resolved: ResolvedEvent) -> None:
+        found, lane = self._found, event.lane
+        found.events += 1
+        found.lanes[lane] += 1
+        found.side_by_side &= self._files.setdefault(lane, event.where.file) == event.where.file
+        found.numbered |= event.seq is not None
+        if not found.ordered or (found.is_piece and found.numbered):
+            found.kinds.setdefault(kind_of(self._spec, resolved), set()).add(lane)
+        if event.missing:
+            found.gaps[resolved.place] = Gap(event.missing, resolved.node)
+        if event.action == "restart":
+            found.restarts.add(resolved.place)
+            found.started |= resolved.begins
+        if resolved.node is not None:
+            found.nodes[lane] += 1
+            if resolved.killed and self._renaming.lost_steps:
+                found.killed[lane] = resolved.node
+
+    def _messages(self, event: Event, resolved: ResolvedEvent) -> None:
+        found, received = self._found, resolved.received
+        _sent(found, event)
+        kinds = {kind for c in resolved.candidates for kind in self._receives[c.action]}
+        for name in event.needs:
+            if name not in found.sent:
+                self._unsent.setdefault(name, set()).update(kinds if name == received else ())
+                if resolved.nth + found.earlier.nodes.get(event.lane, 0) < _EARLY and not found.earlier.expired:
+                    self._early.add(name)
+        if isinstance(received, str):
+            found.receipts[received] += 1
+        else:
+            found.unnamed |= {received.kind} if isinstance(received, Pattern) else kinds
+        if found.is_piece:
+            self._to_one.update([name for name, pattern in resolved.sent or () if name and not pattern.to_all])
+            if isinstance(received, str):
+                found.received.add((received, event.lane))
+                if received in self._to_one and all(
+                    self._spec.actions[c.action].kind == "on" for c in resolved.candidates
+                ):
+                    found.consumed.add(received)
+
+    def _note_breaks(self, breaks: Breaks, resolved: ResolvedEvent) -> None:
+        actions = [self._spec.actions[c.action] for c in resolved.candidates]
+        self._steps |= {a.kind for a in actions}
+        handles = [a.kind == "on" for a in actions if message_parameter(a) is not None]
+        crashes = not resolved.begins and any(a.kind in ("crash", "stop") for a in actions)
+        breaks.note(resolved.event, resolved.nth, crashes, all(handles))
+        if any(handles) and not all(handles):  # the message can still be in transit
+            self._found.unnamed |= received_by(actions)
+
+    def _find_senders(self, events: Iterable[Event]) -> None:
+        """Find the needed messages that were sent before these events. Raises SpecError (Q1001)."""
+        found = self._found
+        for name, content in found.earlier.sent(found.sent).items():
+            if content != found.sent[name]:
+                raise _id_in_use(next(event for event in events if name in event.ids), name)
+        found.sent_before |= found.earlier.sent(self._unsent).keys()
+        unknown = self._unsent.keys() - found.sent.keys() - found.sent_before
+        if found.started and all(start.sent is None for start in self._header.start):
+            found.before_start = unknown & self._early
+        if not found.is_piece:
+            found.unnamed |= {kind for name in unknown - found.before_start for kind in self._unsent[name]}
+
+
+def _order_restarts(spec: ir.Spec, found: Survey, breaks: Breaks, steps: Collection[str], renaming: Renaming) -> None:
+    """Derive the constraints of restarts on the order of events, and whether these are all constraints."""
+    hidden = [action for action in spec.actions if action.qualified in renaming.hidden]
+    unseen = {action.kind for action in hidden}
+    # Otherwise a message without a receipt can have been received or lost in a missing or hidden step, or lost because
+    # the link was broken.
+    clear = not found.gaps and not {"partition", "heal"} & {*steps, *unseen} and not {"crash", "stop"} & unseen
+    handled = _handled(spec.actions)
+    found.after = breaks.after(handled - found.unnamed - _handled(hidden) if clear else ())
+    identified = found.all_logged and not found.unnamed and not found.anonymous and not found.sent_before
+    found.breaks_known = clear and identified and breaks.knows_receivers(handled)
+
+
+def _handled(actions: Iterable[ir.ActionDecl]) -> frozenset[str]:
+    """The kinds of messages that these actions remove from the network."""
+    return received_by(action for action in actions if action.kind == "on")
+
+
+def received_by(actions: Iterable[ir.ActionDecl]) -> frozenset[str]:
+    """The kinds of messages that these actions receive or read."""
+    binders = map(message_parameter, actions)
+    return frozenset(b.type.name for b in binders if b is not None and isinstance(b.type, ty.Message))
+
+
+def _sent(found: Survey, event: Event) -> None:
+    """Record the messages that the event sends. Raises SpecError (Q1001) if two different messages have the same id."""
+    for message in event.sent or ():
+        name = message.get("id")
+        if name is None:
+            found.anonymous.add(message["type"])
+            continue
+        content = hash((event.node, repr(message)))
+        if found.sent.setdefault(name, content) != content:
+            raise _id_in_use(event, name)
+
+
+def _id_in_use(event: Event, name: str) -> SpecError:
+    hint = "give each message of the run its own id, such as the name of the sender and a counter"
+    return event.where.error("Q1001", f"another message already has the id `{name}`", hint)
+
+
+def _nodes(spec: ir.Spec, header: Header, renaming: Renaming) -> ElementNames:
+    """The elements that the header lists. Raises SpecError (Q1002, Q1003)."""
+    sorts, orders = {s.name for s in spec.sorts}, {o.name for o in spec.orders}
+    ends = {ty.show(end) for message in spec.messages for end in (message.sender, message.receiver) if end is not None}
+    names = ElementNames(nodes=renaming.nodes, of_nodes=frozenset({*ends, *(role.name for role in spec.roles)}))
+    for sort, nodes in header.nodes.items():
+        if sort not in sorts | orders:
+            hint = did_you_mean(sort, sorts | orders)
+            raise header.where.error(
+                "Q1002", f"the header has nodes of `{sort}`, which is not a sort of the spec", hint
+            )
+        for node in nodes:
+            try:
+                _list(names, sort, names.in_spec(sort, node), sort in orders)
+            except InvalidValue as error:
+                raise header.where.error("Q1003", str(error), error.hint) from None
+    names.closed = frozenset(header.nodes)
+    return names
+
+
+def _list(names: ElementNames, sort: str, node: str | int, ordered: bool) -> None:
+    if not ordered:
+        names.element(sort, node)
+        return
+    number = as_integer(node)
+    if number is None or number < 0:
+        raise InvalidValue(f"`{node}` is not an element of {sort}", "the elements of an order are 0, 1, 2, ...")
+    names.see(sort, number)
+
+
+_HINTS = {
+    "Q0506": "set it with `--set`, or in `constants` of the trace's header",
+    "Q0509": "set the quorums with `--set`, and the constants with `--set` or in the trace's header",
+}
+"""Hints for errors whose usual hints refer to an instance in the spec."""
+
+
+def _constant(spec: ir.Spec, header: Header, name: str, reader: ValueReader) -> Value:
+    """The value of a constant in the header or the map file. Raises SpecError (Q1002, Q1003)."""
+    types = {c.name: c.type for c in spec.constants}
+    if name not in types:
+        raise SpecError([Diagnostic("Q1002", f"the spec has no constant `{name}`", hint=did_you_mean(name, types))])
+    try:
+        return reader.value(types[name], header.constants[name])
+    except InvalidValue as error:
+        raise SpecError([Diagnostic("Q1003", f"the constant `{name}`: {error}", hint=error.hint)]) from None
+
+
+def instance(
+    spec: ir.Spec, header: Header, found: Survey, slack: Mapping[str, int], overrides: Mapping[str, str]
+) -> Instance:
+    """The instance that the trace requires. `slack` is the number of additional elements of each sort and order."""
+    axes = found.names.axes
+    names: dict[str, list[str | int]] = {sort: list(map(str, known)) for sort, known in found.names.elements.items()}
+    sizes = []
+    for sort in spec.sorts:
+        known = names.setdefault(sort.name, [])
+        known += _unnamed(known, slack.get(sort.name, 0) or (not known))
+        sizes.append((sort.name, len(known)))
+    for order in spec.orders:
+        size = found.names.greatest.get(order.name, 0) + 1 + slack.get(order.name, 0)
+        sizes.append((order.name, len(axes[order.name]) if order.name in axes else size))
+
+    def constant(name: str) -> Computed:
+        return lambda domains: _constant(spec, header, name, ValueReader(spec, found.names, domains))
+
+    decl = ir.InstanceDecl("trace", spec.span, tuple(sizes), (), (), (), ())
+    try:
+        made = instantiate(spec, decl, overrides, {name: constant(name) for name in header.constants})
+    except SpecError as error:
+        raise SpecError([replace(d, hint=_HINTS.get(d.code, d.hint)) for d in error.diagnostics]) from None
+    for name, needed in sizes:
+        if name in overrides and made.worlds[0].domains.sizes[name] < needed - slack.get(name, 0):
+            message = f"`{name}` cannot be set to `{overrides[name]}`: the trace requires {needed - slack.get(name, 0)}"
+            raise SpecError(
+                [Diagnostic("Q0503", message, hint="omit it; the default is the size that the trace requires")]
+            )
+    for name in header.constants.keys() & overrides.keys():
+        if made.worlds[0].constants[name] != constant(name)(made.worlds[0].domains):
+            message = f"`{name}` cannot be set to `{overrides[name]}`: the trace has a different value"
+            raise SpecError([Diagnostic("Q0503", message, hint="omit it; the default is the value in the trace")])
+    if len({id(world.domains) for world in made.worlds}) > 1:
+        message = "the range of an integer depends on a constant without a value"
+        raise SpecError([Diagnostic("Q0506", message, hint=_HINTS["Q0506"])])
+    for name, known in names.items():
+        size = made.worlds[0].domains.sizes[name]
+        known += _unnamed(known, max(0, size - len(known)))
+    names |= {name: axis.labels() for name, axis in axes.items()}
+    domains = replace(made.worlds[0].domains, names=names, _listed={})
+    return replace(made, worlds=tuple(World(w.constants, domains) for w in made.worlds))
+
+
+def _unnamed(known: Iterable[str | int], number: int) -> list[str]:
+    """Names for elements that the trace does not mention."""
+    used = set(known)
+    return list(islice((name for i in count() if (name := f"another{i or ''}") not in used), number))
+
+
+def open_sorts(spec: ir.Spec, names: ElementNames) -> frozenset[str]:
+    """The sorts that can have elements that the trace does not name.
+
+    These are all sorts except those that the header lists, those of nodes, and those whose elements form quorums.
+    """
+    closed = {role.name for role in spec.roles} | {ty.show(q.of) for q in spec.quorums} | names.closed
+    return frozenset(s.name for s in spec.sorts) - closed
+
+
+def chosen_at_first(spec: ir.Spec, known: Collection[str]) -> frozenset[str]:
+    """The sorts and orders from which a value is chosen before the first event.
+
+    This is the value of a constant that is not `known`, or of a variable without an initial value.
+    """
+    types = [c.type for c in spec.constants if c.name not in known]
+    types += [v.type for v in spec.variables if v.initial is None]
+    return frozenset(name for type_ in types for name in sorts_in(type_))

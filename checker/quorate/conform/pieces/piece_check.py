@@ -1,0 +1,420 @@
+"""The check of one piece of a trace, or of a whole trace that is short.
+
+The instance is as large as the events require. If the check fails and a larger instance could help, it is repeated.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
+from contextlib import suppress
+from dataclasses import field, replace
+
+from quorate.conform.match.candidate_steps import EventResolver, Pattern
+from quorate.conform.match.deviations import grouped
+from quorate.conform.match.event_matching import EventMatcher
+from quorate.conform.match.event_order import Tape, in_order, piece_in_order, read
+from quorate.conform.match.last_steps import last_steps
+from quorate.conform.match.map_file import Renaming
+from quorate.conform.match.messages import Hypothesis, MessageMatcher, distinct
+from quorate.conform.match.partial_order_reduction import Commuting
+from quorate.conform.match.rejection import cause, explain
+from quorate.conform.match.search import BehaviourSearch, GivenUp, Rejection, Unseen
+from quorate.conform.match.trace_instance import (
+    Earlier,
+    Survey,
+    Surveyor,
+    chosen_at_first,
+    instance,
+    open_sorts,
+    received_by,
+)
+from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, checkpoint
+from quorate.conform.pieces.portable_values import Exporter, Importer
+from quorate.conform.read.events import Event, TraceFiles
+from quorate.conform.stepping.foldable import Foldable
+from quorate.conform.stepping.folding import Axis, Undecided, known, same
+from quorate.conform.stepping.single_step import Driver
+from quorate.conform.stepping.trace_values import ElementNames, ValueReader
+from quorate.interpret.instance import MOST_ELEMENTS
+from quorate.language import ir
+from quorate.source import Diagnostic, SpecError, did_you_mean
+from quorate.support.frozen import frozen
+from quorate.verdict import Deviation, EventAtFault, Obstacle, Trace
+
+_MOST_SLACK = 1 << 12
+"""The maximal number of elements added to an order because a step needed an element past its end."""
+
+MOST_UNNAMED = 8
+"""A sort or order gets at most this many extra elements for choices that the trace does not name."""
+
+_MOST_KEPT_MARGIN = 512  # a piece passes at most this margin of a folded order to the next one
+
+CUT_OFF = "the earlier events allow several states or orders, and only one was kept; try a larger `--window`"
+"""The doubt about a deviation that other choices in an earlier piece can have avoided."""
+
+_UNCHECKED = "an earlier event could not be checked, and the trace does not determine the state after it"
+
+
+@frozen
+class PieceJob:
+    """The settings for all pieces of a trace. `progress` gets the number of checked events, and that of all or 0."""
+
+    spec: ir.Spec
+    trace: TraceFiles
+    renaming: Renaming
+    foldable: Foldable
+    overrides: Mapping[str, str]
+    most_states: int
+    deadline: float | None
+    window: int
+    all_deviations: bool
+    progress: Callable[[int, int], None] | None
+    side_by_side: bool = True
+
+    @property
+    def piece_size(self) -> int:
+        return max(1, self.window // 20)
+
+
+@frozen
+class Shown:
+    """The rejected event that a report shows in full, with the number of events and steps before it."""
+
+    event: EventAtFault
+    accepted: int
+    steps: int
+    trace: Trace | None
+
+
+@frozen
+class Findings:
+    """The results of all pieces so far.
+
+    Of the `events` that were read, `checked` were accepted or rejected. `stopped` is the reason why the check cannot
+    continue. `unnamed`: the sorts and orders of which the search tried elements that the trace does not name.
+    `remarks` has the scope of rejections. The other counts are as in `Hypothesis` and `Conformance`.
+    """
+
+    events: int = 0
+    checked: int = 0
+    steps: Counter[int] = field(default_factory=Counter)
+    unseen: int = 0
+    lost: int = 0
+    assumed: int = 0
+    started: bool = False
+    deviations: tuple[Deviation, ...] = ()
+    shown: Shown | None = None
+    stopped: str = ""
+    unnamed: frozenset[str] = frozenset()
+    remarks: frozenset[str] = frozenset()
+    sizes: tuple[tuple[str, str], ...] = ()
+    margins: Mapping[str, int] = field(default_factory=dict)
+    end: Checkpoint | None = None
+
+    @property
+    def deviates(self) -> bool:
+        return any(not each.doubt for each in self.deviations)
+
+
+class TooLarge(Exception):
+    """The events need more elements of a sort or order than an instance can have. The message is its name."""
+
+
+def check_piece(job: PieceJob, before: Findings, events: Sequence[Event] | None = None, last: bool = True) -> Findings:
+    """The findings after these events; None means the whole trace. Raises SpecError and TooLarge."""
+    earlier = None if events is None else before.end.earlier if before.end else Earlier()
+    surveyor = Surveyor(job.spec, job.trace, job.renaming, job.foldable, earlier)
+    survey = surveyor.survey(read(job.trace, job.renaming) if events is None else events)
+    if late := survey.earlier.before_start & survey.sent.keys():
+        return replace(
+            before, stopped=f"the message {min(late)} is sent long after an event that depends on it", end=None
+        )
+    arriving = None if before.end is None else arrival(job.spec, before.end, survey, job.piece_size)
+    folded = _folded(job, survey)
+    growing = {*open_sorts(job.spec, survey.names), *(o.name for o in job.spec.orders)}
+    # With two more elements of each sort, the search notices if a piece leaves such a choice open.
+    slack = dict.fromkeys(sorted(growing - survey.names.closed - job.overrides.keys()), 2 * survey.is_piece)
+    slack |= {order: before.margins.get(order, MOST_UNNAMED) for order in folded}
+    while True:
+        first = _fold(job, survey.names, {order: slack[order] for order in folded}, arriving)
+        task = _Task(job, before, survey, events, slack)
+        found = task.findings(first, last)
+        if found is not None:
+            return found
+        slack = slack | task.grown()  # the missing step may exist in a larger instance
+
+
+def _folded(job: PieceJob, survey: Survey) -> Set[str]:
+    """The orders to fold. In a short trace, these are only the ones with large numbers."""
+    if survey.is_piece:
+        return job.foldable.orders
+    large = MOST_ELEMENTS // 10 if survey.started else MOST_ELEMENTS
+    return {order for order, last in survey.names.greatest.items() if last >= large and order in job.foldable.orders}
+
+
+def _fold(job: PieceJob, names: ElementNames, margins: Mapping[str, int], arriving: Arrival | None) -> Arrival | None:
+    """Set the axes in `names`, and convert the values from earlier pieces for them. Raises TooLarge.
+
+    An entry that is no longer folded can contain further numbers, so this is repeated until none is missing.
+    """
+
+    def convert() -> tuple[Arrival | None, dict[str, set[int]]]:
+        importer = Importer(job.spec, job.foldable.growing, names)
+        return arriving and arriving.converted(job.spec, importer), importer.missing
+
+    names.axes = {}
+    first, missing = convert()
+    numbers = {order: {*names.numbers.get(order, ()), *missing.get(order, ())} for order in margins}
+    single: dict[str, set[int]] = {}
+    while margins and (missing or not names.axes):
+        single = {order: {*single.get(order, ()), *missing.get(order, ())} for order in margins}
+        names.axes = {order: _axis(order, numbers[order], margins[order], single[order]) for order in margins}
+        first, missing = convert()
+    for sort, elements in names.elements.items():
+        if len(elements) + MOST_UNNAMED > MOST_ELEMENTS and sort not in names.closed:
+            raise TooLarge(sort)
+    return first
+
+
+def _axis(order: str, numbers: Set[int], margin: int, single: Set[int]) -> Axis:
+    while (axis := Axis.around(order, numbers, margin, single)) is None:
+        if margin <= MOST_UNNAMED:
+            raise TooLarge(order)
+        margin //= 2
+    return axis
+
+
+class _Task:
+    """The search for the events in one instance."""
+
+    def __init__(
+        self, job: PieceJob, before: Findings, survey: Survey, events: Sequence[Event] | None, slack: Mapping[str, int]
+    ) -> None:
+        self.job, self.before, self.survey, self.slack, spec = job, before, survey, slack, job.spec
+        made, axes = instance(spec, job.trace.header, survey, slack, job.overrides), survey.names.axes
+        self.driver = Driver(made, axes if axes or survey.started else None, branches=False)
+        self.hidden = tuple(self._hidden(name) for name in job.renaming.hidden)
+        reader = ValueReader(spec, survey.names, made.worlds[0].domains)
+        resolver = EventResolver(spec, job.trace, reader, survey.earlier.down, survey.earlier.running)
+        self.states = list(self.driver.initial())
+        self.matcher = EventMatcher(self.driver, resolver, self.states[0])
+        commuting = Commuting(spec, survey, bool(self.hidden))
+        unseen = received_by(spec.actions if survey.gaps else [spec.actions[i] for i in self.hidden])
+        self.messages = MessageMatcher(self.matcher, survey, self._all_sent(), unseen)
+        hidden = Unseen(self.hidden, job.renaming.most_hidden if self.hidden else 0)
+        self.search = BehaviourSearch(
+            self.messages,
+            self._tape(events),
+            commuting,
+            hidden,
+            slack.keys(),
+            job.most_states,
+            job.deadline,
+            self._progress,
+        )
+        self.unfoldable = {order for order in axes if 4 * slack[order] <= _MOST_SLACK}
+        self.doubt = self._cut_off(commuting, unseen) if survey.is_piece else ""  # about each later rejection
+        self.found = replace(before, events=before.events + survey.events, started=survey.started, end=None)
+
+    def _hidden(self, name: str) -> int:
+        names = [action.qualified for action in self.driver.spec.actions]
+        if name not in names:
+            hint = did_you_mean(name, names) or f"the actions are {', '.join(names)}"
+            raise SpecError(
+                [Diagnostic("Q1004", f"`hidden` names `{name}`, which is not an action of the spec", hint=hint)]
+            )
+        return names.index(name)
+
+    def _all_sent(self) -> frozenset[str]:
+        """The kinds of messages that can be received only with an id that the trace has sent."""
+        kinds = frozenset(m.name for m in self.job.spec.messages)
+        if self.survey.is_piece:
+            return kinds  # another id can belong to a message of another piece
+        if not self.job.trace.header.messages or self.survey.gaps:
+            return frozenset()
+        return kinds - self.survey.anonymous - {kind for number in self.hidden for kind in self.matcher.sends[number]}
+
+    def _tape(self, events: Sequence[Event] | None) -> Tape:
+        survey, before = self.survey, self.survey.sent_before | self.survey.before_start
+        sent = survey.sent.keys() - before
+        if events is None:
+            ordered = in_order(self.job.trace, self.job.renaming, sent, survey.after, survey.side_by_side)
+        else:
+            ordered = piece_in_order(events, sent, survey.ordered)
+        every = len(self.messages.all_sent) == len(self.job.spec.messages)
+
+        def is_sent(name: str) -> bool:
+            return name in sent or (every and name not in before)
+
+        return Tape(ordered, self.matcher.resolver.resolve, survey.lanes, survey.after, is_sent, survey.open_order)
+
+    def _progress(self, accepted: int) -> None:
+        if self.job.progress is not None and accepted % 100 == 0:
+            self.job.progress(self.before.events + accepted, 0 if self.survey.is_piece else self.survey.events)
+
+    @property
+    def _chosen(self) -> Set[str]:
+        """The sorts and orders with elements that the trace does not name, but a step, constant or quantifier may use.
+
+        Nodes are never added.
+        """
+        given = {*self.job.trace.header.constants, *self.job.overrides}
+        roles = {role.name for role in self.driver.spec.roles}
+        looked_for = (chosen_at_first(self.driver.spec, given) | self.driver.endless) - roles
+        return (self.search.free | looked_for) & self.slack.keys()
+
+    def grown(self) -> dict[str, int]:
+        """The new number of additional elements for each sort and order that may have been too small."""
+        grown = {}
+        for name in (self.search.short & self.slack.keys()) | self._chosen:
+            more = max(1, 2 * self.slack[name])
+            if more <= (_MOST_SLACK if name in self.search.short else MOST_UNNAMED):
+                grown[name] = more
+        return grown | {order: 4 * self.slack[order] for order in self.unfoldable if order in self.search.undecided}
+
+    # --- the search -----------------------------------------------------------------------------------
+
+    def findings(self, first: Arrival | None, last: bool) -> Findings | None:
+        """The findings after the events; None if the search must be repeated in a larger instance."""
+        try:
+            ends = self.search.behaviours(self.search.first_points(self._first_runs(first)), self.unfoldable)
+            while (run := next(ends, None)) is None:
+                fault = self.search.fault
+                assert fault is not None
+                if self.grown():
+                    return None
+                self._reject(fault)
+                if not self.job.all_deviations:
+                    return self._with(fault.point.run, fault.accepted + 1)
+                if len(fault.runs) > 1 or self.search.undecided_since < fault.accepted:
+                    self.doubt = self.doubt or _UNCHECKED
+                ends = self.search.behaviours(self.search.past_fault(), self.unfoldable)
+            end = None if last else self._checkpoint(run, ends)
+            return replace(self._with(run, self.survey.events), end=end)
+        except (GivenUp, Undecided) as reason:
+            return self._stopped(str(reason))
+        except KeyboardInterrupt:
+            return self._stopped("interrupted")
+
+    def _first_runs(self, first: Arrival | None) -> list[Hypothesis]:
+        if first is not None:
+            return [first.run(self.messages)]
+        runs = [Hypothesis(state) for state in self.states]
+        for start in map(self.matcher.resolver.start, self.job.trace.header.start):
+            runs = [self.search.reported.started(run, start) for run in runs]
+        return distinct(runs)
+
+    def _stopped(self, reason: str) -> Findings:
+        fault = self.search.fault
+        if fault is None or fault.accepted < self.search.accepted:
+            return replace(self._with(self.search.longest or Hypothesis(()), self.search.accepted), stopped=reason)
+        shown = self.found.shown or self._shown(fault, self._event(fault))
+        return replace(self._with(fault.point.run, fault.accepted), stopped=reason, shown=shown)
+
+    def _with(self, run: Hypothesis, checked: int) -> Findings:
+        """The findings, with the counts of this run."""
+        found, axes = self.found, self.survey.names.axes
+        varying = self.job.foldable.growing if self.survey.is_piece else axes
+        return replace(
+            found,
+            checked=found.checked + checked,
+            steps=found.steps + Counter(run.steps),
+            unseen=found.unseen + run.unseen,
+            lost=found.lost + run.lost,
+            assumed=found.assumed + len(self.search.assumed),
+            unnamed=found.unnamed.union(self._chosen),
+            sizes=tuple(each for each in self.driver.instance.sizes if each[0] not in varying),
+            margins={order: min(self.slack[order], _MOST_KEPT_MARGIN) for order in axes},
+        )
+
+    def _checkpoint(self, run: Hypothesis, others: Iterator[Hypothesis]) -> Checkpoint:
+        job, elements, names = self.job, self.survey.names.elements, self.matcher.domains.names
+        sorts = {s: elements.get(s, {}) for s in job.foldable.growing - job.foldable.orders}
+        portable = {sort: [*named, *names[sort][len(named) :]] for sort, named in sorts.items()}
+        exporter = Exporter(job.spec, portable, self.survey.names.axes, job.window)
+        end = checkpoint(self.before.end, run, self.messages, exporter, job.window, job.piece_size)
+        unnamed = any(last >= len(sorts[sort]) for sort, last in exporter.greatest.items())
+        doubt = self._standing_doubt() or ("" if not unnamed and self._is_only(run, others) else CUT_OFF)
+        return replace(end, doubt=doubt)
+
+    def _is_only(self, run: Hypothesis, others: Iterable[Hypothesis]) -> bool:
+        """Whether the rest of the search finds no other state after the last event."""
+        try:
+            return all(same(run, other) for other in others) and not self.search.undecided and not self.messages.cut
+        except (GivenUp, Undecided):
+            return False
+
+    # --- rejected events ------------------------------------------------------------------------------
+
+    def _reject(self, fault: Rejection) -> None:
+        event, found = self._event(fault), self.found
+        closest, code = event.obstacles[0], () if event.code is None else (event.code,)
+        action = event.action or "event without a name"
+        new = Deviation(action, cause(closest), event, 1, ((event.file, event.line),), code, self._doubt(fault))
+        if found.shown is None or not (new.doubt or found.deviates):
+            found = replace(found, shown=self._shown(fault, event))
+        if fault.ordered.resolved.killed and self.survey.killed:
+            remark = "before a restart without a crash, the search tried only steps that write what the restart reads"
+            near = ", with unread messages from around the node's last event" if self.survey.is_piece else ""
+            found = replace(found, remarks=found.remarks | {remark + near})
+        self.found = replace(found, deviations=grouped((*found.deviations, new)))
+
+    def _event(self, fault: Rejection) -> EventAtFault:
+        resolved, event = fault.ordered.resolved, fault.ordered.resolved.event
+        names = ", ".join(self.job.spec.actions[c.action].qualified for c in resolved.candidates)
+        action = names or event.action or "no step"
+        obstacles: tuple[Obstacle, ...] = (
+            Obstacle(action, "undefined", differences=tuple(self.search.undecided.values())),
+        )
+        if fault.ordered.order_error:
+            obstacles = (Obstacle(action, "message", differences=(fault.ordered.order_error,)),)
+        else:
+            states, why_not = [run.state for run in fault.runs], self.messages.why_not(fault.runs, resolved)
+            with suppress(Undecided):
+                obstacles = explain(self.matcher, resolved, states, fault.tried, why_not)
+        where, node = event.where, None if event.node is None else str(event.node)
+        return EventAtFault(where.file, where.line, where.text, node, event.action, obstacles, event.code)
+
+    def _shown(self, fault: Rejection, event: EventAtFault) -> Shown:
+        run, trace = fault.point.run, None
+        with suppress(Undecided):
+            trace = last_steps(self.driver, run.past)
+        return Shown(
+            event, self.before.events + fault.accepted, self.before.steps.total() + sum(run.steps.values()), trace
+        )
+
+    def _doubt(self, fault: Rejection) -> str:
+        """Why a behaviour that the search did not try can have the rejected event; empty if there is none."""
+        survey, resolved = self.survey, fault.ordered.resolved
+        unknown = (name not in survey.sent and name not in survey.sent_before for name in resolved.event.needs)
+        if survey.is_piece and any(unknown):
+            return "the event needs a message that was not sent within the `--window`"
+        if self.search.undecided:
+            return next(iter(self.search.undecided.values()))
+        try:
+            if isinstance(resolved.received, Pattern) and self.driver.axes is not None:
+                known(
+                    tuple(fault.point.run.state[i] for i, v in enumerate(self.job.spec.variables) if v.holds_messages)
+                )
+        except Undecided as reason:
+            return reason.message
+        if self.messages.cut:
+            return "the trace does not identify all messages, and there were too many assignments to try"
+        if not (survey.side_by_side and self.job.side_by_side):
+            return "a node has events in several files, and only one order of the files was tried"
+        # After a deviation the verdict is known, and the report says that later ones can follow from it.
+        return "" if self.found.deviates else self._standing_doubt()
+
+    def _standing_doubt(self) -> str:
+        return self.doubt or (_UNCHECKED if self.search.reported.guessed else "")
+
+    def _cut_off(self, commuting: Commuting, unseen: Set[str]) -> str:
+        """The doubt that the division into pieces causes."""
+        survey, start = self.survey, self.before.end
+        if (not survey.ordered or survey.numbered) and not commuting.is_local():
+            return CUT_OFF
+        if start is None:
+            return ""
+        chosen = any(name in survey.receipts or survey.killed for mail in start.mail for name in mail.open)
+        return CUT_OFF if chosen or start.dropped & {*unseen, *survey.unnamed} else start.doubt

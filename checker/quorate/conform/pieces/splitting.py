@@ -1,0 +1,163 @@
+"""Reads long logs in one pass, and cuts their events into pieces. A message is not received before it is sent."""
+
+from __future__ import annotations
+
+import time
+from collections import deque
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from itertools import chain, islice
+
+from quorate.conform.match.event_order import Lines
+from quorate.conform.match.map_file import Renaming
+from quorate.conform.match.search import GivenUp
+from quorate.conform.read.events import PAUSE, Event, EventSource, TraceFiles
+
+_PATIENCE = 150  # pauses for which an event of a followed log waits for the sending of its message
+_SAMPLE = 200  # lines at the start of a file that show which nodes it has
+
+
+class Pieces:
+    """The pieces of one trace, of about `size` events. At most `window` events wait for others.
+
+    `side_by_side`: no node has events in two files.
+    """
+
+    def __init__(self, trace: TraceFiles, renaming: Renaming, size: int, window: int, deadline: float | None) -> None:
+        self._trace, self._size, self._window, self._deadline = trace, size, window, deadline
+        self._lines = Lines(renaming, trace.header)
+        self._groups = [[file] for file in trace.files] if trace.follow else _rotated(trace)
+        self._group_of: dict[EventSource, int] = {}
+        self.side_by_side = len(self._groups) == len(trace.files)
+
+    def __iter__(self) -> Iterator[tuple[list[Event], bool]]:
+        """Each piece, and whether it is known to be the last one. Raises SpecError and GivenUp."""
+        logs = [self._log(i) for i in range(len(self._groups))]
+        sent = [message["id"] for start in self._trace.header.start for message in start.sent or () if "id" in message]
+        piece: list[Event] = []
+        size = self._size
+        for event in logs[0] if self._trace.header.ordered else _Merge(logs, self._window, sent).events():
+            if piece and (event is None or len(piece) >= size):
+                yield piece, False
+                piece, size = [], self._size
+            if event is None:
+                self._pause()
+                continue
+            piece.append(event)
+            if event.action == "restart":  # a lost step can have handled a message that the merge finds later
+                size = min(max(size, len(piece) + self._size // 4), 2 * self._size)
+        yield piece, True
+
+    def _pause(self) -> None:
+        if self._deadline is not None and time.monotonic() > self._deadline:
+            raise GivenUp("out of time")
+        time.sleep(PAUSE)
+
+    def _log(self, group: int) -> Iterator[Event | None]:
+        for line in chain.from_iterable(self._trace.stream(file) for file in self._groups[group]):
+            if line is None:
+                yield None
+            elif (event := self._lines.event(line)) is not None:
+                if len(self._groups) > 1 and self._group_of.setdefault(event.lane, group) != group:
+                    raise GivenUp(f"the events of {event.node} are in several files; join these files")
+                yield event
+
+
+def _rotated(trace: TraceFiles) -> list[list[str]]:
+    """The files, in groups that continue each other because they have events of the same nodes."""
+    groups: list[tuple[set[EventSource], list[str]]] = []
+    for file in trace.files:
+        lanes = {event.lane for event in islice(trace.events(file), _SAMPLE)}
+        group = next((each for each in groups if each[0] & lanes), None)
+        if group is None:
+            groups.append(group := (set(), []))
+        group[0].update(lanes)
+        group[1].append(file)
+    return [files for _, files in groups]
+
+
+@dataclass(eq=False)
+class _Log:
+    """An open log, and the lane of its last event. `mixed`: it has events of several lanes."""
+
+    events: Iterator[Event | None]
+    lane: EventSource | None = None
+    mixed: bool = False
+
+
+@dataclass
+class _Waiting:
+    """The events of a lane that wait, and the number of pauses for which the first one has waited."""
+
+    events: deque[Event] = field(default_factory=deque)
+    pauses: int = 0
+
+
+class _Merge:
+    """Topological sort in one pass, without knowing which messages the rest of the logs send.
+
+    If no event is ready and nothing more can be read, one of them stops waiting. The check then finds that its message
+    is missing.
+    """
+
+    def __init__(self, logs: list[Iterator[Event | None]], window: int, sent: list[str]) -> None:
+        self._logs, self._window = [_Log(each) for each in logs], window
+        self._sent, self._older = set(sent), set[str]()
+        self._since = 0  # the number of events since `_sent` was empty
+        self._lanes: dict[EventSource, _Waiting] = {}
+        self._buffered = 0
+
+    def events(self) -> Iterator[Event | None]:
+        """The events. None means that followed logs have no new events."""
+        while self._logs or self._lanes:
+            if ready := [lane for lane, waiting in self._lanes.items() if not self._missing(waiting.events[0])]:
+                yield from map(self._take, ready)
+            full = self._buffered >= self._window
+            hungry = [log for log in self._logs if log.lane not in self._lanes and not (full and log.mixed)]
+            if self._read(hungry) or ready or (not full and self._read(self._logs)):
+                continue
+            if full or not self._logs or any(each.pauses > _PATIENCE for each in self._lanes.values()):
+                yield self._take(self._stuck())
+                continue
+            for waiting in self._lanes.values():
+                waiting.pauses += 1
+            yield None
+
+    def _read(self, logs: list[_Log]) -> bool:
+        """Read one event from each of these logs. Returns whether there was one, or a log has ended."""
+        before = self._buffered, len(self._logs)
+        for log in list(logs):
+            event = next(log.events, False)
+            if isinstance(event, Event):
+                log.mixed |= log.lane not in (None, event.lane)
+                log.lane = event.lane
+                self._lanes.setdefault(event.lane, _Waiting()).events.append(event)
+                self._buffered += 1
+            elif event is not None:
+                self._logs.remove(log)
+        return before != (self._buffered, len(self._logs))
+
+    def _missing(self, event: Event) -> list[str]:
+        return [name for name in event.needs if name not in self._sent and name not in self._older]
+
+    def _take(self, lane: EventSource) -> Event:
+        waiting = self._lanes[lane]
+        event, waiting.pauses = waiting.events.popleft(), 0
+        if not waiting.events:
+            del self._lanes[lane]
+        self._buffered -= 1
+        self._since += 1
+        if self._since > 2 * self._window:
+            self._sent, self._older, self._since = set(), self._sent, 0
+        self._sent.update(event.ids)
+        return event
+
+    def _stuck(self) -> EventSource:
+        """The lane that stops waiting: if possible, one for which others wait, and that does not wait for them."""
+        sender = {name: lane for lane, each in self._lanes.items() for event in each.events for name in event.ids}
+        waits_for = {
+            lane: {sender[name] for name in self._missing(each.events[0]) if name in sender}
+            for lane, each in self._lanes.items()
+        }
+        awaited = {lane for lanes in waits_for.values() for lane in lanes}
+        return min(self._lanes, key=lambda lane: (bool(waits_for[lane]), lane not in awaited))

@@ -1,0 +1,190 @@
+"""The lines of etcd's trace as typed records. `state_trace.go` in etcd-io/raft defines their format."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from quorate.conform.read.events import Json, TraceLine
+from quorate.source import SpecError
+from quorate.support.frozen import frozen
+
+_MODES = {
+    "StateFollower": "follower",
+    "StatePreCandidate": "follower",
+    "StateCandidate": "candidate",
+    "StateLeader": "leader",
+}
+_LOCAL = (
+    *("InitState", "BecomeFollower", "BecomeCandidate", "BecomeLeader"),
+    *("Replicate", "Commit", "ChangeConf", "ApplyConfChange", "Ready"),
+)
+_MESSAGE_TYPES = {
+    "AppendEntriesRequest": ("MsgApp", "MsgHeartbeat", "MsgSnap"),
+    "AppendEntriesResponse": ("MsgAppResp", "MsgHeartbeatResp"),
+    "RequestVoteRequest": ("MsgVote",),
+    "RequestVoteResponse": ("MsgVoteResp",),
+}
+_WITH_MESSAGE = {verb + name: types for verb in ("Send", "Receive") for name, types in _MESSAGE_TYPES.items()}
+_KINDS = {int: "a natural number", str: "a string", bool: "true or false", list: "an array", dict: "an object"}
+
+
+class EtcdState(NamedTuple):
+    """The fields of the spec that each line reports."""
+
+    term: int = 0
+    voted_for: str | None = None
+    commit: int = 0
+    last: int = 0
+    mode: str = "follower"
+    members: tuple[str, ...] = ()
+
+    @property
+    def on_disk(self) -> tuple[object, ...]:
+        return self.term, self.voted_for, self.commit, self.last
+
+    def as_json(self) -> dict[str, Json]:
+        return {**self._asdict(), "members": list(self.members)}
+
+
+@frozen
+class Message:
+    """A message with the names of the spec. A request for votes has no receiver there."""
+
+    type: str
+    sender: str
+    receiver: str | None
+    fields: dict[str, Json]
+
+    @property
+    def id(self) -> str:
+        """etcd's messages have no ids, so their content identifies them."""
+        fields = ", ".join(f"{name}: {str(value).lower()}" for name, value in self.fields.items())
+        return f"{self.type}({fields}) from {self.sender}" + (f" to {self.receiver}" if self.receiver else "")
+
+    def as_json(self) -> dict[str, Json]:
+        return {"id": self.id, "type": self.type, "from": self.sender, "to": self.receiver, "fields": self.fields}
+
+
+@frozen
+class Record:
+    """One line. `change` is the proposal of a `ChangeConf`, and `members` the result of an `ApplyConfChange`."""
+
+    where: TraceLine
+    name: str
+    node: str
+    state: EtcdState
+    message: Message | None
+    change: tuple[str, bool] | None
+    members: tuple[str, ...]
+
+
+def read_record(where: TraceLine, data: dict[str, Json]) -> Record:
+    """Read an event, or a line of a logger with the event in `event`. Raises SpecError (Q1030, Q1031)."""
+    event = _Object(where, data)
+    if "event" in data:
+        event = event.part("event")
+    name = event.one_of("name", (*_LOCAL, *_WITH_MESSAGE))
+    return Record(
+        where,
+        name,
+        event.get("nid", str),
+        _state(event),
+        _message(event.part("msg"), _WITH_MESSAGE[name]) if name in _WITH_MESSAGE else None,
+        _change(event.part("prop").part("cc")) if name == "ChangeConf" else None,
+        event.ids("newconf", event.part("prop").part("cc").data.get("newconf")) if name == "ApplyConfChange" else (),
+    )
+
+
+def unsupported(where: TraceLine, what: str, hint: str) -> SpecError:
+    return where.error("Q1031", f"`--format etcd-raft` does not support {what}", hint)
+
+
+def _joint(where: TraceLine) -> SpecError:
+    return unsupported(where, "joint consensus", "change one server at a time, or check the lines before this one")
+
+
+def _state(event: _Object) -> EtcdState:
+    hard, halves = event.part("state"), event.get("conf", list)
+    if len(halves) != 2:
+        raise event.error("conf", "two arrays")
+    if halves[1]:
+        raise _joint(event.where)
+    vote = hard.get("vote", str)
+    return EtcdState(
+        hard.get("term", int),
+        None if vote == "0" else vote,
+        hard.get("commit", int),
+        event.get("log", int),
+        _MODES[event.one_of("role", tuple(_MODES))],
+        event.ids("conf", halves[0]),
+    )
+
+
+def _message(message: _Object, types: tuple[str, ...]) -> Message:
+    kind, sender, receiver = message.one_of("type", types), message.get("from", str), message.get("to", str)
+    term, index, log_term, commit = (message.get(name, int) for name in ("term", "index", "logTerm", "commit"))
+    yes = not message.get("reject", bool)
+    match kind:
+        case "MsgVote":
+            return Message("RequestVote", sender, None, {"term": term, "last_index": index, "last_term": log_term})
+        case "MsgVoteResp":
+            return Message("Vote", sender, receiver, {"term": term, "granted": yes})
+        case "MsgApp":
+            span = {"prev_index": index, "prev_term": log_term, "last_index": index + message.get("entries", int)}
+            return Message("AppendEntries", sender, receiver, {"term": term, **span, "leader_commit": commit})
+        case "MsgAppResp":
+            matched = index if yes else 0
+            return Message("AppendReply", sender, receiver, {"term": term, "success": yes, "matched": matched})
+        case "MsgHeartbeat":
+            return Message("Heartbeat", sender, receiver, {"term": term, "commit": commit})
+        case "MsgHeartbeatResp":
+            return Message("HeartbeatReply", sender, receiver, {"term": term})
+        case _:
+            hint = "record a run without log compaction, or check the lines before this one"
+            raise unsupported(message.where, "snapshots that are sent to other servers", hint)
+
+
+def _change(proposal: _Object) -> tuple[str, bool]:
+    """The server, and whether it becomes a voter."""
+    changes = proposal.get("changes", list)
+    if len(changes) > 1:
+        raise _joint(proposal.where)
+    if not changes or not isinstance(changes[0], dict):
+        raise proposal.error("changes", "an array with one object")
+    change = _Object(proposal.where, changes[0])
+    action = change.one_of("action", ("AddNewServer", "RemoveServer", "AddLearner"))
+    return change.get("nid", str), action == "AddNewServer"
+
+
+@frozen
+class _Object:
+    """A JSON object whose members are checked when they are read."""
+
+    where: TraceLine
+    data: dict[str, Json]
+
+    def get(self, name: str, kind: type) -> Json:
+        value: Json = self.data.get(name)
+        if type(value) is not kind or (isinstance(value, int) and value < 0):
+            raise self.error(name, _KINDS[kind])
+        return value
+
+    def part(self, name: str) -> _Object:
+        return _Object(self.where, self.get(name, dict))
+
+    def one_of(self, name: str, values: tuple[str, ...]) -> str:
+        value: str = self.get(name, str)
+        if value not in values:
+            raise self.error(name, f"one of {', '.join(values)}")
+        return value
+
+    def ids(self, name: str, value: Json) -> tuple[str, ...]:
+        if not isinstance(value, list | None) or not all(isinstance(each, str) for each in value or ()):
+            raise self.error(name, "an array of strings")
+        return tuple(value or ())
+
+    def error(self, name: str, expected: str) -> SpecError:
+        hint = "write each `TracingEvent` as one line of JSON, and remove all other lines"
+        return self.where.error(
+            "Q1030", f"this line is not an event of etcd's trace: `{name}` must be {expected}", hint
+        )

@@ -1,0 +1,397 @@
+"""Reads trace files and checks their syntax; see `docs/trace-format.md`.
+
+This module does not depend on the spec to which the trace belongs.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import field
+from functools import reduce
+from typing import Any, Protocol
+
+from quorate.conform.read.log_files import LogFile
+from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean
+from quorate.support.frozen import frozen
+
+Json = Any
+
+VERSION = 1
+
+PAUSE = 0.2
+"""The seconds between two attempts to read from a followed log."""
+
+MEMBERS = ("node", "action", "args", "received", "heard", "set", "is", "sent", "time", "seq", "note", "base", "code")
+_START = ("start", "base", "in_transit")
+_HEADER = ("trace", "spec", "nodes", "complete", "messages", "ordered", "features", "constants", *_START)
+_MESSAGE = ("id", "type", "from", "to", "fields")
+
+
+@frozen
+class TraceLine:
+    """A line of a trace."""
+
+    file: str
+    line: int
+    text: str
+
+    def error(self, code: str, message: str, hint: str | None = None, column: int = 1) -> SpecError:
+        source = Source(self.file, "\n" * (self.line - 1) + self.text)
+        span = Span(source, self.line, column, self.line, max(column, len(self.text)) + 1)
+        return SpecError([Diagnostic(code, message, span, hint)])
+
+
+JsonLine = tuple[TraceLine, dict[str, Json]]
+
+
+class Translation(Protocol):
+    """Turns the lines of a log in another format into those of a trace. The notes say what it leaves out."""
+
+    def translate(self, lines: Iterable[JsonLine]) -> Iterator[JsonLine]: ...
+
+    def notes(self) -> Iterator[str]: ...
+
+
+Adapter = Callable[[Iterable[JsonLine]], Translation]
+"""Reads a whole log in another format, and returns its translation."""
+
+EventSource = str | int | tuple[str]
+"""The source of a sequence of events that are in order: a node by name, or a file (in a tuple) for events without a
+node."""
+
+Nth = tuple[EventSource, int]
+"""The position of an event: its source (lane), and the number of earlier events of this source."""
+
+
+@frozen
+class Event:
+    """One line: one step of one node. `sent` is None if the line does not mention sent messages.
+
+    `missing`: the number of events of the node between this one and the previous one that are not in the trace.
+    """
+
+    where: TraceLine
+    node: str | int | None = None
+    action: str | None = None
+    args: Mapping[str, Json] = field(default_factory=dict)
+    received: str | Mapping[str, Json] | None = None
+    heard: tuple[str, ...] = ()
+    set: Mapping[str, Json] = field(default_factory=dict)
+    present: Mapping[str, Json] = field(default_factory=dict)
+    sent: tuple[Mapping[str, Json], ...] | None = None
+    time: float | None = None
+    seq: int | None = None
+    missing: int = 0
+    base: Mapping[str, Json] | None = None
+    code: str | None = None
+
+    @property
+    def ids(self) -> list[str]:
+        """The ids of the messages that the event sends."""
+        return [message["id"] for message in self.sent or () if message.get("id") is not None]
+
+    @property
+    def needs(self) -> tuple[str, ...]:
+        """The ids of messages that were sent before the event."""
+        return (*self.heard, self.received) if isinstance(self.received, str) else self.heard
+
+    @property
+    def lane(self) -> EventSource:
+        return (self.where.file,) if self.node is None else self.node
+
+
+@frozen
+class Header:
+    """The header of a file or of a whole trace. `where` is its line, in the last file that has a header.
+
+    For several files, `messages` is true if it is true for each of them, and `complete` has the fields that are
+    complete in at least one of them.
+
+    `start` has the first state, in the form of events: one for each node that has one, and one without a node for the
+    other variables and the messages in transit.
+    """
+
+    spec: str | None = None
+    nodes: Mapping[str, tuple[str | int, ...]] = field(default_factory=dict)
+    complete: frozenset[str] = frozenset()
+    messages: bool = False
+    ordered: bool = False
+    constants: Mapping[str, Json] = field(default_factory=dict)
+    where: TraceLine = TraceLine("the trace", 1, "")
+    start: tuple[Event, ...] = ()
+
+    def with_(self, other: Header) -> Header:
+        """The combined header of several files. Their events are not in a total order.
+
+        Raises SpecError (Q1001) if the headers contradict each other.
+        """
+        if self.spec is not None and other.spec is not None and self.spec != other.spec:
+            raise other.where.error(
+                "Q1001", f"this is a trace of `{other.spec}`, but an earlier file is a trace of `{self.spec}`"
+            )
+        for name in self.constants.keys() & other.constants.keys():
+            if self.constants[name] != other.constants[name]:
+                raise other.where.error("Q1001", f"the constant `{name}` has another value in an earlier file")
+        nodes = {**self.nodes}
+        for sort, names in other.nodes.items():
+            nodes[sort] = tuple(dict.fromkeys((*nodes.get(sort, ()), *names)))
+        continues = any(a.node is not None and a.node == b.node for a in self.start for b in other.start)
+        return Header(
+            self.spec or other.spec,
+            nodes,
+            self.complete | other.complete,
+            self.messages and other.messages,
+            False,
+            {**self.constants, **other.constants},
+            other.where,
+            self.start if continues else (*self.start, *other.start),
+        )
+
+
+@frozen
+class TraceFiles:
+    """The logs of a trace, with their headers. `follow`: they are still being written."""
+
+    files: tuple[str, ...]
+    header: Header
+    headers: Mapping[str, Header]  # by file
+    logs: Mapping[str, LogFile]
+    follow: bool = False
+    translations: Mapping[str, Translation] = field(default_factory=dict)  # by file
+
+    def events(self, file: str) -> Iterator[Event]:
+        """The events of one file, in the order of its lines. Raises SpecError (Q0705, Q1001, Q1020)."""
+        return filter(None, self.stream(file, hold=True))
+
+    def stream(self, file: str, hold: bool = False) -> Iterator[Event | None]:
+        """Like `events`, for the last pass. None means that a followed log has no new line yet."""
+        first: dict[str, Json] | None = None
+        for line in _translated(self.logs[file], hold, self.translations.get(file)):
+            if line is None:
+                yield None
+                continue
+            where, data = line
+            if first is None:
+                first = _without_start(data)
+            if "trace" not in data:
+                yield _event(where, data)
+            elif _without_start(data) != first:
+                hint = "remove this line: the header must be the first line of the file"
+                raise where.error("Q1001", "this header differs from the first line of the file", hint)
+
+    def is_longer(self, lines: int) -> bool:
+        """Whether the files together have more than this number of lines."""
+        for log in self.logs.values():
+            lines -= log.count(lines + 1)
+            if lines < 0:
+                return True
+        return False
+
+    def check_unchanged(self) -> None:
+        """Raise SpecError (Q0705) if a file has changed since the trace was opened."""
+        for log in self.logs.values():
+            log.check_unchanged()
+
+
+def open_trace(files: Iterable[str], follow: bool = False, adapter: Adapter | None = None) -> TraceFiles:
+    """Open the files of a trace and read their headers. Raises SpecError (Q0701, Q0705, Q1001, Q1020)."""
+    logs = {file: LogFile(file, follow) for file in files}
+    translations = {file: adapter(filter(None, _lines(log, hold=True))) for file, log in logs.items() if adapter}
+    headers = {file: _first_header(log, translations.get(file)) for file, log in logs.items()}
+    header = reduce(Header.with_, headers.values()) if headers else Header()
+    return TraceFiles(tuple(logs), header, headers, logs, follow, translations)
+
+
+def _first_header(log: LogFile, translation: Translation | None) -> Header:
+    for line in _translated(log, True, translation):
+        if line is not None:
+            return _header(*line) if "trace" in line[1] else Header()
+        time.sleep(PAUSE)
+    return Header()
+
+
+def _without_start(header: dict[str, Json]) -> dict[str, Json]:
+    return {name: value for name, value in header.items() if name not in _START}
+
+
+def _translated(log: LogFile, hold: bool, translation: Translation | None) -> Iterator[JsonLine | None]:
+    lines = _lines(log, hold)
+    return lines if translation is None else translation.translate(filter(None, lines))
+
+
+def _lines(log: LogFile, hold: bool) -> Iterator[tuple[TraceLine, dict[str, Json]] | None]:
+    number = 0
+    for line in log.lines(hold):
+        if line is None:
+            yield None
+            continue
+        number += 1
+        if not line.isspace():
+            where = TraceLine(log.name, number, _text(log.name, number, line))
+            yield where, _object(where, line.endswith(b"\n"))
+
+
+def _text(file: str, number: int, line: bytes) -> str:
+    """The text of a line without byte order mark and line break. Raises SpecError (Q1001)."""
+    try:
+        return line.decode("utf-8-sig" if number == 1 else "utf-8").rstrip("\r\n")
+    except UnicodeDecodeError:
+        where = TraceLine(file, number, line.decode(errors="replace").rstrip("\r\n"))
+        raise where.error(
+            "Q1001", "this line is not UTF-8", "a trace is a text file with one JSON object per line"
+        ) from None
+
+
+def _refuse(name: str) -> Json:
+    raise ValueError(f"{name} is not valid JSON")
+
+
+_JSON = json.JSONDecoder(parse_constant=_refuse)
+
+
+def _object(where: TraceLine, complete: bool) -> dict[str, Json]:
+    """The JSON object in a line; not `complete`: the line has no line break. Raises SpecError (Q1001)."""
+    hint = "a trace has one JSON object per line"
+    if not complete:
+        hint = "this is the last line and has no line break; if it was not written completely, remove it"
+    try:
+        data = _JSON.decode(where.text)
+        if "\\u" in where.text and "\\ud" in where.text.lower():
+            json.dumps(data, ensure_ascii=False).encode()
+    except json.JSONDecodeError as error:
+        raise where.error("Q1001", f"this line is not valid JSON: {error.msg}", hint, error.colno) from None
+    except UnicodeEncodeError:
+        raise where.error("Q1001", "this line has a surrogate without its pair") from None
+    except RecursionError:
+        raise where.error("Q1001", "this line is nested too deeply") from None
+    except ValueError as error:
+        raise where.error("Q1001", f"this line cannot be read: {error}") from None
+    if not isinstance(data, dict):
+        raise where.error("Q1001", "this line is not a JSON object", hint)
+    return data
+
+
+def _header(where: TraceLine, data: dict[str, Json]) -> Header:
+    _known(where, data, _HEADER, "the header")
+    if data["trace"] != VERSION or isinstance(data["trace"], bool):
+        raise where.error(
+            "Q1001", f"version {data['trace']!r} of the trace format is not supported", f'use `"trace": {VERSION}`'
+        )
+    nodes = _expect(where, data, "nodes", dict, {})
+    for sort, names in nodes.items():
+        if not isinstance(names, list) or not all(is_name(name) for name in names):
+            raise where.error("Q1001", f"the nodes of `{sort}` must be an array of names")
+    complete = _expect(where, data, "complete", list, [])
+    if not all(isinstance(name, str) for name in complete):
+        raise where.error("Q1001", "`complete` must be an array of field names")
+    return Header(
+        _expect(where, data, "spec", str, None),
+        {sort: tuple(names) for sort, names in nodes.items()},
+        frozenset(complete),
+        _expect(where, data, "messages", bool, False),
+        _expect(where, data, "ordered", bool, False),
+        _expect(where, data, "constants", dict, {}),
+        where,
+        _start(where, data, [name for names in nodes.values() for name in names]),
+    )
+
+
+def _start(where: TraceLine, data: dict[str, Json], nodes: Iterable[str | int]) -> tuple[Event, ...]:
+    """The first state that a header gives. A key of `start` that is not a node is a variable."""
+    if all(data.get(name) is None for name in _START):
+        return ()
+    if data.get("start") is None:
+        raise where.error("Q1001", "`base` and `in_transit` require `start`", "give the first state in `start`")
+    start, base = _expect(where, data, "start", dict, {}), _expect(where, data, "base", dict, {})
+    sent = _expect(where, data, "in_transit", list, None)
+    for message in sent or ():
+        _message(where, message)
+    named = {str(node): node for node in nodes}
+    others = {name: value for name, value in start.items() if name not in named}
+    return (
+        *(Event(where, named[n], set=_expect(where, start, n, dict, {}), base=base) for n in start if n in named),
+        Event(where, set=others, sent=None if sent is None else tuple(sent), base=base),
+    )
+
+
+def _event(where: TraceLine, data: dict[str, Json]) -> Event:
+    _known(where, data, MEMBERS, "an event")
+    node = data.get("node")
+    if node is not None and not is_name(node):
+        raise where.error("Q1001", "`node` must be a string or an integer")
+    received = data.get("received")
+    if isinstance(received, dict):
+        _message(where, received)
+    elif received is not None and not isinstance(received, str):
+        raise where.error("Q1001", "`received` must be a message or the id of a message")
+    heard = _expect(where, data, "heard", list, [])
+    if not all(isinstance(name, str) for name in heard):
+        raise where.error("Q1001", "`heard` must be an array of message ids")
+    sent = _expect(where, data, "sent", list, None)
+    for message in sent or ():
+        _message(where, message)
+    clock = data.get("time")
+    if clock is not None and not isinstance(clock, int | float):
+        raise where.error("Q1001", "`time` must be a number")
+    return Event(
+        where,
+        node,
+        _expect(where, data, "action", str, None),
+        _expect(where, data, "args", dict, {}),
+        received,
+        tuple(heard),
+        _expect(where, data, "set", dict, {}),
+        _expect(where, data, "is", dict, {}),
+        None if sent is None else tuple(sent),
+        clock,
+        _expect(where, data, "seq", int, None),
+        0,
+        _expect(where, data, "base", dict, None),
+        _expect(where, data, "code", str, None),
+    )
+
+
+def _message(where: TraceLine, message: Json) -> None:
+    if not isinstance(message, dict) or not isinstance(message.get("type"), str):
+        raise where.error("Q1001", "a message must be an object with a `type`")
+    _known(where, message, _MESSAGE, "a message")
+    _expect(where, message, "fields", dict, {})
+    _expect(where, message, "id", str, None)
+    for end in ("from", "to"):
+        if message.get(end) is not None and not is_name(message[end]):
+            raise where.error("Q1001", f"`{end}` must be a string or an integer")
+
+
+def _known(where: TraceLine, data: Mapping[str, Json], members: tuple[str, ...], what: str) -> None:
+    for name in data:
+        if name not in members and not name.startswith("x-"):
+            hint = (
+                did_you_mean(name, members)
+                or f"the members are {', '.join(members)}; names of your own members must begin with `x-`"
+            )
+            raise where.error("Q1001", f"{what} has no member `{name}`", hint)
+
+
+def _expect(where: TraceLine, data: Mapping[str, Json], name: str, kind: type, default: Json) -> Json:
+    value = data.get(name)
+    if value is None:
+        return default
+    if not isinstance(value, kind) or (kind is int and isinstance(value, bool)):
+        raise where.error("Q1001", f"`{name}` must be {_KINDS[kind]}")
+    return value
+
+
+_KINDS: Mapping[type, str] = {
+    dict: "an object",
+    list: "an array",
+    str: "a string",
+    bool: "true or false",
+    int: "an integer",
+}
+
+
+def is_name(name: Json) -> bool:
+    """Whether this value can be the name of a node."""
+    return isinstance(name, str | int) and not isinstance(name, bool)

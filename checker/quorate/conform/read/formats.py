@@ -1,0 +1,26 @@
+"""Logs in the formats of other systems, which are translated while they are read."""
+
+from __future__ import annotations
+
+from quorate.conform.read.etcd.log import EtcdLog
+from quorate.conform.read.events import Adapter
+from quorate.language import ir
+from quorate.source import Diagnostic, SpecError
+
+
+def adapter_for(name: str, spec: ir.Spec, follow: bool) -> Adapter | None:
+    """The adapter of a format, or None for Quorate's own. Raises SpecError (Q1032)."""
+    if name == "quorate":
+        return None
+    if name != "etcd-raft":
+        raise _refused(f"there is no format `{name}`", "use `quorate` or `etcd-raft`")
+    if follow:
+        raise _refused("`--format etcd-raft` reads a log twice, so it cannot follow one", "remove `--follow`")
+    if "Server.apply_change" not in {action.qualified for action in spec.actions}:
+        hint = "use `specs/real/raft_etcd.spec`, or a spec that extends it"
+        raise _refused(f"the spec `{spec.name}` does not have the steps of `--format etcd-raft`", hint)
+    return EtcdLog
+
+
+def _refused(message: str, hint: str) -> SpecError:
+    return SpecError([Diagnostic("Q1032", message, hint=hint)])

@@ -1,0 +1,147 @@
+"""Static analysis: the sorts and orders of which an instance needs only the elements that a part of a trace mentions.
+
+An order can be folded if no step can distinguish the numbers of a folded range from each other. So a step must not
+count them, and a name that ranges over them is only compared and used as a key, and never together with a second such
+name. Unused elements of a sort can be dropped if no step ranges over all of them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from functools import cached_property
+from itertools import count
+from typing import TypeAlias
+
+from quorate.conform.stepping.action_bodies import statements
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.traverse import binders, children, everything, expressions, free
+
+_Reasons: TypeAlias = Iterator[tuple[Collection[str], str]]
+
+
+def inner_types(spec: ir.Spec, type_: ty.Type) -> Iterator[ty.Type]:
+    """A type and the types of all parts of its values."""
+    yield type_
+    inner: list[ty.Type] = []
+    match type_:
+        case ty.Option(item) | ty.Set(item) | ty.Bag(item):
+            inner = [item]
+        case ty.Map(key, item) | ty.Seq(key, item):
+            inner = [key, item]
+        case ty.Record(name):
+            inner = [each for r in spec.records if r.name == name for _, each in r.fields]
+        case ty.Message(name):
+            inner = [each for m in spec.messages if m.name == name for _, each in m.layout]
+        case ty.Queue(kinds):
+            inner = [ty.Message(kind) for kind in kinds]
+    for each in inner:
+        yield from inner_types(spec, each)
+
+
+def names_in(spec: ir.Spec, type_: ty.Type) -> set[str]:
+    """The sorts and orders whose elements occur in values of the type."""
+    return {each.name for each in inner_types(spec, type_) if isinstance(each, ty.Sort | ty.Order)}
+
+
+class Foldable:
+    """The analysis for one trace. Its header lists the elements of `closed`, and gives the `constants`."""
+
+    def __init__(
+        self, spec: ir.Spec, closed: Collection[str], constants: Collection[str], overrides: Collection[str]
+    ) -> None:
+        self._spec, self._constants, self._overrides = spec, constants, overrides
+        self._orders = frozenset(o.name for o in spec.orders if o.name not in closed)
+        self.growing = self._orders | {s.name for s in spec.sorts if s.name not in closed}
+
+    @cached_property
+    def rigid(self) -> Mapping[str, str]:
+        """The growing sorts and orders of which an instance needs all elements, each with the reason."""
+        found: dict[str, str] = {}
+        for names, reason in (*self._of_declarations(), *self._of_types(), *self._of_steps()):
+            for name in sorted(self.growing.intersection(names)):
+                found.setdefault(name, reason)
+        return found
+
+    @cached_property
+    def orders(self) -> frozenset[str]:
+        """The orders that can be folded."""
+        return self._orders - frozenset(self.rigid)
+
+    def _names(self, type_: ty.Type) -> set[str]:
+        return names_in(self._spec, type_)
+
+    def _of_declarations(self) -> _Reasons:
+        spec = self._spec
+        yield [*(r.name for r in spec.roles), *(ty.show(q.of) for q in spec.quorums)], "they are nodes"
+        yield self._overrides, "`--set` gives their number"
+        for constant in spec.constants:
+            if constant.name not in self._constants or not isinstance(constant.type, ty.Sort | ty.Order):
+                yield self._names(constant.type), f"the constant `{constant.name}` depends on them"
+        for variable in spec.variables:
+            if variable.initial is None:
+                yield self._names(variable.type), f"`{variable.name}` can start with any of them"
+        for part in everything((spec.variables, spec.constants, spec.records, spec.messages, spec.actions)):
+            if isinstance(part, ir.SizeOf):
+                yield self._names(part.of), "the spec counts them"
+
+    def _of_types(self) -> _Reasons:
+        for variable in self._spec.variables:
+            for type_ in inner_types(self._spec, variable.type):
+                if isinstance(type_, ty.Seq):
+                    yield self._names(type_.index), f"they are positions of a sequence in `{variable.name}`"
+                elif isinstance(type_, ty.Map) and (not isinstance(type_.key, ty.Order) or self._is_long(type_.value)):
+                    yield self._names(type_.key), f"they are keys in `{variable.name}`"
+
+    def _is_long(self, type_: ty.Type) -> bool:
+        """Whether the type contains a map or a set over a growing order."""
+        for each in inner_types(self._spec, type_):
+            match each:
+                case ty.Map(ty.Order(name), _) | ty.Set(ty.Order(name)) if name in self._orders:
+                    return True
+        return False
+
+    def _of_steps(self) -> _Reasons:
+        spec, analysis, uids = self._spec, Analysis(self._spec), count(1 << 40)
+        roots = [v.initial for v in spec.variables if v.initial is not None]
+        roots += [clause for each in spec.properties for clause in each.clauses]
+        for action in spec.actions:
+            roots += [b.domain for b in action.parameters if b.domain is not None]
+            roots += [expr for each in statements(spec, action.body) for expr in expressions(each)]
+        for root in roots:
+            yield from self._of_expression(analysis.inlined(root, uids), {}, False)
+
+    def _of_expression(self, expr: ir.Expr, ranging: Mapping[int, str], inspected: bool) -> _Reasons:
+        """`ranging`: the names that range over an order. `inspected`: the value is only compared or used as a key."""
+        line = f"{expr.span.source.name}:{expr.span.line}"
+        match expr:
+            case ir.Local(uid=uid) if uid in ranging and not inspected:
+                yield [ranging[uid]], f"{line} uses each of them as a value"
+            case ir.SizeOf(of=counted) | ir.Size(operand=ir.Node(type=ty.Set(ty.Order() as counted))):
+                yield self._names(counted), f"{line} counts them"
+            case ir.Node(type=ty.Seq(index, _)):
+                yield self._names(index), f"they are positions of a sequence at {line}"
+        used = {ranging[uid] for uid in free(expr) if uid in ranging} if binders(expr) else set()
+        for binder in binders(expr):
+            if isinstance(binder.type, ty.Order):
+                yield used & {binder.type.name}, f"{line} ranges over pairs of them"
+                used.add(binder.type.name)
+                ranging = {**ranging, binder.uid: binder.type.name}
+            elif binder.domain is None:
+                yield self._names(binder.type), f"{line} ranges over all of them"
+        for child in children(expr):
+            yield from self._of_expression(child, ranging, _inspects(expr, child, inspected))
+
+
+def _inspects(expr: ir.Expr, child: ir.Expr, inspected: bool) -> bool:
+    """Whether an expression treats all numbers of a folded range alike, if they are the value of this operand."""
+    match expr:
+        case ir.Binary() | ir.At() | ir.SentMatch() | ir.Next() | ir.Previous():
+            return True
+        case ir.SetOf(binders=(own,)) | ir.Extreme(binder=own):
+            return isinstance(child, ir.Local) and child.uid == own.uid
+        case ir.Lift():
+            return inspected
+        case _:
+            return False

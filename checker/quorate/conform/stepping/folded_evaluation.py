@@ -1,0 +1,87 @@
+"""Evaluation with folded orders and unknown values: the result is exact, or `Undecided` is raised.
+
+`Unknown` itself refuses comparisons and arithmetic. This module guards the operations that do not call its methods:
+tests for `none` by identity, and lookups by hash.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+
+from quorate.conform.stepping.folding import Axis, Unknown, known
+from quorate.conform.stepping.sparse_evaluation import NarrowEvaluator
+from quorate.interpret.closures import Eval
+from quorate.interpret.domains import Domains, Value
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import children
+
+
+class FoldedEvaluator(NarrowEvaluator):
+    """An evaluator for states in which the orders of `axes` are folded."""
+
+    def __init__(self, domains: Domains, reads: Mapping[str, Eval], axes: Mapping[str, Axis]) -> None:
+        super().__init__(domains, reads)
+        self._axes = axes
+        self._inspected: dict[int, ir.Expr] = {}
+
+    def _compile(self, expr: ir.Expr) -> Eval:
+        self._inspected |= {id(part): part for part in _inspected(expr)}
+        value = self._guarded(expr)
+        return (lambda s, e: known(value(s, e))) if id(expr) in self._inspected else value
+
+    def _guarded(self, expr: ir.Expr) -> Eval:
+        axis = self._axes.get(expr.type.name) if isinstance(expr.type, ty.Order) else None
+        if axis is not None and isinstance(expr, ir.Next):
+            operand = self._compile(expr.operand)
+            return lambda s, e: axis.single(axis.single(operand(s, e)) + 1)
+        value = super()._compile(expr)
+        match expr:
+            case ir.Previous() if axis is not None:
+                return lambda s, e: axis.single(axis.single(value(s, e) + 1) - 1)
+            case ir.Extreme() if axis is not None:
+                return lambda s, e: axis.single(value(s, e))
+            case ir.Unwrap():
+                return lambda s, e: _some(value(s, e))
+            case _:
+                return value
+
+
+def check_single(domains: Domains, axes: Mapping[str, Axis], type_: ty.Type, value: Value) -> None:
+    """Raise Undecided if the value contains an element that represents several numbers."""
+    match type_:
+        case ty.Order(name) if name in axes:
+            axes[name].single(value)
+        case ty.Option(item) if value is not None:
+            check_single(domains, axes, item, value)
+        case ty.Record():
+            for (_, item), part in zip(domains.fields(type_), value, strict=True):
+                check_single(domains, axes, item, part)
+        case ty.Set(item) | ty.Map(_, item) | ty.Seq(_, item):
+            for part in value:
+                check_single(domains, axes, item, part)
+
+
+def _some(value: Value) -> Value:
+    if isinstance(value, Unknown) and not value.some:
+        value.needed()
+    return value
+
+
+def _inspected(expr: ir.Expr) -> Iterable[ir.Expr]:
+    """The operands that must be known completely."""
+    match expr:
+        case ir.SetLiteral(type=ty.Set(ty.Message())) | ir.SetOf(type=ty.Set(ty.Message())):
+            return ()  # to send an entry is to copy it
+        case ir.SetLiteral() | ir.SentMatch() | ir.Size() | ir.Binary(operator="in", left=ir.Node(type=ty.Message())):
+            return children(expr)
+        case ir.SetOf(item=part) | ir.Extreme(key=part) | ir.Binary(operator="in", left=part):
+            return (part,)
+        case ir.Binary(operator="<" | "<=" | ">" | ">=", left=ir.Node(type=ty.Option())):
+            return children(expr)
+        case ir.Binary(operator=operator, left=ir.Node(type=ty.Set(ty.Message()))) if operator != "union":
+            return children(expr)
+        case ir.At(key=key) | ir.WithAt(key=key) if not isinstance(key.type, ty.Sort | ty.Order):
+            return (key,)
+        case _:
+            return ()

@@ -1,0 +1,133 @@
+"""Folded orders: one element of the instance represents a whole range of numbers that a trace does not mention.
+
+So the size of an instance does not depend on how large terms and indices are. A map has one value for such a range. The
+parts of this value that differ within the range are `Unknown`. A step can copy them. If its result depends on one, or
+if it needs a single number from the range, it raises `Undecided`. `foldable` says for which specs this is exact.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Iterable, Mapping
+from functools import cached_property
+from typing import Final, NoReturn
+
+from quorate.interpret.display import Opaque
+from quorate.interpret.domains import Value
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import MOST_ELEMENTS
+from quorate.source import Source, Span
+from quorate.support.frozen import frozen
+
+ENDLESS: Final = 1 << 80
+"""The end of the last range of a folded order."""
+
+_NOWHERE = Span(Source("the trace", ""), 1, 1, 1, 1)
+
+
+class Undecided(Fault):
+    """A step depends on something that the instance does not have. `order`: unfolding more of this order can help."""
+
+    def __init__(self, order: str | None) -> None:
+        message = "a step reads an entry from before the `base` of the trace, or one that has left the `--window`"
+        if order is not None:
+            message = f"a step needs elements of {order} that are far from those in the trace"
+        super().__init__("Q1022", message, _NOWHERE)
+        self.order = order
+
+
+class Unknown(Opaque):
+    """The values of a map, or of a field of its records, at the keys of a range of `order`.
+
+    `items` has the values at the last keys, as far as they are remembered. `whole`: it has those at all keys, of which
+    the last one precedes `end`. `some`: no value is `none`.
+    """
+
+    def __init__(
+        self, order: str, items: tuple[Value, ...] = (), end: int = 0, whole: bool = False, some: bool = False
+    ) -> None:
+        self.order, self.items, self.end, self.whole, self.some = order, items, end, whole, some
+
+    def __eq__(self, other: object) -> bool:
+        if other is None and self.some:
+            return False
+        if other is self:
+            return True
+        if isinstance(other, Unknown) and self.whole and other.whole and vars(self) == vars(other):
+            return True
+        self.needed()
+
+    def __hash__(self) -> int:
+        return id(self)
+
+    def needed(self, *_: object) -> NoReturn:
+        raise Undecided(self.order if self.whole else None)
+
+    __lt__ = __le__ = __gt__ = __ge__ = __bool__ = __index__ = __len__ = __iter__ = __contains__ = __getitem__ = needed
+    __add__ = __radd__ = __sub__ = __rsub__ = __mul__ = __rmul__ = __or__ = __ror__ = __and__ = __rand__ = needed
+
+
+def known(value: Value) -> Value:
+    """The value itself. Raises Undecided if a part of it is unknown."""
+    if isinstance(value, Unknown):
+        value.needed()
+    if isinstance(value, tuple | frozenset):
+        for part in value:
+            known(part)
+    return value
+
+
+def same(one: Value, other: Value) -> bool:
+    """Whether two values are known to be equal."""
+    try:
+        return bool(one == other)
+    except Undecided:
+        return False
+
+
+@frozen
+class Axis:
+    """The elements of an order: element `i` represents the numbers from `bounds[i]` up to the next bound."""
+
+    order: str
+    bounds: tuple[int, ...]
+
+    @staticmethod
+    def around(order: str, numbers: Iterable[int], margin: int, single: Iterable[int]) -> Axis | None:
+        """The axis with an element for each of `single`, and for each number within `margin` of zero or `numbers`.
+
+        The result is None if it would have too many elements.
+        """
+        bounds, end = {ENDLESS}, 0
+        for number in sorted({0, *numbers}):
+            bounds.update(range(max(end, number - margin), end := number + margin + 2))
+            if len(bounds) > MOST_ELEMENTS:
+                return None
+        for number in single:
+            bounds.update((number, number + 1))
+        return Axis(order, tuple(sorted(bounds))) if len(bounds) <= MOST_ELEMENTS else None
+
+    def __len__(self) -> int:
+        return len(self.bounds) - 1
+
+    @cached_property
+    def elements(self) -> Mapping[int, int]:
+        """The element of each number that is not folded."""
+        return {low: i for i, low in enumerate(self.bounds[:-1]) if self.bounds[i + 1] == low + 1}
+
+    def at(self, bound: int) -> int:
+        """The first element that begins at this number or later."""
+        return bisect_left(self.bounds, bound)
+
+    def single(self, element: int) -> int:
+        """The element itself. Raises Undecided if it represents several numbers."""
+        if self.bounds[element + 1] != self.bounds[element] + 1:
+            raise Undecided(self.order)
+        return element
+
+    def labels(self) -> list[int | str]:
+        """The elements as reports show them: `7`, `8..99` or `100..`."""
+        return [
+            low if end == low + 1 else f"{low}..{'' if end == ENDLESS else end - 1}"
+            for low, end in zip(self.bounds, self.bounds[1:], strict=False)
+        ]

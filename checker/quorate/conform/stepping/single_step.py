@@ -1,0 +1,275 @@
+"""Single steps of one action, with some of its choices given, and the reasons why a step is disabled.
+
+The interpreter enumerates all steps of a state. `Driver.attempt` enumerates only those that an event can be. Statements
+have the same semantics, but are compiled so that they also record false conditions, branches and sent messages.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final
+
+from quorate.conform.stepping.foldable import names_in
+from quorate.conform.stepping.folded_evaluation import FoldedEvaluator, check_single
+from quorate.conform.stepping.folding import Axis, Undecided
+from quorate.conform.stepping.sparse_evaluation import NarrowEvaluator
+from quorate.interpret.closures import Env
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.evaluate import OLD, PICKS, Evaluator
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.execute import CompiledBody, Executor, Straight, WorkingState, ends, preceded
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import Interpreter, Machine, State, Taken, reads
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.control_paths import Branch
+from quorate.language.traverse import free
+from quorate.support.frozen import frozen
+
+SENT: Final = OLD + 2
+"""The key in the environment for the messages that the step has sent so far: (position of the variable, message)."""
+
+BRANCHES: Final = OLD + 3
+"""The key for the branches taken so far, in the form of control paths."""
+
+TRANSIT_CHANGES: Final = OLD + 4
+"""The key for the changes of bags and queues so far: (position of the variable, value before, value after)."""
+
+_BLOCKS: Final = OLD + 5
+"""The key for the list to which false conditions are added."""
+
+_UNGUARDED: Final = OLD + 6
+"""The key that is present if false conditions do not disable the step."""
+
+Transmissions = tuple[tuple[int, Value], ...]
+
+
+@frozen
+class Done:
+    """A step that was taken.
+
+    `sent` has the messages that were added to sets of messages. `branches` has the branches taken, and
+    `transit_changes` the changes of bags and queues.
+    """
+
+    taken: Taken
+    sent: Transmissions
+    branches: tuple[Branch, ...] = ()
+    transit_changes: tuple[tuple[int, Value, Value], ...] = ()
+
+
+@frozen
+class Blocked:
+    """A disabled step: the number of the action, the names bound so far, and the reason.
+
+    The reason is one of three. `condition` is false: that of a `require`, or the `where` of a `pick`. The parameter
+    `binder` has no possible value. Or the error `stop` ended the step.
+    """
+
+    action: int
+    env: Env
+    state: State
+    condition: ir.Expr | None = None
+    binder: ir.Binder | None = None
+    stop: CutOff | Fault | None = None
+
+
+class Driver(Interpreter):
+    """The interpreter of an instance, with a method for single steps. For `endless` see `NarrowEvaluator`.
+
+    With `axes`, these orders are folded, and states can have unknown parts. `branches`: steps record their branches.
+    """
+
+    def _compiled(self, domains: Domains) -> Machine:
+        read = reads(self.instance)
+        evaluator = NarrowEvaluator(domains, read) if self.axes is None else FoldedEvaluator(domains, read, self.axes)
+        self.endless = evaluator.endless
+        return Machine(self.spec, evaluator, _Recorder(evaluator, self.spec.variables, self._branches))
+
+    def __init__(self, instance: Instance, axes: Mapping[str, Axis] | None = None, branches: bool = True) -> None:
+        self.axes, self._branches = axes, branches
+        super().__init__(instance)
+        self._early = [_early(action) for action in self.spec.actions]
+        self._folded: dict[int, bool] = {}
+
+    def attempt(
+        self, state: State, action: int, given: Mapping[int, Value], guarded: bool = True
+    ) -> Iterator[Done | Blocked]:
+        """All steps of one action that agree with the given choices (by uid), also the disabled ones.
+
+        If not `guarded`, each `require` is skipped.
+        """
+        env: Env = {OLD: state, SENT: (), BRANCHES: (), TRANSIT_CHANGES: ()}
+        return self._choose(state, action, given, 0, env if guarded else {**env, _UNGUARDED: True})
+
+    def folded_choice(self, done: Done) -> Undecided | None:
+        """The reason why the result of a step is not exact: it chose an element that represents several numbers."""
+        if not self.axes:
+            return None
+        try:
+            for binder, value in done.taken.choices:
+                if binder.uid not in self._folded:
+                    names = () if isinstance(binder.type, ty.Message) else names_in(self.spec, binder.type)
+                    self._folded[binder.uid] = not self.axes.keys().isdisjoint(names)
+                if self._folded[binder.uid]:
+                    check_single(self.domains(done.taken.state), self.axes, binder.type, value)
+        except Undecided as reason:
+            return reason
+        return None
+
+    def _choose(
+        self, state: State, action: int, given: Mapping[int, Value], i: int, env: Env
+    ) -> Iterator[Done | Blocked]:
+        decl = self.spec.actions[action]
+        try:
+            for guard in self._early[action].get(i, ()):
+                if not self.machine(state).clause(guard)(state, env) and _UNGUARDED not in env:
+                    yield Blocked(action, dict(env), state, condition=guard)
+                    return
+        except Fault:
+            pass  # the body raises the same error if none of its earlier statements disables the step
+        if i == len(decl.parameters):
+            yield from self._run(state, action, env)
+            return
+        binder = decl.parameters[i]
+        try:
+            values: Sequence[Value] = self._values(binder, state, env, given)
+        except (CutOff, Fault) as stop:
+            yield Blocked(action, dict(env), state, stop=stop)
+            return
+        if not values:
+            shown = {**env, binder.uid: given[binder.uid]} if binder.uid in given else dict(env)
+            yield Blocked(action, shown, state, binder=binder)
+        for value in values:
+            env[binder.uid] = value
+            yield from self._choose(state, action, given, i + 1, env)
+        env.pop(binder.uid, None)
+
+    def _values(self, binder: ir.Binder, state: State, env: Env, given: Mapping[int, Value]) -> Sequence[Value]:
+        machine = self.machine(state)
+        if binder.uid not in given:
+            values: Sequence[Value] = machine.choices(binder)(state, env)
+            return values
+        value = given[binder.uid]
+        if binder.domain is None:
+            return (value,)
+        domain = machine.clause(binder.domain)(state, env)
+        if isinstance(binder.domain.type, ty.Quorum):
+            domain = machine.domains.families[binder.domain.type.name][domain]
+        return (value,) if value in domain else ()
+
+    def _run(self, state: State, action: int, env: Env) -> Iterator[Done | Blocked]:
+        decl, code = self.spec.actions[action], self.machine(state).bodies[action]
+        blocks: list[tuple[ir.Expr, Env, State]] = []
+        start = {**env, _BLOCKS: blocks}
+        for end in _ends(code, list(state), start):
+            if isinstance(end, tuple):
+                work, bound = end
+                choices = tuple((binder, env[binder.uid]) for binder in decl.parameters) + bound.get(PICKS, ())
+                yield Done(Taken(action, choices, tuple(work)), bound[SENT], bound[BRANCHES], bound[TRANSIT_CHANGES])
+            else:
+                yield Blocked(action, dict(env), state, stop=end)
+        for condition, bound, at in blocks:
+            yield Blocked(action, bound, at, condition=condition)
+
+
+def _ends(code: CompiledBody, work: WorkingState, env: Env) -> Iterator[tuple[WorkingState, Env] | CutOff | Fault]:
+    if not isinstance(code, Straight):
+        yield from ends(code, work, env)
+        return
+    try:
+        if code.run(work, env):
+            yield work, env
+    except (CutOff, Fault) as stop:
+        yield stop
+
+
+class _Recorder(Executor):
+    """Compiles statements so that they also record false conditions, branches and sent messages."""
+
+    def __init__(self, evaluator: Evaluator, variables: Sequence[ir.VariableDecl], branches: bool) -> None:
+        super().__init__(evaluator, variables)
+        self._branches = branches
+        self._networks = {v.name for v in variables if v.of_network and isinstance(v.type, ty.Set)}
+        self._transit = {v.name for v in variables if v.of_network} - self._networks
+
+    def _statement(self, statement: ir.Statement) -> CompiledBody:
+        match statement:
+            case ir.Require(condition=condition):
+                return self._required(condition)
+            case ir.Choice(branches=branches) if self._branches:
+                inner = super()._statement(statement)
+                return self._branching(inner, [condition for condition, _ in branches])
+            case ir.Assign(variable=name, value=ir.Binary(operator="union", right=new)) if name in self._networks:
+                return self._sending(self._index[name], new)
+            case ir.Assign(variable=name) if name in self._transit:
+                return self._recording_changes(self._index[name], super()._statement(statement))
+            case _:
+                return super()._statement(statement)
+
+    def _branching(self, code: CompiledBody, conditions: list[ir.Expr]) -> CompiledBody:
+        """The choice between branches. It first records which one is taken."""
+        tests = [self._evaluator.compile(condition) for condition in conditions]
+        yes = [(condition.span.text, condition.span) for condition in conditions]
+        no = [(f"not ({text})", span) for text, span in yes]
+        taken = [(*no[:i], *yes[i : i + 1]) for i in range(len(yes) + 1)]
+
+        def note(s: WorkingState, e: Env) -> None:
+            if BRANCHES in e:
+                number = next((i for i, test in enumerate(tests) if test(s, e)), len(tests))
+                e[BRANCHES] = (*e[BRANCHES], *taken[number])
+
+        return preceded(note, code)
+
+    def _required(self, condition: ir.Expr) -> CompiledBody:
+        holds = self._evaluator.compile(condition)
+
+        def required(s: WorkingState, e: Env) -> bool:
+            if _UNGUARDED in e or holds(s, e):
+                return True
+            if _BLOCKS in e:
+                e[_BLOCKS].append((condition, dict(e), tuple(s)))
+            return False
+
+        return Straight(required)
+
+    def _recording_changes(self, index: int, assignment: CompiledBody) -> CompiledBody:
+        assert isinstance(assignment, Straight)
+        assign = assignment.run
+
+        def assign_and_record(s: WorkingState, e: Env) -> bool:
+            before = s[index]
+            assign(s, e)
+            if TRANSIT_CHANGES in e:
+                e[TRANSIT_CHANGES] = (*e[TRANSIT_CHANGES], (index, before, s[index]))
+            return True
+
+        return Straight(assign_and_record)
+
+    def _sending(self, index: int, new: ir.Expr) -> CompiledBody:
+        messages = self._evaluator.compile(new)
+
+        def send(s: WorkingState, e: Env) -> bool:
+            found = messages(s, e)
+            if SENT in e:
+                e[SENT] = (*e[SENT], *((index, message) for message in found))
+            s[index] = s[index] | found
+            return True
+
+        return Straight(send)
+
+
+def _early(action: ir.ActionDecl) -> dict[int, list[ir.Expr]]:
+    """The conditions at the start of the body that depend on only some of the parameters.
+
+    The key is the number of parameters that must have a value before the condition can be evaluated.
+    """
+    place = {binder.uid: i + 1 for i, binder in enumerate(action.parameters)}
+    found: dict[int, list[ir.Expr]] = {}
+    for statement in action.body:
+        if not isinstance(statement, ir.Require):
+            break
+        known = max((place.get(uid, len(place)) for uid in free(statement.condition)), default=0)
+        if known < len(action.parameters):
+            found.setdefault(known, []).append(statement.condition)
+    return found

@@ -1,0 +1,292 @@
+"""Evaluation over large domains, such as those of recorded runs: it skips values that cannot affect the result.
+
+Results and errors are the same as in the interpreter, but fewer values are tried. If the condition of a quantifier
+begins with bounds of its variable, only the values between the bounds are tried. If it requires a message with this
+value, only the values in existing messages are tried. A map that consists of slices of other maps is built from them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import TypeAlias
+
+from quorate.conform.stepping.trace_values import sorts_in
+from quorate.interpret.closures import Env, Eval, StateValues
+from quorate.interpret.domains import MOST_VALUES, Domains, Value
+from quorate.interpret.evaluate import Evaluator
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import free
+from quorate.source import Span
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Interval:
+    """The first and the last position at which a condition can be true.
+
+    `bounded`: the condition gives a last position, so it does not depend on the size of the domain.
+    """
+
+    of: Callable[[StateValues, Env], tuple[int, int]]
+    bounded: bool
+
+
+@frozen
+class Among:
+    """All values for which a condition can be true."""
+
+    of: Callable[[StateValues, Env], Iterable[Value]]
+
+
+Candidates: TypeAlias = Interval | Among
+
+_Piece: TypeAlias = Callable[[StateValues, Env, int, int], tuple[Value, ...]]
+"""Computes the values of a map for the keys from the first to the last position, which are both included."""
+
+
+class NarrowEvaluator(Evaluator):
+    """An `Evaluator` that tries only the values that can affect the result.
+
+    `endless`: the sorts and orders for which some quantifier tries all values up to the last one. The result of such a
+    quantifier can depend on the size of the instance.
+    """
+
+    def __init__(self, domains: Domains, reads: Mapping[str, Eval]) -> None:
+        super().__init__(domains, reads)
+        self._narrow: dict[int, Candidates | None] = {}
+        self.endless: set[str] = set()
+
+    def check_size(self, binders: Iterable[ir.Binder], span: Span) -> None:
+        """Accept domains of any size, because most of their values are never tried."""
+
+    def choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
+        """The values of a binder, without those for which the condition is known to be false."""
+        where = self._narrow.get(binder.uid)
+        if binder.domain is not None or where is None:
+            return self._all(binder)
+        if isinstance(where, Among):
+            found, key = where.of, self.domains.key(binder.type)
+            return lambda s, e: sorted(set(found(s, e)), key=key)
+        bounds, (low, high) = where.of, self._ends(binder.type)
+
+        def between(s: StateValues, e: Env) -> Sequence[Value]:
+            first, last = bounds(s, e)
+            return range(max(first, low), min(last, high) + 1)
+
+        return between
+
+    def _all(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
+        if binder.domain is None and self.domains.size(binder.type) > MOST_VALUES:
+            # Too many values are an error only if they are really enumerated.
+            return lambda s, e: self.domains.values(binder.type, binder.span)
+        return super().choices(binder)
+
+    def _ends(self, type_: ty.Type) -> tuple[int, int]:
+        if isinstance(type_, ty.Range):
+            return self.domains.bounds(type_)
+        return 0, self.domains.size(type_) - 1
+
+    # --- quantifiers and sets ------------------------------------------------------------------------
+
+    def _quantified(self, expr: ir.Quantified) -> Eval:
+        self._narrowed(expr.binders, _decisive(expr))
+        for binder in expr.binders:
+            where = self._narrow[binder.uid]
+            if binder.domain is None and not (isinstance(where, Among) or (where is not None and where.bounded)):
+                self.endless |= sorts_in(binder.type)
+        return super()._quantified(expr)
+
+    def _set_of(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, item: ir.Expr) -> Eval:
+        self._narrowed(binders, () if where is None else tuple(_flat(where)))
+        return super()._set_of(binders, where, item)
+
+    def _narrowed(self, binders: Sequence[ir.Binder], decisive: Sequence[ir.Expr]) -> None:
+        for i, binder in enumerate(binders):
+            later = frozenset(b.uid for b in binders[i:])
+            self._narrow[binder.uid] = self._where(decisive, binder, later)
+
+    def _where(self, items: Sequence[ir.Expr], binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
+        """Where all of the items can be true. `hidden` are the names that do not have a value yet."""
+        found: list[Candidates] = []
+        for item in items:
+            if not self._analysis.total(item):
+                break  # it can raise an error, so it must be evaluated for all remaining values
+            where = self._true_at(item, binder, hidden)
+            if isinstance(where, Among):
+                return where
+            if where is not None:
+                found.append(where)
+        return _both([w for w in found if isinstance(w, Interval)])
+
+    def _true_at(self, expr: ir.Expr, binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
+        """Where a total formula can be true; None if that is not known."""
+        match expr:
+            case ir.And(items=items):
+                return self._where(items, binder, hidden)
+            case ir.Or(items=items):
+                return _either([self._true_at(item, binder, hidden) for item in items])
+            case ir.Quantified(kind="exists", binders=inner):
+                return self._where(_decisive(expr), binder, hidden | {b.uid for b in inner})
+            case ir.Binary(operator="==", left=left, right=right):
+                return self._equal(left, right, binder, hidden) or self._equal(right, left, binder, hidden)
+            case ir.Binary(operator="in", left=ir.Local(uid=uid), right=right) if uid == binder.uid:
+                if free(right) & hidden or isinstance(right.type, ty.Quorum):
+                    return None
+                return Among(self.collection(right))
+            case ir.Binary(operator="<" | "<=" | ">" | ">="):
+                return self._compared(expr, binder, hidden)
+            case ir.SentMatch(messages=messages, fields=fields):
+                return self._sent_at(messages, fields, binder, hidden)
+            case _:
+                return None
+
+    def _equal(self, side: ir.Expr, other: ir.Expr, binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
+        if not (isinstance(side, ir.Local) and side.uid == binder.uid) or free(other) & hidden:
+            return None
+        value = self.compile(other)
+        return Among(lambda s, e: (value(s, e),))
+
+    def _compared(self, expr: ir.Binary, binder: ir.Binder, hidden: frozenset[int]) -> Candidates | None:
+        left, right = expr.left, expr.right
+        operator: str = expr.operator
+        if isinstance(right, ir.Local) and right.uid == binder.uid:
+            left, right, operator = right, left, _MIRRORED[operator]
+        if not (isinstance(left, ir.Local) and left.uid == binder.uid) or free(right) & hidden:
+            return None
+        if not isinstance(left.type, ty.Order | ty.Int | ty.Range):
+            return None
+        value = self.compile(right)
+        match operator:
+            case "<":
+                return Interval(lambda s, e: (-_FAR, value(s, e) - 1), True)
+            case "<=":
+                return Interval(lambda s, e: (-_FAR, value(s, e)), True)
+            case ">":
+                return Interval(lambda s, e: (value(s, e) + 1, _FAR), False)
+            case _:
+                return Interval(lambda s, e: (value(s, e), _FAR), False)
+
+    def _sent_at(
+        self, messages: ir.Expr, fields: tuple[ir.Expr | None, ...], binder: ir.Binder, hidden: frozenset[int]
+    ) -> Candidates | None:
+        """The values of a field in the existing messages."""
+        for i, field in enumerate(fields):
+            lifted = isinstance(field, ir.Lift)
+            inner = field.operand if isinstance(field, ir.Lift) else field
+            if isinstance(inner, ir.Local) and inner.uid == binder.uid and not free(messages) & hidden:
+                return Among(_values_sent(self.compile(messages), i, lifted))
+        return None
+
+    # --- maps ---------------------------------------------------------------------------------------
+
+    def _map(self, expr: ir.MapOf) -> Eval:
+        binder = expr.binder
+        if not isinstance(binder.type, ty.Order | ty.Sort | ty.Enum):
+            return super()._map(expr)
+        last = self.domains.size(binder.type) - 1
+        piece = self._piece(expr.body, binder)
+        return lambda s, e: piece(s, e, 0, last)
+
+    def _piece(self, body: ir.Expr, binder: ir.Binder) -> _Piece:
+        uid = binder.uid
+        if uid not in free(body):
+            value = self.compile(body)
+            return lambda s, e, low, high: (value(s, e),) * (high - low + 1)
+        match body:
+            case ir.At(operand=operand, key=ir.Local(uid=key)) if (
+                key == uid
+                and uid not in free(operand)
+                and isinstance(operand.type, ty.Map)
+                and operand.type.key == binder.type
+            ):
+                full = self.compile(operand)
+                return lambda s, e, low, high: full(s, e)[low : high + 1]
+            case ir.If(condition=condition, then=then, otherwise=otherwise):
+                bounds = self._exactly(condition, binder)
+                if bounds is not None:
+                    return _joined(bounds, self._piece(then, binder), self._piece(otherwise, binder))
+        each = self.compile(body)
+
+        def values(s: StateValues, e: Env, low: int, high: int) -> tuple[Value, ...]:
+            found = []
+            for key in range(low, high + 1):
+                e[uid] = key
+                found.append(each(s, e))
+            return tuple(found)
+
+        return values
+
+    def _exactly(self, condition: ir.Expr, binder: ir.Binder) -> Interval | None:
+        """The interval in which the condition is true, if it is true exactly there."""
+        parts = list(_flat(condition))
+        if not self._analysis.total(condition):
+            return None
+        compared = [p for p in parts if isinstance(p, ir.Binary) and p.operator in _MIRRORED]
+        bounds = [w for p in compared if isinstance(w := self._compared(p, binder, frozenset({binder.uid})), Interval)]
+        return _both(bounds) if len(bounds) == len(parts) else None
+
+
+_FAR = 1 << 60
+_MIRRORED = {"<": ">", "<=": ">=", ">": "<", ">=": "<="}
+
+
+def _decisive(expr: ir.Quantified) -> tuple[ir.Expr, ...]:
+    """The conditions that a value must satisfy to affect the result, in the order of evaluation."""
+    where = () if expr.where is None else tuple(_flat(expr.where))
+    match expr.kind, expr.body:
+        case "exists", body:
+            return (*where, *_flat(body))
+        case "forall", ir.Binary(operator="=>", left=left):
+            return (*where, *_flat(left))
+        case _:
+            return where
+
+
+def _flat(expr: ir.Expr) -> Iterator[ir.Expr]:
+    """The items of a conjunction, including those of nested conjunctions."""
+    if isinstance(expr, ir.And):
+        for item in expr.items:
+            yield from _flat(item)
+    else:
+        yield expr
+
+
+def _both(found: Sequence[Interval]) -> Interval | None:
+    if not found:
+        return None
+    if len(found) == 1:
+        return found[0]
+
+    def bounds(s: StateValues, e: Env) -> tuple[int, int]:
+        bounded = [each.of(s, e) for each in found]
+        return max(low for low, _ in bounded), min(high for _, high in bounded)
+
+    return Interval(bounds, any(each.bounded for each in found))
+
+
+def _either(found: Sequence[Candidates | None]) -> Candidates | None:
+    """The values for which one of several conditions can be true; None unless all of them are lists of values."""
+    lists = [each.of for each in found if isinstance(each, Among)]
+    if len(lists) < len(found):
+        return None
+    return Among(lambda s, e: {value for values in lists for value in values(s, e)})
+
+
+def _values_sent(messages: Eval, i: int, some: bool) -> Callable[[StateValues, Env], set[Value]]:
+    if some:
+        return lambda s, e: {m[i] for m in messages(s, e) if m[i] is not None}
+    return lambda s, e: {m[i] for m in messages(s, e)}
+
+
+def _joined(bounds: Interval, inside: _Piece, outside: _Piece) -> _Piece:
+    def joined(s: StateValues, e: Env, low: int, high: int) -> tuple[Value, ...]:
+        first, last = bounds.of(s, e)
+        first, last = max(first, low), min(last, high)
+        if first > last:
+            return outside(s, e, low, high)
+        before = outside(s, e, low, first - 1) if low < first else ()
+        after = outside(s, e, last + 1, high) if last < high else ()
+        return before + inside(s, e, first, last) + after
+
+    return joined

@@ -1,0 +1,323 @@
+"""Conversion of JSON values in a trace to values of the spec's types, and the elements and sizes that a trace mentions.
+
+A trace is read twice: first to find the elements of each sort (`ElementNames` grows), then to convert the values.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any, assert_never
+
+from quorate.conform.read.events import Json
+from quorate.conform.stepping.folding import Axis
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.instance import MOST_ELEMENTS
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.source import did_you_mean
+
+_LARGEST = 1 << 64
+_INTEGER = re.compile(r"-?[0-9]{1,20}")
+
+
+class InvalidValue(Exception):
+    """A value does not fit its type or its place. The message is a sentence, and `hint` describes a fix."""
+
+    def __init__(self, message: str, hint: str | None = None) -> None:
+        super().__init__(message)
+        self.hint = hint
+
+
+@dataclass
+class ElementNames:
+    """The elements of each sort by their name in the trace, and the greatest element of each order.
+
+    `nodes` maps names of nodes in the trace to names in the spec, as given in a map file. It applies only to the sorts
+    in `of_nodes`. `numbers` has the mentioned elements of each order, and `axes` the orders that are folded. `rigid`
+    returns the reason why an order cannot be folded, or None.
+    """
+
+    elements: dict[str, dict[str | int, int]] = field(default_factory=dict)
+    greatest: dict[str, int] = field(default_factory=dict)
+    closed: frozenset[str] = frozenset()  # sorts and orders whose elements the header lists
+    nodes: Mapping[str, str | int] = field(default_factory=dict)
+    of_nodes: frozenset[str] = frozenset()
+    keys: dict[str, set[str]] = field(default_factory=dict)  # by sort, the keys of maps, which are always text
+    numbers: dict[str, set[int]] = field(default_factory=dict)
+    axes: Mapping[str, Axis] = field(default_factory=dict)
+    rigid: Callable[[str], str | None] = lambda order: "the header lists them"
+
+    def in_spec(self, sort: str, name: Json) -> Json:
+        """The name of an element after the translation by the map file."""
+        return self.nodes.get(str(name), name) if self.nodes and sort in self.of_nodes else name
+
+    def key(self, sort: str, text: str) -> str | int:
+        """The name of an element that is written as the key of a map: `"1"` can be the element 1."""
+        known, number = self.elements.get(sort, {}), as_integer(text)
+        return text if text in known or number is None or number not in known else number
+
+    def settle(self) -> None:
+        """Add the elements that appear only as keys of maps."""
+        for sort, texts in self.keys.items():
+            for text in sorted(texts):
+                self.element(sort, self.key(sort, text))
+
+    def element(self, sort: str, name: str | int) -> int:
+        known = self.elements.setdefault(sort, {})
+        if name not in known and sort in self.of_nodes:  # 1 and "1" are the same node
+            name = self.key(sort, name) if isinstance(name, str) else str(name) if str(name) in known else name
+        if name not in known and sort in self.closed:
+            hint = did_you_mean(str(name), map(str, known)) or f"the header lists {', '.join(map(str, known))}"
+            raise InvalidValue(f"`{name}` is not an element of {sort}", hint)
+        return known.setdefault(name, len(known))
+
+    def see(self, order: str, number: int) -> int:
+        """Record a number of the trace, and return its element."""
+        if order in self.axes:
+            return self.axes[order].elements[number]
+        self.numbers.setdefault(order, set()).add(number)
+        last = self.greatest.get(order, 0)
+        if number <= last:
+            return number
+        if order in self.closed:
+            raise InvalidValue(f"`{number}` is not an element of {order}", f"the header lists 0 to {last}")
+        if number >= _LARGEST:
+            raise InvalidValue(f"`{number}` is too large for {order}", "an element of an order has at most 64 bits")
+        if number >= MOST_ELEMENTS and (reason := self.rigid(order)):
+            hint = f"it can have at most {MOST_ELEMENTS:,} elements, because {reason}"
+            raise InvalidValue(f"`{number}` is too large for {order}", hint)
+        self.greatest[order] = number
+        return number
+
+
+@dataclass
+class ValueReader:
+    """Converts JSON values. Without `domains`, it only records names and sizes, and the results must not be used."""
+
+    spec: ir.Spec
+    names: ElementNames
+    domains: Domains | None = None
+
+    def __post_init__(self) -> None:
+        self._fields: dict[ty.Type, tuple[tuple[str, ty.Type], ...]] = {}
+        for record in self.spec.records:
+            self._fields[ty.Record(record.name)] = record.fields
+        for message in self.spec.messages:
+            self._fields[ty.Message(message.name)] = message.layout
+        self._enums = {e.name: {value: i for i, value in enumerate(e.values)} for e in self.spec.enums}
+        self._quorums = {q.name: q.of for q in self.spec.quorums}
+        self._blank: dict[ty.Type, Value] = {}
+
+    def fields(self, type_: ty.Type) -> tuple[tuple[str, ty.Type], ...]:
+        """The names and types of the fields of a record or message."""
+        return self._fields[type_]
+
+    def value(self, type_: ty.Type, raw: Json) -> Value:
+        """Convert a value of this type. Raises InvalidValue."""
+        match type_:  # the most frequent types first
+            case ty.Order(name):
+                position = raw if type(raw) is int and not self.names.nodes else self._position(type_, raw)
+                if position < 0:
+                    raise InvalidValue(f"{position} is not an element of {name}", "the elements are 0, 1, 2, ...")
+                return self.names.see(name, position)
+            case ty.Sort(name):
+                if isinstance(raw, bool) or not isinstance(raw, str | int):
+                    raise InvalidValue(f"an element of {name} must be a string or an integer, got {_shown(raw)}")
+                return self.names.element(name, self.names.in_spec(name, raw) if self.names.nodes else raw)
+            case ty.Option(item):
+                return None if raw is None else self.value(item, raw)
+            case ty.Record():
+                return self._record(type_, raw)
+            case ty.Map(key, item):
+                return self._map(key, item, _of(raw, dict, type_))
+            case ty.Bool():
+                return _of(raw, bool, type_)
+            case ty.Int():
+                return _integer(raw, type_)
+            case ty.Range():
+                return self._in_range(type_, _integer(raw, type_))
+            case ty.Enum(name):
+                return self._enumerator(name, raw)
+            case ty.Set(item):
+                return frozenset([self.value(item, each) for each in _of(raw, list, type_)])
+            case ty.Quorum(name):
+                return self._quorum(name, raw)
+            case ty.Seq(_, item):
+                return self._sequence(type_, [self.value(item, each) for each in _of(raw, list, type_)])
+            case ty.Message() | ty.Bag() | ty.Queue():
+                raise InvalidValue(f"a trace cannot contain values of type {ty.show(type_)}")
+            case _:
+                assert_never(type_)
+
+    def key(self, type_: ty.Type, text: str) -> Value:
+        """Convert the key of a map, which is written as text."""
+        match type_:
+            case ty.Order() | ty.Range() | ty.Int():
+                if isinstance(type_, ty.Order):
+                    text = self.names.in_spec(type_.name, text)
+                if (number := as_integer(text)) is None:
+                    raise InvalidValue(f"`{text}` is not a valid key of type {ty.show(type_)}")
+                return self.value(type_, number)
+            case ty.Bool():
+                return self.value(type_, {"true": True, "false": False}.get(text))
+            case ty.Sort(name):
+                text = self.names.in_spec(name, text)
+                if self.domains is None and name not in self.names.closed | self.names.of_nodes:
+                    self.names.keys.setdefault(name, set()).add(text)
+                    return 0
+                return self.names.element(name, self.names.key(name, text) if isinstance(text, str) else text)
+            case ty.Enum():
+                return self.value(type_, text)
+            case _:
+                raise InvalidValue(f"keys of type {ty.show(type_)} cannot be written in a trace")
+
+    def place_of(self, type_: ty.Type, key: Value) -> int:
+        """The position of a key's value in a map."""
+        low = self.domains.bounds(type_)[0] if isinstance(type_, ty.Range) and self.domains else 0
+        place: int = key - low
+        return place
+
+    # --- parts --------------------------------------------------------------------------------------
+
+    def _position(self, order: ty.Order, raw: Json) -> int:
+        """An element of an order. If the elements are nodes, it can be written as text. Raises InvalidValue."""
+        raw = self.names.in_spec(order.name, raw)
+        number = as_integer(raw) if order.name in self.names.of_nodes and isinstance(raw, str) else None
+        return _integer(raw, order) if number is None else number
+
+    def _in_range(self, type_: ty.Range, value: int) -> int:
+        if self.domains is not None:
+            low, high = self.domains.bounds(type_)
+            if not low <= value <= high:
+                raise InvalidValue(f"{value} is outside {low}..{high}")
+        return value
+
+    def _enumerator(self, name: str, raw: Json) -> int:
+        known = self._enums[name]
+        if not isinstance(raw, str) or raw not in known:
+            hint = did_you_mean(str(raw), known) or f"the values are {', '.join(known)}"
+            raise InvalidValue(f"{_shown(raw)} is not a value of {name}", hint)
+        return known[raw]
+
+    def _record(self, type_: ty.Record, raw: Json) -> Value:
+        given = dict(_of(raw, dict, type_))
+        values = []
+        for name, field_type in self._fields[type_]:
+            if name not in given and not isinstance(field_type, ty.Option):
+                raise InvalidValue(f"the field `{name}` of {type_.name} is missing")
+            values.append(self.value(field_type, given.pop(name, None)))
+        if given:
+            name = next(iter(given))
+            raise InvalidValue(
+                f"{type_.name} has no field `{name}`", did_you_mean(name, (f for f, _ in self._fields[type_]))
+            )
+        return tuple(values)
+
+    def _quorum(self, name: str, raw: Json) -> Value:
+        members = frozenset(self.value(self._quorums[name], each) for each in _of(raw, list, ty.Quorum(name)))
+        if self.domains is None:
+            return 0
+        family = self.domains.families[name]
+        if members not in family:
+            raise InvalidValue(f"{_shown(raw)} is not an element of {name}", "list the members of one of the quorums")
+        return family.index(members)
+
+    def _sequence(self, type_: ty.Seq, items: list[Value]) -> Value:
+        if isinstance(type_.index, ty.Order):
+            self.names.see(type_.index.name, len(items))
+        return tuple(items)
+
+    def _map(self, key: ty.Type, item: ty.Type, raw: Mapping[str, Json]) -> Value:
+        given = [(self.key(key, name), self.value(item, value)) for name, value in raw.items()]
+        if self.domains is None:
+            return ()
+        size = self.domains.size(key)
+        values = [None] * size if len(given) >= size else [self.blank(item)] * size
+        for place, value in given:
+            values[self.place_of(key, place)] = value
+        return tuple(values)
+
+    def blank(self, type_: ty.Type) -> Value:
+        """The same as the function `blank`, with the domains of the trace."""
+        if type_ not in self._blank:
+            assert self.domains is not None
+            self._blank[type_] = blank(self.domains, type_)
+        return self._blank[type_]
+
+
+def blank(domains: Domains, type_: ty.Type) -> Value:
+    """The value of an omitted key: `none`, `false`, zero or an empty collection.
+
+    Raises InvalidValue if the type does not have this value.
+    """
+    match type_:
+        case ty.Bool():
+            return False
+        case ty.Int() | ty.Order():
+            return 0
+        case ty.Range():
+            low, high = domains.bounds(type_)
+            if not low <= 0 <= high:
+                raise InvalidValue(f"an omitted key has the value 0, which is outside {low}..{high}", "write all keys")
+            return 0
+        case ty.Option():
+            return None
+        case ty.Set():
+            return frozenset()
+        case ty.Seq():
+            return ()
+        case ty.Map(key, item):
+            return (blank(domains, item),) * domains.size(key)
+        case _:
+            raise InvalidValue(f"a key is omitted, but {ty.show(type_)} has no default value", "write all keys")
+
+
+def _of(raw: Json, kind: type, type_: ty.Type) -> Any:
+    if not isinstance(raw, kind):
+        raise InvalidValue(f"a value of type {ty.show(type_)} must be {_JSON[kind]}, got {_shown(raw)}")
+    return raw
+
+
+_JSON = {bool: "true or false", list: "an array", dict: "an object"}
+
+
+def _integer(raw: Json, type_: ty.Type) -> int:
+    if isinstance(raw, bool) or not isinstance(raw, int):
+        raise InvalidValue(f"a value of type {ty.show(type_)} must be an integer, got {_shown(raw)}")
+    return raw
+
+
+def _shown(raw: Json) -> str:
+    text = json.dumps(raw)
+    return f"`{text if len(text) <= 60 else text[:57] + '...'}`"
+
+
+def as_integer(text: Json) -> int | None:
+    """The integer that this is, or that this text contains; None for anything else, and for more than 20 digits."""
+    return int(text) if _INTEGER.fullmatch(str(text)) else None
+
+
+def sorts_in(type_: ty.Type) -> frozenset[str]:
+    """The sorts and orders whose elements occur in values of the type, except within records."""
+    match type_:
+        case ty.Sort(name) | ty.Order(name):
+            return frozenset({name})
+        case ty.Option(item) | ty.Set(item):
+            return sorts_in(item)
+        case ty.Map(key, item):
+            return sorts_in(key) | sorts_in(item)
+        case ty.Seq(index, item):
+            return sorts_in(index) | sorts_in(item)
+        case _:
+            return frozenset()
+
+
+def parts(place: str) -> Iterator[str]:
+    """The parts of a place: `log`, `[3]` and `.term` for `log[3].term`. Raises InvalidValue."""
+    found = re.findall(r"\[[^\[\]]*\]|\.?[^.\[\]]+", place)
+    if "".join(found) != place or not found or found[0].startswith(("[", ".")):
+        raise InvalidValue(f"`{place}` is not a valid field path", "write `field`, `field[key]` or `field.part`")
+    yield from found

@@ -1,0 +1,1 @@
+"""The reference semantics of finite instances. The entry point is `interpreter.Interpreter`."""

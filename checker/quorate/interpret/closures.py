@@ -1,0 +1,16 @@
+"""The Python closures that expressions compile to, and their arguments."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, TypeAlias
+
+from quorate.interpret.domains import Value
+
+StateValues: TypeAlias = Sequence[Value]
+"""The values of all state variables: a state, or the copy that a step is changing."""
+
+Env: TypeAlias = dict[int, Any]
+"""The values of bound names, by uid."""
+
+Eval: TypeAlias = Callable[[StateValues, Env], Any]

@@ -1,0 +1,428 @@
+"""The evaluation of expressions. Each one is compiled to a Python closure from a state and the bound names to a value.
+
+This is the reference semantics, so it is simple rather than fast: one match, `Evaluator._compile`, covers all forms of
+expressions. A closure raises `Fault` if an operation is undefined, and `CutOff` at a bound of the instance.
+"""
+
+from __future__ import annotations
+
+import math
+import operator
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import Any, Final, TypeAlias, assert_never
+
+from quorate.interpret import bags_and_queues, partial_operations
+from quorate.interpret.closures import Env, Eval, StateValues
+from quorate.interpret.domains import MOST_VALUES, Domains, Value, shown_size, too_many
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.source import Span, SpecError
+
+# Two keys of `Env` that are not uids: the state before the step, and the choices of `pick`s.
+OLD: Final = 1 << 62
+PICKS: Final = OLD + 1
+
+
+class Evaluator:
+    """Compiles the expressions of one spec for given domains. `reads` has a closure for each variable and constant."""
+
+    def __init__(self, domains: Domains, reads: Mapping[str, Eval]) -> None:
+        self.domains = domains
+        self.spec = domains.spec
+        self._analysis = Analysis(domains.spec)
+        self._reads = reads
+        self._declared = {d.name: d for d in self.spec.definitions}
+        self._definitions: dict[str, Eval] = {}
+
+    def compile(self, expr: ir.Expr) -> Eval:
+        """The closure for an expression. Raises SpecError if a domain is too large to iterate over."""
+        return self._compile(expr)
+
+    def _compile(self, expr: ir.Expr) -> Eval:
+        go = self._compile
+        match expr:
+            case ir.Const(value=value):
+                return lambda s, e: value
+            case ir.NoneValue():
+                return lambda s, e: None
+            case ir.Local(uid=uid):
+                return lambda s, e: e[uid]
+            case ir.Read(name=name):
+                return self._reads[name]
+            case ir.Old(operand=operand):
+                before = go(operand)
+                return lambda s, e: before(e[OLD], e)
+            case ir.Lift(operand=operand):
+                return go(operand)
+            case ir.Unwrap(operand=operand):
+                return partial_operations.unwrap(go(operand), expr)
+            case ir.FieldOf(operand=operand, field=name):
+                return _field(go(operand), self._field_index(operand.type, name))
+            case ir.Construct(fields=fields):
+                return _tuple([go(each) for each in fields])
+            case ir.WithField(operand=operand, field=name, value=value):
+                return _with_place(go(operand), self._field_index(operand.type, name), go(value))
+            case ir.At(operand=operand, key=key):
+                return partial_operations.at(go(operand), self._place(operand.type, expr), go(key))
+            case ir.WithAt(operand=operand, key=key, value=value):
+                return partial_operations.with_at(go(operand), self._place(operand.type, expr), go(key), go(value))
+            case ir.Call(name=name, arguments=arguments):
+                return self._call(name, [go(each) for each in arguments])
+            case ir.Not(operand=operand):
+                inner = go(operand)
+                return lambda s, e: not inner(s, e)
+            case ir.And(items=items):
+                return _all([go(each) for each in items])
+            case ir.Or(items=items):
+                return _any([go(each) for each in items])
+            case ir.Binary():
+                return self._binary(expr)
+            case ir.If(condition=condition, then=then, otherwise=otherwise):
+                test, yes, no = go(condition), go(then), go(otherwise)
+                return lambda s, e: yes(s, e) if test(s, e) else no(s, e)
+            case ir.Quantified():
+                return self._quantified(expr)
+            case ir.SetOf(binders=binders, where=where, item=item):
+                return self._set_of(binders, where, item)
+            case ir.MapOf():
+                return self._map(expr)
+            case ir.SetLiteral(items=items):
+                parts = [go(each) for each in items]
+                return lambda s, e: frozenset([part(s, e) for part in parts])
+            case ir.SeqLiteral(items=items):
+                return partial_operations.sequence([go(each) for each in items], self._longest(expr.type), expr)
+            case ir.Extreme():
+                return self._extreme(expr)
+            case ir.Next(operand=operand):
+                return partial_operations.following(go(operand), self.domains.size(operand.type), expr)
+            case ir.Previous(operand=operand):
+                return partial_operations.preceding(go(operand), expr)
+            case ir.Size(operand=operand):
+                whole = self.collection(operand)
+                return lambda s, e: len(whole(s, e))
+            case ir.SizeOf(of=of):
+                size = self.domains.size(of)
+                return lambda s, e: size
+            case ir.Length(operand=operand):
+                sequence = go(operand)
+                return lambda s, e: len(sequence(s, e))
+            case ir.Append(operand=operand, item=item):
+                return partial_operations.append(go(operand), go(item), self._longest(expr.type), expr)
+            case ir.Prefix(operand=operand, end=end):
+                return partial_operations.prefix(go(operand), go(end), expr)
+            case ir.SentMatch(messages=messages, fields=fields):
+                return _sent(go(messages), [None if f is None else go(f) for f in fields])
+            case ir.BagWith(bag=bag, message=message):
+                return bags_and_queues.bag_with(go(bag), go(message), self._bag_key(bag.type))
+            case ir.BagWithAll(bag=bag, messages=messages):
+                return bags_and_queues.bag_with_all(go(bag), go(messages), self._bag_key(bag.type))
+            case ir.BagWithout(bag=bag, message=message):
+                return bags_and_queues.bag_without(go(bag), go(message))
+            case ir.BagItems(bag=bag):
+                items_of = go(bag)
+                return lambda s, e: frozenset([message for message, _ in items_of(s, e)])
+            case ir.Heads(channels=channels, kind=kind, receiver=receiver):
+                return self._heads(channels, kind, receiver)
+            case ir.Enqueue(queue=queue, message=message):
+                return bags_and_queues.enqueue(go(queue), go(message), message.type)
+            case ir.Dequeue(queue=queue):
+                line = go(queue)
+                return lambda s, e: line(s, e)[1:]
+            case ir.QueueLength(operand=operand):
+                return bags_and_queues.length(go(operand), operand.type)
+            case ir.Empty():
+                return lambda s, e: ()
+            case _:
+                assert_never(expr)
+
+    # --- positions in records, maps and sequences ----------------------------------------------------
+
+    def _field_index(self, type_: ty.Type, name: str) -> int:
+        assert isinstance(type_, ty.Record | ty.Message)
+        return [field for field, _ in self.domains.fields(type_)].index(name)
+
+    def _place(self, type_: ty.Type, expr: ir.At | ir.WithAt) -> partial_operations.PositionOf | None:
+        """A function from a key to its position in the tuple of a map or sequence; None if the key is the position."""
+        match type_:
+            case ty.Map(ty.Sort() | ty.Order() | ty.Enum() | ty.Quorum() | ty.Bool(), _):
+                return None
+            case ty.Map(key, _):
+                return partial_operations.map_place(self.domains.position(key, expr.span), expr)
+            case _:
+                return partial_operations.sequence_place(expr)
+
+    def _longest(self, type_: ty.Type) -> tuple[int, ty.Type]:
+        assert isinstance(type_, ty.Seq)
+        return self.domains.longest(type_), type_.index
+
+    # --- definitions --------------------------------------------------------------------------------
+
+    def _call(self, name: str, arguments: list[Eval]) -> Eval:
+        uids = [parameter.uid for parameter in self._declared[name].parameters]
+        body = self._definitions.get(name)
+        if body is None:
+            body = self._definitions[name] = self._compile(self._declared[name].body)
+        value = body
+        if not uids:
+            return value
+        parameters = [*zip(uids, arguments, strict=True)]
+
+        def call(s: StateValues, e: Env) -> Any:
+            # Evaluate all arguments before binding any: one of them may call the same definition.
+            given = {}
+            for uid, argument in parameters:
+                given[uid] = argument(s, e)
+            e.update(given)
+            return value(s, e)
+
+        return call
+
+    # --- operators ----------------------------------------------------------------------------------
+
+    def _binary(self, expr: ir.Binary) -> Eval:
+        sets = expr.operator in ("subset", "union", "intersect", "minus")
+        left = self.collection(expr.left) if sets else self._compile(expr.left)
+        right = self.collection(expr.right) if sets or expr.operator == "in" else self._compile(expr.right)
+        match expr.operator:
+            case "=>":
+                return lambda s, e: not left(s, e) or right(s, e)
+            case "==" | "<=>":
+                return lambda s, e: left(s, e) == right(s, e)
+            case "!=":
+                return lambda s, e: left(s, e) != right(s, e)
+            case "<" | "<=" | ">" | ">=":
+                compare = (_OPTIONS if isinstance(expr.left.type, ty.Option) else _NUMBERS)[expr.operator]
+                return lambda s, e: compare(left(s, e), right(s, e))
+            case "in":
+                return lambda s, e: left(s, e) in right(s, e)
+            case "subset":
+                return lambda s, e: left(s, e) <= right(s, e)
+            case "+":
+                return lambda s, e: left(s, e) + right(s, e)
+            case "-" | "minus":
+                return lambda s, e: left(s, e) - right(s, e)
+            case "*":
+                return lambda s, e: left(s, e) * right(s, e)
+            case "union":
+                return lambda s, e: left(s, e) | right(s, e)
+            case "intersect":
+                return lambda s, e: left(s, e) & right(s, e)
+            case _:
+                assert_never(expr.operator)
+
+    def collection(self, expr: ir.Expr) -> Eval:
+        """The closure for an expression whose value is a set. A quorum becomes the set of its members."""
+        value = self._compile(expr)
+        if not isinstance(expr.type, ty.Quorum):
+            return value
+        families = self.domains.families[expr.type.name]
+        return lambda s, e: families[value(s, e)]
+
+    # --- binders ------------------------------------------------------------------------------------
+
+    def choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
+        """The values that a binder ranges over, in order."""
+        if binder.domain is None:
+            values = self.domains.values(binder.type, binder.span)
+            return lambda s, e: values
+        domain = self._compile(binder.domain)
+        if isinstance(binder.domain.type, ty.Quorum):
+            members = self.domains.members(binder.domain.type.name)
+            return lambda s, e: members[domain(s, e)]
+        assert isinstance(binder.domain.type, ty.Set)
+        ordered = self.domains.ordered(binder.domain.type.item)
+        return lambda s, e: ordered(domain(s, e))
+
+    def check_size(self, binders: Iterable[ir.Binder], span: Span) -> None:
+        """Raise SpecError (Q0508) if binders without domains have too many combinations of values."""
+        free = [binder for binder in binders if binder.domain is None]
+        size = math.prod(self.domains.size(binder.type) for binder in free)
+        if size > MOST_VALUES * 10:
+            names = ", ".join(f"`{binder.name}`" for binder in free)
+            raise SpecError([too_many(f"there are {shown_size(size)} choices for {names}", span)])
+
+    def _quantified(self, expr: ir.Quantified) -> Eval:
+        """A quantified formula. It is undefined if its body is undefined for any element, since there is no order."""
+        kind, binders = expr.kind, expr.binders
+        self.check_size(binders, expr.body.span if not binders else binders[0].span.to(binders[-1].span))
+        inner = self._compile(expr.body)
+        if expr.where is not None:
+            inner = _restricted(kind, self._compile(expr.where), inner)
+        decide = _first_choice if self._analysis.total(expr) else _every_choice
+        for binder in reversed(binders):
+            inner = decide(binder.uid, self.choices(binder), inner, kind == "forall")
+        return inner
+
+    def _set_of(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, item: ir.Expr) -> Eval:
+        self.check_size(binders, binders[0].span.to(binders[-1].span))
+        fill = _fill(None if where is None else self._compile(where), self._compile(item))
+        for binder in reversed(binders):
+            fill = _each(binder.uid, self.choices(binder), fill)
+        run = fill
+
+        def set_of(s: StateValues, e: Env) -> frozenset[Value]:
+            found: list[Value] = []
+            run(s, e, found)
+            return frozenset(found)
+
+        return set_of
+
+    def _map(self, expr: ir.MapOf) -> Eval:
+        keys = self.domains.values(expr.binder.type, expr.binder.span)
+        return _map_of(expr.binder.uid, keys, self._compile(expr.body))
+
+    def _extreme(self, expr: ir.Extreme) -> Eval:
+        where = None if expr.where is None else self._compile(expr.where)
+        key = self._compile(expr.key)
+        return partial_operations.extreme(expr, self.choices(expr.binder), where, key)
+
+    # --- networks -----------------------------------------------------------------------------------
+
+    def _bag_key(self, type_: ty.Type) -> Callable[[Value], Any]:
+        assert isinstance(type_, ty.Bag)
+        return self.domains.key(type_.item) or (lambda message: message)
+
+    def _heads(self, channels: ir.Expr, kind: str, receiver: ir.Expr) -> Eval:
+        assert isinstance(channels.type, ty.Map) and isinstance(channels.type.value, ty.Map)
+        position = self.domains.position(channels.type.value.key, channels.span)
+        return bags_and_queues.heads(self._compile(channels), kind, self._compile(receiver), position)
+
+
+# --- closures that do not depend on the spec ---------------------------------------------------------
+
+
+def _field(record: Eval, index: int) -> Eval:
+    return lambda s, e: record(s, e)[index]
+
+
+def _with_place(record: Eval, index: int, value: Eval) -> Eval:
+    def changed(s: StateValues, e: Env) -> tuple[Value, ...]:
+        old = record(s, e)
+        return (*old[:index], value(s, e), *old[index + 1 :])
+
+    return changed
+
+
+def _tuple(parts: list[Eval]) -> Eval:
+    return lambda s, e: tuple([part(s, e) for part in parts])
+
+
+def _map_of(uid: int, keys: Sequence[Value], body: Eval) -> Eval:
+    def map_of(s: StateValues, e: Env) -> tuple[Value, ...]:
+        values = []
+        for key in keys:
+            e[uid] = key
+            values.append(body(s, e))
+        return tuple(values)
+
+    return map_of
+
+
+def _all(items: list[Eval]) -> Eval:
+    def conjunction(s: StateValues, e: Env) -> bool:
+        for item in items:  # noqa: SIM110 (half the time of `all`, in the innermost loop of everything)
+            if not item(s, e):
+                return False
+        return True
+
+    return conjunction
+
+
+def _any(items: list[Eval]) -> Eval:
+    def disjunction(s: StateValues, e: Env) -> bool:
+        for item in items:  # noqa: SIM110
+            if item(s, e):
+                return True
+        return False
+
+    return disjunction
+
+
+def _option_less(low: Value, high: Value) -> bool:
+    return high is not None and (low is None or low < high)
+
+
+_NUMBERS = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
+_OPTIONS: dict[str, Callable[[Value, Value], bool]] = {
+    "<": _option_less,
+    "<=": lambda a, b: not _option_less(b, a),
+    ">": lambda a, b: _option_less(b, a),
+    ">=": lambda a, b: not _option_less(a, b),
+}
+"""The comparisons of numbers and elements of orders, and those of options, where `none` is the least value."""
+
+
+def _restricted(kind: str, where: Eval, body: Eval) -> Eval:
+    if kind == "forall":
+        return lambda s, e: not where(s, e) or body(s, e)
+    return lambda s, e: where(s, e) and body(s, e)
+
+
+def _first_choice(uid: int, choices: Eval, body: Eval, usual: bool) -> Eval:
+    """A quantifier over one name: `usual` if the body has this value for all choices, else the opposite.
+
+    Stops at the first choice that decides.
+    """
+
+    def decided(s: StateValues, e: Env) -> bool:
+        for value in choices(s, e):
+            e[uid] = value
+            if body(s, e) != usual:
+                return not usual
+        return usual
+
+    return decided
+
+
+def _every_choice(uid: int, choices: Eval, body: Eval, usual: bool) -> Eval:
+    """Like `_first_choice`, for a body that may be undefined. Evaluates it for all choices."""
+
+    def decided(s: StateValues, e: Env) -> bool:
+        answer = usual
+        for value in choices(s, e):
+            e[uid] = value
+            if body(s, e) != usual:
+                answer = not usual
+        return answer
+
+    return decided
+
+
+_Fill: TypeAlias = Callable[[StateValues, Env, list[Value]], None]
+
+
+def _fill(where: Eval | None, item: Eval) -> _Fill:
+    def fill(s: StateValues, e: Env, found: list[Value]) -> None:
+        if where is None or where(s, e):
+            found.append(item(s, e))
+
+    return fill
+
+
+def _each(uid: int, choices: Eval, inner: _Fill) -> _Fill:
+    def each(s: StateValues, e: Env, found: list[Value]) -> None:
+        for value in choices(s, e):
+            e[uid] = value
+            inner(s, e, found)
+
+    return each
+
+
+def _sent(messages: Eval, fields: list[Eval | None]) -> Eval:
+    """Whether a message with these fields was sent. None matches any value (`_`)."""
+    given = [(i, field) for i, field in enumerate(fields) if field is not None]
+    if len(given) == len(fields):
+        return lambda s, e: tuple([field(s, e) for _, field in given]) in messages(s, e)
+
+    def matches(s: StateValues, e: Env) -> bool:
+        wanted = [(i, field(s, e)) for i, field in given]
+        for message in messages(s, e):
+            for i, value in wanted:
+                if message[i] != value:
+                    break
+            else:
+                return True
+        return False
+
+    return matches

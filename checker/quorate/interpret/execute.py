@@ -1,0 +1,254 @@
+"""The execution of statements: the body of an action runs from top to bottom on a copy of the state, as one step.
+
+`Executor` compiles statements to Python closures; the interpreter runs them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from typing import TypeAlias, assert_never
+
+from quorate.interpret.closures import Env, Eval, StateValues
+from quorate.interpret.domains import Value
+from quorate.interpret.evaluate import PICKS, Evaluator
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.language import ir
+from quorate.support.frozen import frozen
+
+# The state while a body runs: a copy that the statements change in place.
+WorkingState: TypeAlias = list[Value]
+
+# One outcome of a body: the new state and the bound names, or the exception that stopped the step.
+BodyEnd: TypeAlias = tuple[WorkingState, Env] | CutOff | Fault
+
+
+@frozen
+class Straight:
+    """A statement with one outcome. `run` returns False if the step is disabled; it may raise CutOff or Fault."""
+
+    run: Callable[[WorkingState, Env], bool]
+
+
+@frozen
+class Branching:
+    """A statement that contains a `pick`, and so may have several outcomes. `run` yields exceptions as outcomes."""
+
+    run: Callable[[WorkingState, Env], Iterator[BodyEnd]]
+
+
+CompiledBody: TypeAlias = Straight | Branching
+
+
+class Executor:
+    """Compiles the statements of one spec."""
+
+    def __init__(self, evaluator: Evaluator, variables: Sequence[ir.VariableDecl]) -> None:
+        self._evaluator = evaluator
+        self._index = {variable.name: i for i, variable in enumerate(variables)}
+        self._types = {variable.name: variable.type for variable in variables}
+        self._procedures = {p.name: p for p in evaluator.spec.procedures}
+        self._bodies: dict[str, CompiledBody] = {}
+
+    def step(self, action: ir.ActionDecl) -> CompiledBody:
+        """The code of an action: its body, then its ghost updates."""
+        body = [self._statement(statement) for statement in action.body]
+        return _in_turn([*body, _uncut(self.block(action.history))] if action.history else body)
+
+    def block(self, statements: Sequence[ir.Statement]) -> CompiledBody:
+        """The code that runs the statements in order."""
+        return _in_turn([self._statement(statement) for statement in statements])
+
+    def _statement(self, statement: ir.Statement) -> CompiledBody:
+        compiled = self._evaluator.compile
+        match statement:
+            case ir.Require(condition=condition):
+                return Straight(compiled(condition))
+            case ir.Within(condition=condition, bound=bound):
+                return _within(compiled(condition), CutOff(bound, statement.span))
+            case ir.Let(binder=binder, value=value):
+                return _let(binder.uid, compiled(value))
+            case ir.Pick():
+                return self._pick(statement)
+            case ir.Assign():
+                return self._assign(statement)
+            case ir.Choice(branches=branches, otherwise=otherwise):
+                return _choice([(compiled(test), self.block(body)) for test, body in branches], self.block(otherwise))
+            case ir.Invoke(procedure=name, arguments=arguments):
+                return self._invoke(name, [compiled(argument) for argument in arguments])
+            case _:
+                assert_never(statement)
+
+    def _assign(self, statement: ir.Assign) -> CompiledBody:
+        index, value = self._index[statement.variable], self._evaluator.compile(statement.value)
+        outside = self._evaluator.domains.outside(self._types[statement.variable])
+
+        def assign(s: WorkingState, e: Env) -> bool:
+            s[index] = value(s, e)
+            return True
+
+        def assign_inside(s: WorkingState, e: Env) -> bool:
+            new = value(s, e)
+            if found := outside and outside(new):
+                raise range_fault(statement.variable, found, statement)
+            s[index] = new
+            return True
+
+        return Straight(assign_inside if outside else assign)
+
+    def _pick(self, statement: ir.Pick) -> CompiledBody:
+        binder = statement.binder
+        choices = self._evaluator.choices(binder)
+        where = None if statement.where is None else self._evaluator.compile(statement.where)
+
+        def pick(s: WorkingState, e: Env) -> Iterator[BodyEnd]:
+            try:
+                values = choices(s, e)
+            except (CutOff, Fault) as stop:
+                yield stop
+                return
+            for value in values:
+                # Each choice needs its own names: a procedure that is called later may bind the same names again.
+                mine = {**e, binder.uid: value, PICKS: (*e.get(PICKS, ()), (binder, value))}
+                try:
+                    if where is None or where(s, mine):
+                        yield list(s), mine
+                except (CutOff, Fault) as stop:
+                    yield stop
+
+        return Branching(pick)
+
+    def _invoke(self, name: str, arguments: list[Eval]) -> CompiledBody:
+        uids = [parameter.uid for parameter in self._procedures[name].parameters]
+        body = self._bodies.get(name)
+        if body is None:
+            body = self._bodies[name] = self.block(self._procedures[name].body)
+
+        def bind(s: WorkingState, e: Env) -> None:
+            given = [argument(s, e) for argument in arguments]
+            for uid, value in zip(uids, given, strict=True):
+                e[uid] = value
+
+        return preceded(bind, body)
+
+
+def _in_turn(codes: Sequence[CompiledBody]) -> CompiledBody:
+    straight = [code.run for code in codes if isinstance(code, Straight)]
+    if len(straight) < len(codes):
+        return Branching(lambda s, e: _walk(codes, 0, s, e))
+
+    def run(s: WorkingState, e: Env) -> bool:
+        for each in straight:  # noqa: SIM110
+            if not each(s, e):
+                return False
+        return True
+
+    return Straight(run)
+
+
+def _uncut(history: CompiledBody) -> CompiledBody:
+    """Ghost updates. They must not disable the step, so going past the end of an order is a fault in them."""
+    assert isinstance(history, Straight), "ghost updates have no `pick`"
+    straight = history.run
+
+    def run(s: WorkingState, e: Env) -> bool:
+        try:
+            return straight(s, e)
+        except CutOff as cut:
+            raise cut.fault from None
+
+    return Straight(run)
+
+
+def preceded(first: Callable[[WorkingState, Env], None], code: CompiledBody) -> CompiledBody:
+    """The code with a function that runs before it. The function may raise CutOff or Fault."""
+    if isinstance(code, Straight):
+        straight = code.run
+
+        def run(s: WorkingState, e: Env) -> bool:
+            first(s, e)
+            return straight(s, e)
+
+        return Straight(run)
+    branching = code.run
+
+    def branches(s: WorkingState, e: Env) -> Iterator[BodyEnd]:
+        try:
+            first(s, e)
+        except (CutOff, Fault) as stop:
+            yield stop
+            return
+        yield from branching(s, e)
+
+    return Branching(branches)
+
+
+def ends(code: CompiledBody, s: WorkingState, e: Env) -> Iterator[BodyEnd]:
+    """All outcomes of the code for this state and these bound names."""
+    return _walk([code], 0, s, e)
+
+
+def _walk(codes: Sequence[CompiledBody], i: int, s: WorkingState, e: Env) -> Iterator[BodyEnd]:
+    while i < len(codes):
+        code, i = codes[i], i + 1
+        if isinstance(code, Branching):
+            for end in code.run(s, e):
+                if isinstance(end, tuple):
+                    yield from _walk(codes, i, *end)
+                else:
+                    yield end
+            return
+        try:
+            if not code.run(s, e):
+                return
+        except (CutOff, Fault) as stop:
+            yield stop
+            return
+    yield s, e
+
+
+def _within(condition: Callable[[StateValues, Env], bool], cut: CutOff) -> CompiledBody:
+    def within(s: WorkingState, e: Env) -> bool:
+        if not condition(s, e):
+            raise CutOff(cut.bound, cut.span)
+        return True
+
+    return Straight(within)
+
+
+def _let(uid: int, value: Eval) -> CompiledBody:
+    def let(s: WorkingState, e: Env) -> bool:
+        e[uid] = value(s, e)
+        return True
+
+    return Straight(let)
+
+
+def _choice(branches: list[tuple[Eval, CompiledBody]], otherwise: CompiledBody) -> CompiledBody:
+    def chosen(s: WorkingState, e: Env) -> CompiledBody:
+        return next((body for test, body in branches if test(s, e)), otherwise)
+
+    if isinstance(otherwise, Straight) and all(isinstance(body, Straight) for _, body in branches):
+
+        def run(s: WorkingState, e: Env) -> bool:
+            body = chosen(s, e)
+            assert isinstance(body, Straight)
+            return body.run(s, e)
+
+        return Straight(run)
+
+    def branch(s: WorkingState, e: Env) -> Iterator[BodyEnd]:
+        try:
+            body = chosen(s, e)
+        except (CutOff, Fault) as stop:
+            yield stop
+            return
+        yield from ends(body, s, e)
+
+    return Branching(branch)
+
+
+def range_fault(name: str, found: tuple[int, int, int], at: ir.Assign | ir.VariableDecl | ir.ConstantDecl) -> Fault:
+    """The fault for a value that contains an integer outside its range."""
+    value, low, high = found
+    what = "range " + (f"{low}..{high}" if low <= high else f"{low}..{high}, which is empty")
+    return Fault("Q0609", f"`{name}` would get {value}, which is outside its {what}", at.span, "range")

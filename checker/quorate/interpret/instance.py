@@ -1,0 +1,503 @@
+"""Finite instances of a spec: sizes, quorum families, and all interpretations of the constants.
+
+A constant without a value in the instance is *open*: every value that satisfies the assumptions is explored.
+"""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Any, TypeAlias, assert_never
+
+from quorate.interpret.closures import Eval
+from quorate.interpret.display import element, to_value
+from quorate.interpret.domains import MOST_VALUES, Domains, Value, shown_size, too_many
+from quorate.interpret.evaluate import Evaluator
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.overrides import with_overrides
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import everything
+from quorate.source import Diagnostic, Span, SpecError, did_you_mean
+from quorate.support.frozen import frozen_by_identity
+from quorate.verdict import SetValue, show
+
+MOST_ELEMENTS = 10_000
+"""The maximum size of a sort or order."""
+
+MOST_QUORUMS = 100_000
+"""The maximum number of quorums in a family."""
+
+_MOST_WORLDS = 100_000
+
+
+@frozen_by_identity
+class World:
+    """One interpretation of all constants, with its domains. Worlds with equal domains share them."""
+
+    constants: Mapping[str, Value]
+    domains: Domains
+
+
+@frozen_by_identity
+class Instance:
+    """A spec in which everything is finite. `worlds` are the interpretations of the constants that satisfy `assume`, in
+    order; there is at least one. `open` names the constants to which the instance gives no value."""
+
+    spec: ir.Spec
+    decl: ir.InstanceDecl
+    worlds: tuple[World, ...]
+    open: frozenset[str]
+
+    @property
+    def sizes(self) -> tuple[tuple[str, str], ...]:
+        """Sizes, quorum families, constants and limits as text, in order of declaration."""
+        domains, decl = self.worlds[0].domains, self.decl
+        sized = sorted((*self.spec.sorts, *self.spec.orders), key=lambda d: (d.span.line, d.span.column))
+        found = [(d.name, str(domains.sizes[d.name])) for d in sized]
+        families = dict(decl.quorums)
+        for quorum in self.spec.quorums:
+            if not isinstance(families.get(quorum.name, ir.Majorities()), ir.Majorities):
+                found.append((quorum.name, _family_text(domains, quorum, families[quorum.name])))
+        given = dict(decl.constants)
+        for constant in self.spec.constants:
+            if constant.name not in self.open:
+                value = to_value(domains, constant.type, self.worlds[0].constants[constant.name])
+                found.append((constant.name, show(value)))
+            elif isinstance(of_size := given.get(constant.name), ir.OfSize):
+                assert isinstance(constant.type, ty.Set)
+                found.append((constant.name, f"{of_size.size.span.text} of {ty.show(constant.type.item)}"))
+        return (*found, *((name, str(most)) for name, most in decl.limits))
+
+    def constants(self, world: int) -> tuple[tuple[str, Value], ...]:
+        """The open constants and their values in a world."""
+        values = self.worlds[world].constants
+        return tuple((c.name, values[c.name]) for c in self.spec.constants if c.name in self.open)
+
+
+def find_instance(spec: ir.Spec, name: str) -> ir.InstanceDecl:
+    """The instance of this name. Raises SpecError (Q0501) if the spec has none."""
+    for decl in spec.instances:
+        if decl.name == name:
+            return decl
+    names = [decl.name for decl in spec.instances]
+    hint = did_you_mean(name, names) or (
+        f"its instances are {', '.join(names)}" if names else "it has no instances; give sizes with `--set Name=size`"
+    )
+    raise SpecError([Diagnostic("Q0501", f"`{spec.name}` has no instance `{name}`", hint=hint)])
+
+
+def selected_instances(spec: ir.Spec, names: Iterable[str], overrides: Mapping[str, str]) -> list[ir.InstanceDecl]:
+    """The instances of these names, or all, with values from outside the file. Raises SpecError.
+
+    For a spec without instances, it is an instance whose sizes come from outside the file.
+    """
+    chosen = [find_instance(spec, name) for name in dict.fromkeys(names)]
+    return [with_overrides(spec, d, overrides) for d in chosen or spec.instances or [default_instance(spec)]]
+
+
+def default_instance(spec: ir.Spec) -> ir.InstanceDecl:
+    """An empty instance for specs that declare none. Sizes come from overrides."""
+    return ir.InstanceDecl("default", spec.span, (), (), (), (), ())
+
+
+Computed: TypeAlias = Callable[[Domains], Value]
+"""Computes the value of a constant from the domains of the instance. The value must be of the constant's type."""
+
+Given: TypeAlias = ir.Expr | ir.Entries | ir.OfSize | Computed
+"""How the value of a constant is given."""
+
+
+def instantiate(
+    spec: ir.Spec,
+    decl: ir.InstanceDecl,
+    overrides: Mapping[str, str] | None = None,
+    computed: Mapping[str, Computed] | None = None,
+) -> Instance:
+    """Make the spec finite. Raises SpecError with all problems found in the instance.
+
+    `overrides` are values as text, by name, as given with `--set`; `computed` are constants given by a function.
+    """
+    decl = with_overrides(spec, decl, overrides or {})
+    sizes = _sizes(spec, decl)
+    given: dict[str, Given] = {**(computed or {}), **dict(decl.constants)}
+    worlds = _Worlds(spec, decl, sizes, given).all()
+    known = {name for name, value in given.items() if not isinstance(value, ir.OfSize)}
+    return Instance(spec, decl, worlds, frozenset(c.name for c in spec.constants if c.name not in known))
+
+
+# --- sizes ------------------------------------------------------------------------------------------
+
+
+def _sizes(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int]:
+    given = dict(decl.sizes)
+    problems = []
+    for each in (*spec.sorts, *spec.orders):
+        size = given.get(each.name)
+        if size is None or size < 1:
+            problems.append(
+                Diagnostic(
+                    "Q0505",
+                    f"the instance `{decl.name}` has no size for `{each.name}`",
+                    each.span,
+                    f"add `{each.name} = 3` to the instance, or give `--set {each.name}=3`",
+                )
+            )
+        elif size > MOST_ELEMENTS:
+            problems.append(too_many(f"`{each.name}` would have {size:,} elements", decl.span))
+    if problems:
+        raise SpecError(problems)
+    return given
+
+
+# --- quorums ----------------------------------------------------------------------------------------
+
+
+def _families(
+    spec: ir.Spec, decl: ir.InstanceDecl, sizes: Mapping[str, int], evaluator: Evaluator
+) -> dict[str, tuple[frozenset[int], ...]]:
+    choices = dict(decl.quorums)
+    families = {}
+    for quorum in spec.quorums:
+        assert isinstance(quorum.of, ty.Sort | ty.Order)
+        size = sizes[quorum.of.name]
+        families[quorum.name] = _family(quorum, choices.get(quorum.name, ir.Majorities()), size, decl, evaluator)
+    for quorum in spec.quorums:
+        for other in quorum.meets:
+            _check_meeting(spec, quorum, other, families, sizes, decl)
+    return families
+
+
+def _family(
+    quorum: ir.QuorumDecl,
+    choice: ir.Majorities | ir.OfSize | ir.Listed,
+    size: int,
+    decl: ir.InstanceDecl,
+    evaluator: Evaluator,
+) -> tuple[frozenset[int], ...]:
+    of = ty.show(quorum.of)
+    match choice:
+        case ir.Majorities():
+            return _all_of_size(quorum, size // 2 + 1, size, decl.span)
+        case ir.OfSize(size=expr):
+            return _all_of_size(quorum, _members(quorum.name, expr, of, 1, size, evaluator), size, expr.span)
+        case ir.Listed(members=listed):
+            for position in itertools.chain.from_iterable(listed):
+                if position >= size:
+                    message = f"`{quorum.name}` lists element {position} of `{of}`, which has elements 0 to {size - 1}"
+                    raise SpecError([Diagnostic("Q0511", message, decl.span, f"list elements 0 to {size - 1}")])
+            return tuple(dict.fromkeys(map(frozenset, listed)))
+        case _:
+            assert_never(choice)
+
+
+def _members(name: str, expr: ir.Expr, of: str, least: int, most: int, evaluator: Evaluator) -> int:
+    """The size of each set in a family that an instance gives as `2 of Node`."""
+    members: int = _constant(evaluator.compile(expr))
+    if not least <= members <= most:
+        message = f"`{name}` cannot consist of sets of {members} elements: `{of}` has {shown_size(most)}"
+        raise SpecError([Diagnostic("Q0511", message, expr.span, f"choose a number from {least} to {most}")])
+    return members
+
+
+def _all_of_size(quorum: ir.QuorumDecl, members: int, size: int, span: Span) -> tuple[frozenset[int], ...]:
+    count = math.comb(size, members)
+    if count > MOST_QUORUMS:
+        raise SpecError([too_many(f"`{quorum.name}` would have {shown_size(count)} quorums", span)])
+    return tuple(map(frozenset, itertools.combinations(range(size), members)))
+
+
+def _check_meeting(
+    spec: ir.Spec,
+    quorum: ir.QuorumDecl,
+    other: str,
+    families: Mapping[str, tuple[frozenset[int], ...]],
+    sizes: Mapping[str, int],
+    decl: ir.InstanceDecl,
+) -> None:
+    """Raise SpecError unless each member of one family shares an element with each member of the other."""
+    assert isinstance(quorum.of, ty.Sort | ty.Order)
+    ours, theirs = families[quorum.name], families[other]
+    if min(map(len, ours)) + min(map(len, theirs)) > sizes[quorum.of.name]:
+        return
+    apart = next(((p, q) for p in ours for q in theirs if not p & q), None)
+    if apart is None:
+        return
+    first, second = ("{" + ", ".join(element(spec, quorum.of, i) for i in sorted(member)) + "}" for member in apart)
+    which = f"two quorums of `{quorum.name}`" if other == quorum.name else f"a `{quorum.name}` and a `{other}`"
+    message = f"in `{decl.name}`, {which} do not intersect: {first} and {second}"
+    note = (f"`{quorum.name}` is declared here; proofs rely on a common element", quorum.span)
+    hint = "choose larger quorums, such as `majority`"
+    raise SpecError([Diagnostic("Q0510", message, decl.span, hint, (note,))])
+
+
+def _family_text(domains: Domains, quorum: ir.QuorumDecl, family: ir.Majorities | ir.OfSize | ir.Listed) -> str:
+    if isinstance(family, ir.OfSize):
+        return f"{len(domains.families[quorum.name][0])} of {ty.show(quorum.of)}"
+    shown = [to_value(domains, ty.Quorum(quorum.name), i) for i in range(len(domains.families[quorum.name]))]
+    return ", ".join(show(member) for member in shown if isinstance(member, SetValue))
+
+
+# --- constants --------------------------------------------------------------------------------------
+
+
+class _Worlds:
+    """Backtracking search for the interpretations of the constants that satisfy the assumptions."""
+
+    def __init__(
+        self, spec: ir.Spec, decl: ir.InstanceDecl, sizes: Mapping[str, int], given: Mapping[str, Given]
+    ) -> None:
+        self.spec, self.decl, self.sizes, self.given = spec, decl, sizes, given
+        self.definitions = {d.name: d for d in spec.definitions}
+        self.names = frozenset(c.name for c in spec.constants)
+        # The partial interpretation that the search is extending.
+        self.values: dict[str, Value] = {}
+        self.families: Mapping[str, tuple[frozenset[int], ...]] = {}
+        self.order = self._in_order()
+        # Constants that have the same value in every world.
+        self.fixed: frozenset[str] = frozenset()
+        # The other constants that occur in the bounds of ranges. Only their values can make the domains differ.
+        self.deciding: list[str] = []
+        self.shared: Evaluator | None = None
+        self.assumptions = [clause for p in spec.properties if p.kind == "assume" for clause in p.clauses]
+        self.compiled: dict[int, Eval] = {}
+        self.tried = 0
+
+    def all(self) -> tuple[World, ...]:
+        """Every world, in order. Raises SpecError if there is none."""
+        for constant in self.order:
+            value = self.given.get(constant.name)
+            if value is not None and not isinstance(value, ir.OfSize) and self._is_known([constant.type]):
+                self.values[constant.name] = self._given_value(constant, value)
+        self.fixed = frozenset(self.values)
+        if self.fixed < self.names:
+            self.deciding = sorted(
+                self._mentions(p for p in everything(self.spec) if isinstance(p, ty.Range)) - self.fixed
+            )
+        self.families = self._families()
+        self.shared = None if self.deciding else self._build(self.values)
+        found = list(self._extend(0, self._due()))
+        if not found:
+            span = self.assumptions[0].span if self.assumptions else self.decl.span
+            message = f"no interpretation of the constants in `{self.decl.name}` satisfies the assumptions"
+            raise SpecError([Diagnostic("Q0509", message, span, "change the sizes or values of the instance")])
+        return self._with_domains(found)
+
+    def _families(self) -> dict[str, tuple[frozenset[int], ...]]:
+        for name, family in (*self.decl.quorums, *self.decl.constants):
+            if isinstance(family, ir.OfSize) and not self._is_known([family.size]):
+                message = f"the size of `{name}` depends on a constant without a value"
+                raise SpecError([Diagnostic("Q0511", message, family.size.span, "give the constant a value")])
+        return _families(self.spec, self.decl, self.sizes, self._evaluator())
+
+    def _is_known(self, roots: Iterable[object]) -> bool:
+        """Whether parts of the spec depend only on sizes and on constants that already have a value."""
+        roots = list(roots)
+        quorums = any(isinstance(part, ty.Quorum) for root in roots for part in everything(root))
+        return not quorums and self._mentions(roots) <= self.values.keys()
+
+    def _in_order(self) -> list[ir.ConstantDecl]:
+        """The constants in topological order: each follows those that its type mentions."""
+        done: dict[str, ir.ConstantDecl] = {}
+        waiting = list(self.spec.constants)
+        while waiting:
+            ready = [c for c in waiting if self._mentions([c.type]) <= done.keys()]
+            assert ready, "the elaborator rejects cyclic constants"
+            done |= {c.name: c for c in ready}
+            waiting = [c for c in waiting if c.name not in done]
+        return list(done.values())
+
+    def _mentions(self, roots: Iterable[object]) -> frozenset[str]:
+        """The constants that parts of the spec depend on, directly or through types and definitions."""
+        found: set[str] = set()
+        called: set[str] = set()
+        todo = list(roots)
+        while todo:
+            for part in everything(todo.pop()):
+                if isinstance(part, ir.Read) and part.name in self.names:
+                    found.add(part.name)
+                elif isinstance(part, ir.Call) and part.name not in called:
+                    called.add(part.name)
+                    todo.append(self.definitions[part.name])
+                elif isinstance(part, ty.Record | ty.Message) and f"type {part.name}" not in called:
+                    called.add(f"type {part.name}")
+                    todo.extend(r.fields for r in self.spec.records if r.name == part.name)
+                    todo.extend(m.layout for m in self.spec.messages if m.name == part.name)
+        return frozenset(found)
+
+    # --- values -------------------------------------------------------------------------------------
+
+    def _given_value(self, constant: ir.ConstantDecl, given: ir.Expr | ir.Entries | Computed) -> Value:
+        if not isinstance(given, ir.Node | ir.Entries):
+            return given(self._evaluator().domains)
+        try:
+            value = self._evaluated(constant.type, given)
+            self._must_fit(constant.type, value)
+        except ValueError as problem:
+            message = f"`{constant.name}` cannot be `{given.span.text}`: {problem}"
+            note = (f"`{constant.name}` is declared here", constant.span)
+            hint = "choose a value of its type"
+            raise SpecError([Diagnostic("Q0507", message, given.span, hint, (note,))]) from None
+        return value
+
+    def _evaluated(self, type_: ty.Type, given: ir.Expr | ir.Entries) -> Value:
+        """The value that an instance gives. Raises ValueError if a map does not have each key exactly once."""
+        if not isinstance(given, ir.Entries):
+            return _constant(self._evaluator().compile(given))
+        assert isinstance(type_, ty.Map)
+        found: dict[Value, Value] = {}
+        domains = self._evaluator().domains
+        for written, item in given.items:
+            key = self._evaluated(type_.key, written)
+            self._must_fit(type_.key, key)
+            if key in found:
+                raise ValueError(f"it has two values for `{written.span.text}`")
+            found[key] = self._evaluated(type_.value, item)
+        keys = domains.values(type_.key, given.span)
+        if missing := [key for key in keys if key not in found]:
+            raise ValueError(f"it has no value for `{show(to_value(domains, type_.key, missing[0]))}`")
+        return tuple(found[key] for key in keys)
+
+    def _must_fit(self, type_: ty.Type, value: Value) -> None:
+        """Raise ValueError if a part of the value is not of its type, such as an element that a sort does not have."""
+        domains = self._evaluator().domains
+        match type_:
+            case ty.Sort(name) | ty.Order(name) if not 0 <= value < self.sizes[name]:
+                shown = element(self.spec, type_, value)
+                raise ValueError(f"`{shown}` is not among the {self.sizes[name]} elements of `{name}`")
+            case ty.Range():
+                low, high = domains.bounds(type_)
+                if not low <= value <= high:
+                    raise ValueError(f"{value} is outside {low}..{high}")
+            case ty.Option(item) if value is not None:
+                self._must_fit(item, value)
+            case ty.Record():
+                for (_, item), part in zip(domains.fields(type_), value, strict=True):
+                    self._must_fit(item, part)
+            case ty.Set(item):
+                for part in sorted(value, key=domains.key(item)):
+                    self._must_fit(item, part)
+            case ty.Seq(_, item) | ty.Map(_, item):
+                for part in value:
+                    self._must_fit(item, part)
+            case _:
+                pass
+
+    def _extend(self, i: int, due: Sequence[Sequence[ir.Expr]]) -> Iterator[dict[str, Value]]:
+        """All interpretations that extend the values of the first `i` constants.
+
+        `due[i]` are the assumptions that can be evaluated as soon as these constants have values.
+        """
+        if not all(self._true(clause) for clause in due[i]):
+            return
+        if i == len(self.order):
+            yield dict(self.values)
+            return
+        constant = self.order[i]
+        given = self.given.get(constant.name)
+        if given is not None and not isinstance(given, ir.OfSize):
+            if constant.name not in self.fixed:
+                self.values[constant.name] = self._given_value(constant, given)
+            yield from self._extend(i + 1, due)
+            return
+        for value in self._choices(constant):
+            self.tried += 1
+            if self.tried > MOST_VALUES:
+                raise SpecError(
+                    [too_many("the constants without a value have too many interpretations", constant.span)]
+                )
+            self.values[constant.name] = value
+            yield from self._extend(i + 1, due)
+        self.values.pop(constant.name, None)
+
+    def _choices(self, constant: ir.ConstantDecl) -> Sequence[Value]:
+        if _has_integers(constant.type):
+            name = self.decl.name
+            message = f"`{constant.name}` has no value in `{name}`, and its type is infinite"
+            hint = f"add `{constant.name} = …` to `{name}`, or give `--set {constant.name}=…`"
+            raise SpecError([Diagnostic("Q0506", message, constant.span, hint)])
+        evaluator = self._evaluator()
+        given = self.given.get(constant.name)
+        if not isinstance(given, ir.OfSize):
+            return evaluator.domains.values(constant.type, constant.span)
+        assert isinstance(constant.type, ty.Set)
+        item, span = constant.type.item, given.size.span
+        size = evaluator.domains.size(item)
+        members = _members(constant.name, given.size, ty.show(item), 0, size, evaluator)
+        if (count := math.comb(size, members)) > MOST_VALUES:
+            raise SpecError([too_many(f"`{constant.name}` has {shown_size(count)} values", span)])
+        return tuple(map(frozenset, itertools.combinations(evaluator.domains.values(item, span), members)))
+
+    def _due(self) -> list[list[ir.Expr]]:
+        """The assumptions, grouped by the number of constants that must have a value before they can be evaluated."""
+        due: list[list[ir.Expr]] = [[] for _ in range(len(self.order) + 1)]
+        place = {constant.name: i + 1 for i, constant in enumerate(self.order)}
+        for clause in self.assumptions:
+            due[max((place[name] for name in self._mentions([clause])), default=0)].append(clause)
+        return due
+
+    def _true(self, clause: ir.Expr) -> bool:
+        value = self.compiled.get(id(clause))
+        if value is None:
+            value = self._evaluator().compile(clause)
+            if self.shared is not None:
+                self.compiled[id(clause)] = value
+        return bool(_constant(value))
+
+    # --- domains ------------------------------------------------------------------------------------
+
+    def _evaluator(self) -> Evaluator:
+        """An evaluator for the current partial interpretation."""
+        return self.shared or self._build(self.values)
+
+    def _build(self, values: Mapping[str, Value]) -> Evaluator:
+        known: dict[ty.Range, tuple[int, int]] = {}
+
+        def bounds(range_: ty.Range) -> tuple[int, int]:
+            if range_ not in known:
+                low, high = evaluator.compile(range_.low), evaluator.compile(range_.high)
+                known[range_] = (_constant(low), _constant(high))
+            return known[range_]
+
+        def read(name: str) -> Eval:
+            return lambda s, e: values[name]
+
+        evaluator = Evaluator(
+            Domains(self.spec, self.sizes, self.families, bounds), {name: read(name) for name in self.names}
+        )
+        return evaluator
+
+    def _with_domains(self, found: list[dict[str, Value]]) -> tuple[World, ...]:
+        """The worlds of these interpretations. Those that agree on the bounds of ranges share their domains."""
+        if len(found) > _MOST_WORLDS:
+            raise SpecError([too_many(f"the constants have {len(found):,} interpretations", self.decl.span)])
+        shared: dict[tuple[Value, ...], Domains] = {}
+        worlds = []
+        for values in found:
+            shape = tuple(values[name] for name in self.deciding)
+            if shape not in shared:
+                shared[shape] = self._build(values).domains
+            worlds.append(World(values, shared[shape]))
+        return tuple(worlds)
+
+
+def _constant(value: Eval) -> Any:
+    """The value of a constant expression. Raises SpecError if it is undefined."""
+    try:
+        return value((), {})
+    except Fault as fault:
+        raise SpecError([fault.diagnostic]) from None
+    except CutOff as cut:
+        raise SpecError([cut.fault.diagnostic]) from None
+
+
+def _has_integers(type_: ty.Type) -> bool:
+    """Whether the type contains unbounded integers, and so has infinitely many values."""
+    match type_:
+        case ty.Int():
+            return True
+        case ty.Option(item) | ty.Set(item) | ty.Seq(_, item) | ty.Map(_, item):
+            return _has_integers(item)
+        case _:
+            return False

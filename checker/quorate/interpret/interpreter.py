@@ -1,0 +1,344 @@
+"""The interpreter: initial states, steps and properties of a finite instance, computed on plain Python values.
+
+It defines the meaning of a spec; all other engines are compared with it. It does not search.
+"""
+
+from __future__ import annotations
+
+import itertools
+import operator
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any, TypeAlias
+
+from quorate.interpret.closures import Env, Eval
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.evaluate import OLD, PICKS, Evaluator
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.execute import CompiledBody, Executor, Straight, ends, range_fault
+from quorate.interpret.expansion import Expansion
+from quorate.interpret.instance import Instance
+from quorate.language import ir
+from quorate.language.analysis import Analysis
+from quorate.source import SpecError
+from quorate.support.frozen import frozen
+
+# The values of `spec.variables`, in order, then the number of the world, which is an interpretation of the constants.
+State: TypeAlias = tuple[Value, ...]
+
+
+@frozen
+class Taken:
+    """A step: the number of its action, its choices (parameters, then `pick`s in order), and the new state."""
+
+    action: int
+    choices: tuple[tuple[ir.Binder, Value], ...]
+    state: State
+
+
+@frozen
+class CutStep:
+    """A step that a bound of the instance disables: the number of its action, and the parameters chosen so far."""
+
+    action: int
+    choices: tuple[tuple[ir.Binder, Value], ...]
+    bound: str
+
+
+@frozen
+class FailedStep:
+    """An undefined step: the number of its action, the parameters chosen so far, and the fault."""
+
+    action: int
+    choices: tuple[tuple[ir.Binder, Value], ...]
+    fault: Fault
+
+
+# The outcome of a step: the new state, or the exception that stopped it.
+_Out: TypeAlias = list[Value] | CutOff | Fault
+
+# Receives each outcome of an action: the number of the action, the outcome, and the bound names.
+_Emit: TypeAlias = Callable[[int, _Out, Env], None]
+
+# The most results that are cached for one clause.
+_CACHED = 1 << 14
+
+# Runs an action from a state for each choice of its parameters.
+_Enter: TypeAlias = Callable[[State, Env, _Emit], None]
+
+
+class Interpreter:
+    """An instance as a model for `search`. `spec` is the result of `specialise.for_instance`."""
+
+    def __init__(self, instance: Instance) -> None:
+        self.instance = instance
+        self.spec = instance.spec
+        self._world = len(self.spec.variables)
+        self._analysis = Analysis(self.spec)
+        machines: dict[int, Machine] = {}
+        for world in instance.worlds:
+            if id(world.domains) not in machines:
+                machines[id(world.domains)] = self._compiled(world.domains)
+        self._machines = [machines[id(world.domains)] for world in instance.worlds]
+
+    def _compiled(self, domains: Domains) -> Machine:
+        """The spec compiled for these domains."""
+        evaluator = Evaluator(domains, reads(self.instance))
+        return Machine(self.spec, evaluator, Executor(evaluator, self.spec.variables))
+
+    # --- the model ----------------------------------------------------------------------------------
+
+    def initial(self) -> Iterator[State]:
+        """All initial states, one world after the other. Raises SpecError if an initial value is undefined."""
+        for world, machine in enumerate(self._machines):
+            yield from machine.initial(world)
+
+    def expand(self, state: State) -> Expansion:
+        """All steps from a state, ordered by action and then by choices."""
+        return self.machine(state).expand(state)
+
+    def may_stop(self, state: State) -> bool:
+        """Whether a `terminal` property holds, so that a state without steps is not a deadlock. Raises Fault."""
+        terminal = [p for p in self.spec.properties if p.kind == "terminal"]
+        return any(self.holds(p.clauses, state) for p in terminal)
+
+    # --- queries ------------------------------------------------------------------------------------
+
+    def steps(self, state: State) -> Iterator[Taken | CutStep | FailedStep]:
+        """Like `expand`, with the choices of each step, and with the steps that were stopped."""
+        return self.machine(state).labelled(state)
+
+    def evaluate(self, expr: ir.Expr, state: State, names: Env | None = None, old: State | None = None) -> Any:
+        """The value of an expression in a state, for these bound names. Raises Fault."""
+        return self.machine(state).clause(expr)(state, {**(names or {}), OLD: old})
+
+    def choices(self, binder: ir.Binder, state: State, names: Env, old: State | None = None) -> Sequence[Value]:
+        """The values that a binder ranges over in a state. Raises Fault."""
+        values: Sequence[Value] = self.machine(state).choices(binder)(state, {**names, OLD: old})
+        return values
+
+    def holds(self, clauses: Sequence[ir.Expr], state: State, old: State | None = None) -> bool:
+        """Whether all clauses are true in a state, or for the step from `old` to it. Raises Fault."""
+        machine, env = self.machine(state), {OLD: old}
+        return all(machine.clause(clause)(state, env) for clause in clauses)
+
+    def predicate(self, clauses: Sequence[ir.Expr], names: Env | None = None) -> Callable[[State], bool]:
+        """The conjunction of the clauses for these bound names, as a function of the state: `holds` with a cache."""
+        conjunction = self._conjunction(clauses, names or {})
+        return lambda state: conjunction(None, state)
+
+    def step_predicate(self, clauses: Sequence[ir.Expr]) -> Callable[[State, State], bool]:
+        """The conjunction of the clauses of a `step` property, as a function of the states before and after."""
+        return self._conjunction(clauses, {})
+
+    def _conjunction(self, clauses: Sequence[ir.Expr], names: Env) -> Callable[[State | None, State], bool]:
+        reads = [self._read(clause) for clause in clauses]
+        of_machine = {
+            id(m): [cached(m.clause(clause), read, names) for clause, read in zip(clauses, reads, strict=True)]
+            for m in self._machines
+        }
+        of_world = [of_machine[id(m)] for m in self._machines]
+
+        def all_hold(before: State | None, after: State) -> bool:
+            for clause in of_world[after[-1]]:  # noqa: SIM110 (half the time of `all`)
+                if not clause(before, after):
+                    return False
+            return True
+
+        return all_hold
+
+    def _read(self, clause: ir.Expr) -> Callable[[State], Any]:
+        """A function that extracts the part of a state that the clause depends on."""
+        names = self._analysis.reads(clause)
+        places = [i for i, variable in enumerate(self.spec.variables) if variable.name in names]
+        return operator.itemgetter(*places, self._world)
+
+    def is_initial(self, state: State) -> bool:
+        """Whether the state is an initial state."""
+        return self.machine(state).is_initial(state)
+
+    def world(self, state: State) -> int:
+        """The number of the world that the state belongs to."""
+        world: int = state[self._world]
+        return world
+
+    def domains(self, state: State) -> Domains:
+        """The domains of the state's world."""
+        return self.machine(state).domains
+
+    def machine(self, state: State) -> Machine:
+        """The spec compiled for the state's world."""
+        return self._machines[state[self._world]]
+
+
+class Machine:
+    """The spec compiled for worlds that share their domains."""
+
+    def __init__(self, spec: ir.Spec, evaluator: Evaluator, executor: Executor) -> None:
+        self.spec, self.domains, self.evaluator = spec, evaluator.domains, evaluator
+        self.bodies = [executor.step(decl) for decl in self.spec.actions]
+        self._actions = [self._enter(decl, self.bodies[i], i) for i, decl in enumerate(self.spec.actions)]
+        self._clauses: dict[int, tuple[ir.Expr, Eval]] = {}
+        self._choices: dict[int, tuple[ir.Binder, Eval]] = {}
+
+    def clause(self, expr: ir.Expr) -> Eval:
+        """The closure for a clause of a property, compiled on first use."""
+        known = self._clauses.get(id(expr))
+        if known is None:
+            known = self._clauses[id(expr)] = (expr, defined(self.evaluator.compile(expr)))
+        return known[1]
+
+    def choices(self, binder: ir.Binder) -> Eval:
+        """The closure for the values that a binder ranges over, compiled on first use."""
+        known = self._choices.get(id(binder))
+        if known is None:
+            known = self._choices[id(binder)] = (binder, defined(self.evaluator.choices(binder)))
+        return known[1]
+
+    def is_initial(self, state: State) -> bool:
+        empty = (*[None] * len(self.spec.variables), state[-1])
+        return all(state[i] in self._initial_values(v, empty) for i, v in enumerate(self.spec.variables))
+
+    def initial(self, world: int) -> Iterator[State]:
+        empty = (*[None] * len(self.spec.variables), world)
+        pools = [self._initial_values(variable, empty) for variable in self.spec.variables]
+        for values in itertools.product(*pools):
+            yield (*values, world)
+
+    def _initial_values(self, variable: ir.VariableDecl, empty: State) -> Sequence[Value]:
+        if variable.initial is None:
+            return self.domains.values(variable.type, variable.span)
+        try:
+            value = defined(self.evaluator.compile(variable.initial))(empty, {})
+            outside = self.domains.outside(variable.type)
+            if found := outside and outside(value):
+                raise range_fault(variable.name, found, variable)
+        except Fault as fault:
+            raise SpecError([fault.diagnostic]) from None
+        return (value,)
+
+    # --- steps --------------------------------------------------------------------------------------
+
+    def expand(self, state: State) -> Expansion:
+        steps: list[tuple[int, State]] = []
+        stops: list[CutOff | Fault] = []
+
+        def emit(action: int, out: _Out, env: Env) -> None:
+            if isinstance(out, list):
+                steps.append((action, tuple(out)))
+            else:
+                stops.append(out)
+
+        for enter in self._actions:
+            enter(state, {OLD: state}, emit)
+        if not stops:
+            return Expansion(steps)
+        cut = frozenset(stop.bound for stop in stops if isinstance(stop, CutOff))
+        return Expansion(steps, cut, any(isinstance(stop, Fault) for stop in stops))
+
+    def labelled(self, state: State) -> Iterator[Taken | CutStep | FailedStep]:
+        found: list[Taken | CutStep | FailedStep] = []
+
+        def emit(action: int, out: _Out, env: Env) -> None:
+            bound = [binder for binder in self.spec.actions[action].parameters if binder.uid in env]
+            choices = tuple((binder, env[binder.uid]) for binder in bound)
+            match out:
+                case list():
+                    found.append(Taken(action, choices + env.get(PICKS, ()), tuple(out)))
+                case CutOff():
+                    found.append(CutStep(action, choices, out.bound))
+                case Fault():
+                    found.append(FailedStep(action, choices, out))
+
+        for enter in self._actions:
+            enter(state, {OLD: state}, emit)
+        return iter(found)
+
+    def _enter(self, decl: ir.ActionDecl, body: CompiledBody, number: int) -> _Enter:
+        self.evaluator.check_size(decl.parameters, decl.span)
+        enter = _run(body, number)
+        for binder in reversed(decl.parameters):
+            enter = _for_each(binder.uid, self.evaluator.choices(binder), enter, number)
+        return enter
+
+
+def _for_each(uid: int, choices: Eval, inner: _Enter, number: int) -> _Enter:
+    def enter(state: State, env: Env, emit: _Emit) -> None:
+        try:
+            values = choices(state, env)
+        except (CutOff, Fault) as stop:
+            emit(number, stop, env)
+            return
+        for value in values:
+            env[uid] = value
+            inner(state, env, emit)
+        env.pop(uid, None)
+
+    return enter
+
+
+def _run(body: CompiledBody, number: int) -> _Enter:
+    """Run the body for one choice of the parameters and emit its outcomes."""
+    if isinstance(body, Straight):
+        straight = body.run
+
+        def once(state: State, env: Env, emit: _Emit) -> None:
+            work = list(state)
+            try:
+                if straight(work, env):
+                    emit(number, work, env)
+            except (CutOff, Fault) as stop:
+                emit(number, stop, env)
+
+        return once
+
+    def each(state: State, env: Env, emit: _Emit) -> None:
+        for end in ends(body, list(state), env):
+            if isinstance(end, tuple):
+                emit(number, *end)
+            else:
+                emit(number, end, env)
+
+    return each
+
+
+def defined(expr: Eval) -> Eval:
+    """The closure for an expression outside of steps, where going past the end of an order is a fault."""
+
+    def value(state: Any, env: Env) -> Any:
+        try:
+            return expr(state, env)
+        except CutOff as cut:
+            raise cut.fault from None
+
+    return value
+
+
+def cached(clause: Eval, read: Callable[[State], Any], names: Env) -> Callable[[State | None, State], bool]:
+    """The value of a clause in a state, or for a step, with a bounded cache.
+
+    `read` extracts the variables that the clause depends on. They are the key of the cache, since most steps change few
+    of them.
+    """
+    known: dict[Any, bool] = {}
+
+    def value(before: State | None, after: State) -> bool:
+        what = read(after) if before is None else (read(before), read(after))
+        answer = known.get(what)
+        if answer is None:
+            if len(known) >= _CACHED:
+                known.clear()
+            answer = known[what] = clause(after, {**names, OLD: before})
+        return answer
+
+    return value
+
+
+def reads(instance: Instance) -> Mapping[str, Eval]:
+    """The closures that read each variable and constant from a state."""
+    world, worlds = len(instance.spec.variables), [w.constants for w in instance.worlds]
+    found: dict[str, Eval] = {}
+    for i, variable in enumerate(instance.spec.variables):
+        found[variable.name] = lambda s, e, i=i: s[i]  # type: ignore[misc]
+    for constant in instance.spec.constants:
+        found[constant.name] = lambda s, e, name=constant.name: worlds[s[world]][name]  # type: ignore[misc]
+    return found

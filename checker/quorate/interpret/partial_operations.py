@@ -1,0 +1,175 @@
+"""Partial operations: their values, and the faults (Q0601 to Q0609) that they raise where they are undefined."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from typing import TypeAlias
+
+from quorate.interpret.closures import Env, Eval, StateValues
+from quorate.interpret.domains import Value
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.language import ir
+from quorate.language import types as ty
+
+# A function from the tuple of a map or sequence, and a key, to the position of the key in the tuple.
+PositionOf: TypeAlias = Callable[[tuple[Value, ...], Value], int]
+
+
+def unwrap(option: Eval, expr: ir.Unwrap) -> Eval:
+    """The value in an option."""
+
+    def the(s: StateValues, e: Env) -> Value:
+        value = option(s, e)
+        if value is None:
+            raise Fault("Q0601", f"`{expr.operand.span.text}` is none, so it has no value", expr.span)
+        return value
+
+    return the
+
+
+# --- maps and sequences -----------------------------------------------------------------------------
+
+
+def map_place(position: Callable[[Value], int | None], expr: ir.At | ir.WithAt) -> PositionOf:
+    def place(whole: tuple[Value, ...], key: Value) -> int:
+        at = position(key)
+        if at is None:
+            assert isinstance(expr.operand.type, ty.Map)
+            keys = ty.show(expr.operand.type.key)
+            raise Fault("Q0602", f"`{expr.key.span.text}` is {key}, which is not a key: the keys are {keys}", expr.span)
+        return at
+
+    return place
+
+
+def sequence_place(expr: ir.At | ir.WithAt) -> PositionOf:
+    def place(whole: tuple[Value, ...], position: Value) -> int:
+        if not 1 <= position <= len(whole):
+            what = f"`{expr.operand.span.text}` has no position {position}: its length is {len(whole)}"
+            raise Fault("Q0602", what, expr.span)
+        at: int = position - 1
+        return at
+
+    return place
+
+
+def at(whole: Eval, place: PositionOf | None, key: Eval) -> Eval:
+    """The value of a map at a key, or of a sequence at a position. Without `place` the key is the tuple index."""
+    if place is None:
+        return lambda s, e: whole(s, e)[key(s, e)]
+
+    def item(s: StateValues, e: Env) -> Value:
+        items = whole(s, e)
+        return items[place(items, key(s, e))]
+
+    return item
+
+
+def with_at(whole: Eval, place: PositionOf | None, key: Eval, value: Eval) -> Eval:
+    """The map or sequence with one value replaced."""
+
+    def changed(s: StateValues, e: Env) -> tuple[Value, ...]:
+        items, i = whole(s, e), key(s, e)
+        if place is not None:
+            i = place(items, i)
+        return (*items[:i], value(s, e), *items[i + 1 :])
+
+    return changed
+
+
+def _too_long(longest: int, index: ty.Type, expr: ir.Append | ir.SeqLiteral) -> Fault | CutOff:
+    if isinstance(index, ty.Order):
+        return CutOff(f"end of {index.name}", expr.span)
+    message = f"`{expr.span.text}` is longer than {longest}, the greatest length that {ty.show(expr.type)} allows"
+    return Fault("Q0608", message, expr.span, "range")
+
+
+def sequence(items: list[Eval], longest: tuple[int, ty.Type], expr: ir.SeqLiteral) -> Eval:
+    """The sequence of these items."""
+
+    def literal(s: StateValues, e: Env) -> tuple[Value, ...]:
+        values = tuple([item(s, e) for item in items])
+        if len(values) > longest[0]:
+            raise _too_long(*longest, expr)
+        return values
+
+    return literal
+
+
+def append(whole: Eval, item: Eval, longest: tuple[int, ty.Type], expr: ir.Append) -> Eval:
+    """The sequence with one more item at its end."""
+
+    def appended(s: StateValues, e: Env) -> tuple[Value, ...]:
+        items, last = whole(s, e), item(s, e)
+        if len(items) >= longest[0]:
+            raise _too_long(*longest, expr)
+        return (*items, last)
+
+    return appended
+
+
+def prefix(whole: Eval, end: Eval, expr: ir.Prefix) -> Eval:
+    """The first items of a sequence."""
+
+    def shortened(s: StateValues, e: Env) -> tuple[Value, ...]:
+        items, last = whole(s, e), end(s, e)
+        if not 0 <= last <= len(items):
+            what = f"`{expr.operand.span.text}` has no prefix up to {last}: its length is {len(items)}"
+            raise Fault("Q0606", what, expr.span)
+        kept: tuple[Value, ...] = items[:last]
+        return kept
+
+    return shortened
+
+
+# --- orders -----------------------------------------------------------------------------------------
+
+
+def following(operand: Eval, size: int, expr: ir.Next) -> Eval:
+    """The next element of an order. Past the last one, the step is disabled by the bound."""
+    assert isinstance(expr.type, ty.Order)
+    bound = f"end of {expr.type.name}"
+
+    def after(s: StateValues, e: Env) -> int:
+        value: int = operand(s, e) + 1
+        if value >= size:
+            raise CutOff(bound, expr.span)
+        return value
+
+    return after
+
+
+def preceding(operand: Eval, expr: ir.Previous) -> Eval:
+    """The previous element of an order."""
+
+    def before(s: StateValues, e: Env) -> int:
+        value: int = operand(s, e) - 1
+        if value < 0:
+            raise Fault("Q0605", f"`{expr.operand.span.text}` is zero, which has no previous element", expr.span)
+        return value
+
+    return before
+
+
+def extreme(expr: ir.Extreme, choices: Eval, where: Eval | None, key: Eval) -> Eval:
+    """The element with the greatest or least key. It must be unique."""
+    uid, greatest = expr.binder.uid, expr.kind == "max"
+
+    def best(s: StateValues, e: Env) -> Value:
+        found: list[tuple[Value, Value]] = []
+        for value in choices(s, e):
+            e[uid] = value
+            if where is None or where(s, e):
+                measure = key(s, e)
+                found.append((-math.inf if measure is None else measure, value))
+        if not found:
+            raise Fault("Q0603", f"`{expr.span.text}` is undefined, since there are no elements to compare", expr.span)
+        most = (max if greatest else min)(measure for measure, _ in found)
+        winners = [value for measure, value in found if measure == most]
+        if len(winners) > 1:
+            what = f"{len(winners)} elements have the same {expr.kind} of `{expr.key.span.text}`; it must be unique"
+            raise Fault("Q0604", what, expr.span)
+        return winners[0]
+
+    return best

@@ -1,0 +1,203 @@
+"""Replay of runs: the interpreter repeats every step of a run that an engine reports, and makes the trace from it.
+
+A run that the spec does not allow raises `NotARun`, so a bug in an engine cannot produce a false counterexample.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
+from itertools import pairwise
+from math import comb
+
+from quorate.interpret.bags_and_queues import without
+from quorate.interpret.display import to_value
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import everything
+from quorate.source import Span
+from quorate.verdict import Place, RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
+
+
+class NotARun(Exception):
+    """The sequence of states is not a run of the spec, which means that an engine has a bug."""
+
+
+def trace_from_states(
+    interpreter: Interpreter,
+    states: Sequence[State],
+    clauses: Sequence[ir.Expr] = (),
+    *,
+    from_anywhere: bool = False,
+    loop_from: int | None = None,
+    excluded: Collection[int] = (),
+) -> Trace:
+    """The trace of a run given by its states. If several steps connect two states, the trace has the first.
+
+    The trace also has the constants, and the quorums that the steps and `clauses` use. `loop_from` is as in `Trace`;
+    the steps of the loop are not of the actions `excluded`.
+
+    Raises NotARun if no step connects two states, or if the first state is not initial (unless `from_anywhere`).
+    """
+    if not from_anywhere and not interpreter.is_initial(states[0]):
+        raise NotARun("the first state is not an initial state")
+    if loop_from is not None and states[loop_from] != states[-1]:
+        raise NotARun("the loop does not return to its first state")
+    taken = []
+    for n, (before, after) in enumerate(pairwise(states), start=1):
+        no = excluded if loop_from is not None and n > loop_from else ()
+        taken.append(_step_between(interpreter, before, after, n, no))
+    return trace_of_steps(interpreter, states[0], taken, clauses, loop_from)
+
+
+def _step_between(
+    interpreter: Interpreter, before: State, after: State, number: int, excluded: Collection[int]
+) -> Taken:
+    for taken in interpreter.steps(before):
+        if isinstance(taken, Taken) and taken.state == after and taken.action not in excluded:
+            return taken
+    raise NotARun(f"no step leads from state {number - 1} to state {number}")
+
+
+def trace_of_steps(
+    interpreter: Interpreter,
+    start: State,
+    taken: Sequence[Taken],
+    clauses: Sequence[ir.Expr] = (),
+    loop_from: int | None = None,
+) -> Trace:
+    """The trace of these steps from a state, with the constants, and the quorums that the steps and `clauses` use."""
+    writer = TraceWriter(interpreter, start)
+    states = (start, *(each.state for each in taken))
+    steps = tuple(map(writer.step, states, taken))
+    used = (*clauses, *(interpreter.spec.actions[each.action] for each in taken))
+    world = interpreter.world(start)
+    constants = tuple((name, writer.constant(name, value)) for name, value in interpreter.instance.constants(world))
+    shown = tuple(map(writer.state, states))
+    return Trace(writer.variables, shown, steps, (*constants, *writer.quorums(used)), loop_from)
+
+
+def text(span: Span) -> str:
+    """The source text of a span, without surrounding parentheses."""
+    found = span.text
+    while found.startswith("(") and found.endswith(")") and _is_pair(found):
+        found = found[1:-1].strip()
+    return found
+
+
+def _is_pair(text: str) -> bool:
+    """Whether the first and the last character are a pair of parentheses."""
+    depth = 0
+    for i, character in enumerate(text):
+        depth += (character == "(") - (character == ")")
+        if depth == 0:
+            return i == len(text) - 1
+    return False
+
+
+def place(span: Span) -> Place:
+    """The location of a span, in the form that verdicts use."""
+    return Place(span.source.name, span.line, span.column, span.source.line(span.line))
+
+
+class TraceWriter:
+    """Converts states and steps of one world to the form that reports use. Counters of limits are left out."""
+
+    def __init__(self, interpreter: Interpreter, state: State) -> None:
+        self.spec = interpreter.spec
+        self.domains: Domains = interpreter.domains(state)
+        self.shown = [(i, v) for i, v in enumerate(self.spec.variables) if v.kind != "limit"]
+        self.variables = tuple(
+            Variable(v.name, v.role, v.of_network, v.kind == "ghost", v.initial is None) for _, v in self.shown
+        )
+
+    def state(self, state: State) -> tuple[ShownValue, ...]:
+        return tuple(to_value(self.domains, variable.type, state[i]) for i, variable in self.shown)
+
+    def constant(self, name: str, value: Value) -> ShownValue:
+        return to_value(self.domains, next(c.type for c in self.spec.constants if c.name == name), value)
+
+    def quorums(self, used: Sequence[object]) -> Iterator[tuple[str, ShownValue]]:
+        """The quorum families that these parts of the spec use, except those that consist of all minimal majorities."""
+        names = {part.name for part in self._reached(used) if isinstance(part, ty.Quorum)}
+        for quorum in self.spec.quorums:
+            size = self.domains.size(quorum.of)
+            majority, members = size // 2 + 1, self.domains.families[quorum.name]
+            smallest = {len(m) for m in members} == {majority} and len(members) == comb(size, majority)
+            if quorum.name in names and not smallest:
+                shown = (to_value(self.domains, ty.Quorum(quorum.name), i) for i in range(len(members)))
+                yield quorum.name, SetValue(tuple(shown))
+
+    def _reached(self, roots: Sequence[object]) -> Iterator[object]:
+        """All nodes of these parts of the spec, and of the definitions and procedures that they use."""
+        bodies = {d.name: d for d in (*self.spec.definitions, *self.spec.procedures)}
+        todo = list(roots)
+        while todo:
+            for part in everything(todo.pop()):
+                yield part
+                if isinstance(part, ir.Call | ir.Invoke):
+                    name = part.name if isinstance(part, ir.Call) else part.procedure
+                    if name in bodies:
+                        todo.append(bodies.pop(name))
+
+    def step(self, before: State, taken: Taken) -> Step:
+        action = self.spec.actions[taken.action]
+        node, consumed, received, rest = None, None, None, list(taken.choices)
+        if action.role is not None:
+            binder, value = rest.pop(0)
+            node = show(to_value(self.domains, binder.type, value))
+        if action.kind in ("on", "lose"):
+            at = len(action.parameters) - 1 - (action.role is not None)
+            binder, value = rest.pop(at)
+            assert isinstance(binder.type, ty.Message)
+            consumed, received = (binder.type.name, value), self.message(binder.type.name, value)
+        return Step(
+            action.qualified,
+            action.kind,
+            tuple((binder.name, to_value(self.domains, binder.type, value)) for binder, value in rest),
+            node,
+            received,
+            tuple(self.message(kind, m) for kind, m in self.sent(before, taken.state, consumed)),
+            place(action.span),
+        )
+
+    # --- messages -----------------------------------------------------------------------------------
+
+    def sent(self, before: State, after: State, consumed: tuple[str, Value] | None) -> Iterator[tuple[str, Value]]:
+        """The messages that a step sent, with their kinds. `consumed` is the message that it received or lost."""
+        growing = self.spec.network is not None and self.spec.network.kind == "set"
+        for i, variable in enumerate(self.spec.variables):
+            match variable.type:
+                case ty.Set(ty.Message() as item) if growing or variable.kind == "flying":
+                    new = sorted(after[i] - before[i], key=self.domains.key(item))
+                    yield from ((item.name, m) for m in new)
+                case ty.Bag(ty.Message() as item):
+                    left = before[i]
+                    if consumed is not None and consumed[0] == item.name:
+                        left = without(left, consumed[1])
+                    counts = Counter(dict(after[i])) - Counter(dict(left))
+                    yield from ((item.name, m) for m, _ in after[i] for _ in range(counts[m]))
+                case ty.Map(_, ty.Map(_, ty.Queue())):
+                    yield from self._queued(before[i], after[i], consumed)
+                case _:
+                    pass
+
+    def _queued(
+        self,
+        before: tuple[tuple[Value, ...], ...],
+        after: tuple[tuple[Value, ...], ...],
+        consumed: tuple[str, Value] | None,
+    ) -> Iterator[tuple[str, Value]]:
+        """The messages added to queues. The last two fields of a message are its sender and its receiver."""
+        for sender, (old_row, new_row) in enumerate(zip(before, after, strict=True)):
+            for receiver, (old, new) in enumerate(zip(old_row, new_row, strict=True)):
+                off = consumed is not None and consumed[1][-2:] == (sender, receiver) and old[:1] == (consumed,)
+                yield from new[len(old) - off :]
+
+    def message(self, kind: str, message: Value) -> RecordValue:
+        """A message in the form that reports use."""
+        shown = to_value(self.domains, ty.Message(kind), message)
+        assert isinstance(shown, RecordValue)
+        return shown

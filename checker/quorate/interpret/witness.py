@@ -1,0 +1,267 @@
+"""Explanations of why a clause is true or false: the values of its quantified names, and the facts that decide it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from quorate.interpret.closures import Env
+from quorate.interpret.display import to_value
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import FailedStep, Interpreter, State
+from quorate.interpret.replay import place, text
+from quorate.language import ir
+from quorate.language.traverse import free, subterms
+from quorate.support.frozen import frozen
+from quorate.verdict import Clause, ShownValue, show
+
+_LONGEST = 40  # the most characters of a value that replaces a name in the text
+
+_OPPOSITE = {"==": "!=", "!=": "==", "<": ">=", ">=": "<", ">": "<=", "<=": ">", "in": "not in", "subset": "not subset"}
+
+
+def why_false(
+    interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State, old: State | None = None
+) -> tuple[Clause, ...]:
+    """The first clause that is false in the state, or for the step from `old`, with an explanation."""
+    for clause in clauses:
+        if not interpreter.holds([clause], state, old):
+            return (_explained(interpreter, clause, state, old, False),)
+    return ()
+
+
+def why_blocked(interpreter: Interpreter, condition: ir.Expr, state: State, names: Env) -> Clause:
+    """A condition that is false in the state for these bound names, with an explanation."""
+    is_flag = isinstance(condition.operand if isinstance(condition, ir.Not) else condition, _FLAGS)
+    clause = _explained(interpreter, condition, state, None, False, names, flags=not is_flag)
+    domains = interpreter.domains(state)
+    outer = free(condition)  # `names` also has the last values of names that the condition itself binds
+    bound = {
+        part.name: to_value(domains, part.type, names[part.uid])
+        for part in subterms(condition)
+        if isinstance(part, ir.Local) and part.uid in outer and part.name != "self"
+    }
+    return replace(clause, witnesses=(*bound.items(), *clause.witnesses))
+
+
+def why_true(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State) -> tuple[Clause, ...]:
+    """The clauses, all of which are true in the state, each with an explanation."""
+    return tuple(_explained(interpreter, clause, state, None, True) for clause in clauses)
+
+
+def fault_at(interpreter: Interpreter, properties: Iterable[Sequence[ir.Expr]], run: Sequence[State]) -> Fault | None:
+    """The undefined operation at the end of a run: in a property of the last state or step, or in the next step."""
+    last, old = run[-1], run[-2] if len(run) > 1 else None
+    for clauses in properties:
+        try:
+            interpreter.holds(clauses, last, old)
+        except Fault as fault:
+            return fault
+    for taken in interpreter.steps(last):
+        if isinstance(taken, FailedStep):
+            return _met_in(interpreter, last, taken)
+    try:
+        interpreter.may_stop(last)
+    except Fault as fault:
+        return fault
+    return None
+
+
+def _met_in(interpreter: Interpreter, state: State, failed: FailedStep) -> Fault:
+    """The fault, with the step that raised it in its message."""
+    domains, fault = interpreter.domains(state), failed.fault
+    chosen = ", ".join(f"{b.name} = {show(to_value(domains, b.type, value))}" for b, value in failed.choices)
+    where = f"`{interpreter.spec.actions[failed.action].qualified}`" + (f" with {chosen}" if chosen else "")
+    return Fault(fault.code, f"{fault.message} (in {where})", fault.span, fault.kind)
+
+
+def _explained(
+    interpreter: Interpreter,
+    clause: ir.Expr,
+    state: State,
+    old: State | None,
+    verdict: bool,
+    names: Env | None = None,
+    flags: bool = False,
+) -> Clause:
+    found = _Found()
+    with suppress(Fault):  # parts that do not decide the clause may be undefined; they are left out
+        _Reasons(interpreter, state, old, flags).explain(clause, names or {}, verdict, found)
+    return Clause(text(clause.span), tuple(found.witnesses.items()), place(clause.span), found.because)
+
+
+@dataclass
+class _Found:
+    """The explanation of one clause as it is built: names with their values, definitions, and facts."""
+
+    witnesses: dict[str, ShownValue] = field(default_factory=dict)
+    definitions: list[Clause] = field(default_factory=list)
+    facts: list[Clause] = field(default_factory=list)
+
+    @property
+    def because(self) -> tuple[Clause, ...]:
+        """The definitions, then the facts, without duplicates."""
+        return tuple(dict.fromkeys((*self.definitions, *self.facts)))
+
+    def take(self, other: _Found) -> None:
+        self.definitions += other.definitions
+        self.facts += other.facts
+
+
+_FLAGS = (ir.Read, ir.At, ir.FieldOf)
+"""The expressions that read a value of type Bool from the state."""
+
+
+@frozen
+class _Reasons:
+    """Explains formulas in a state, or for the step from `old`. `flags`: also mention conditions that are variables."""
+
+    interpreter: Interpreter
+    state: State
+    old: State | None
+    flags: bool
+
+    def explain(self, expr: ir.Expr, env: Env, verdict: bool, found: _Found) -> None:
+        """Add to `found` why the formula is true or false. `verdict` must be its truth value."""
+        match expr:
+            case ir.And(items=items) if verdict:
+                self._each(items, env, verdict, found)
+            case ir.Or(items=items) if not verdict:
+                self._each(items, env, verdict, found)
+            case ir.And(items=items) | ir.Or(items=items):
+                self.explain(next(i for i in items if self.true(i, env) is verdict), env, verdict, found)
+            case ir.Not(operand=operand):
+                self.explain(operand, env, not verdict, found)
+            case ir.Binary(operator="=>", left=left, right=right) if not verdict:
+                self.explain(left, env, True, found)
+                self.explain(right, env, False, found)
+            case ir.Binary(operator="=>", left=left, right=right):
+                holds = self.true(left, env)
+                self.explain(right if holds else left, env, holds, found)
+            case ir.If(condition=condition, then=then, otherwise=otherwise):
+                holds = self.true(condition, env)
+                self.explain(condition, env, holds, found)
+                self.explain(then if holds else otherwise, env, verdict, found)
+            case ir.Quantified(kind=kind) if verdict is (kind == "exists"):
+                self._choice(expr, env, verdict, found)
+            case ir.Call():
+                self._definition(expr, env, verdict, found)
+            case _:
+                self._fact(expr, env, verdict, found)
+
+    def true(self, expr: ir.Expr, env: Env) -> bool:
+        return bool(self.value(expr, env))
+
+    def value(self, expr: ir.Expr, env: Env) -> Any:
+        return self.interpreter.evaluate(expr, self.state, env, self.old)
+
+    def shown(self, expr: ir.Expr, env: Env) -> ShownValue:
+        return to_value(self.interpreter.domains(self.state), expr.type, self.value(expr, env))
+
+    def _each(self, items: Sequence[ir.Expr], env: Env, verdict: bool, found: _Found) -> None:
+        for item in items:
+            self.explain(item, env, verdict, found)
+
+    # --- quantifiers --------------------------------------------------------------------------------
+
+    def _choice(self, expr: ir.Quantified, env: Env, verdict: bool, found: _Found) -> None:
+        """Explain a quantifier by the first choice that makes an `exists` true or a `forall` false."""
+        for chosen in self._choices(expr.binders, env):
+            if (expr.where is None or self.true(expr.where, chosen)) and self.true(expr.body, chosen) is verdict:
+                domains = self.interpreter.domains(self.state)
+                for binder in expr.binders:
+                    found.witnesses[binder.name] = to_value(domains, binder.type, chosen[binder.uid])
+                if expr.where is not None:
+                    self.explain(expr.where, chosen, True, found)
+                self.explain(expr.body, chosen, verdict, found)
+                return
+
+    def _choices(self, binders: Sequence[ir.Binder], env: Env) -> Iterator[Env]:
+        if not binders:
+            yield env
+            return
+        for value in self.interpreter.choices(binders[0], self.state, env, self.old):
+            yield from self._choices(binders[1:], {**env, binders[0].uid: value})
+
+    # --- definitions and facts ----------------------------------------------------------------------
+
+    def _definition(self, expr: ir.Call, env: Env, verdict: bool, found: _Found) -> None:
+        """Explain a call of a definition, such as `chosen(v0)`, by the names and facts from its body."""
+        definition = next(d for d in self.interpreter.spec.definitions if d.name == expr.name)
+        values = [self.value(argument, env) for argument in expr.arguments]
+        inner = {p.uid: value for p, value in zip(definition.parameters, values, strict=True)}
+        own = _Found()
+        self.explain(definition.body, {**env, **inner}, verdict, own)
+        if not own.witnesses and len(own.because) == 1:
+            found.take(own)  # the definition adds nothing to its single reason
+            return
+        given = {self.text(a, env): self.shown(a, env) for a in expr.arguments if _depends_on_state(a)}
+        witnesses, because = {**given, **own.witnesses}, own.because
+        if len(because) == 1 and own.definitions and not witnesses.keys() & dict(because[0].witnesses).keys():
+            # Merge a nested definition: `chosen(v0)` with b, explained by one with q, becomes `chosen(v0)` with b, q.
+            witnesses, because = {**witnesses, **dict(because[0].witnesses)}, because[0].because
+        if witnesses or because or not verdict:
+            found.definitions.append(
+                Clause(self.text(expr, env, verdict), tuple(witnesses.items()), place(expr.span), because)
+            )
+
+    def _of_links(self, variable: str) -> bool:
+        return any(v.kind == "cut" for v in self.interpreter.spec.variables if v.name == variable)
+
+    def _fact(self, expr: ir.Expr, env: Env, verdict: bool, found: _Found) -> None:
+        """Add an atomic formula, unless the values of the names already show it."""
+        match expr:
+            case ir.Binary(operator="in", right=ir.At(operand=ir.Read(name=name))) if self._of_links(name):
+                # The source text is `n.reaches(m)`, which is the negation.
+                found.facts.append(Clause(self.text(expr, env, not verdict), (), place(expr.span)))
+            case ir.Binary(operator=sign, left=left, right=right) if sign in _OPPOSITE:
+                varying = [side for side in (left, right) if _depends_on_state(side)]
+                if not varying or (len(varying) == 1 and verdict and sign == "=="):
+                    return
+                sides = (self.text(left, env), sign if verdict else _OPPOSITE[sign], self.text(right, env))
+                values = tuple((self.text(side, env), self.shown(side, env)) for side in varying)
+                found.facts.append(Clause(" ".join(sides), values, place(expr.span)))
+            case ir.SentMatch(fields=fields) if verdict and None in fields:
+                found.facts.append(Clause(self.text(expr, env), self._message(expr, env), place(expr.span)))
+            case ir.SentMatch() if not verdict:
+                found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
+            case ir.Read() | ir.At() | ir.FieldOf() if self.flags:
+                found.facts.append(Clause(self.text(expr, env, verdict), (), place(expr.span)))
+            case _:
+                pass
+
+    def _message(self, expr: ir.SentMatch, env: Env) -> tuple[tuple[str, ShownValue], ...]:
+        """The first message that matches, for a pattern with `_`."""
+        messages = self.shown(expr.messages, env)
+        fields = [None if f is None else self.shown(f, env) for f in expr.fields]
+        for message in getattr(messages, "items", ()):
+            values = [value for _, value in message.fields]
+            if all(e is None or f == v for e, f, v in zip(expr.fields, fields, values, strict=True)):
+                return (("message", message),)
+        return ()
+
+    # --- text ---------------------------------------------------------------------------------------
+
+    def text(self, expr: ir.Expr, env: Env, verdict: bool = True) -> str:
+        """The source text with values in place of bound names, and with `not` before it if `verdict` is false."""
+        domains = self.interpreter.domains(self.state)
+        names: dict[str, str] = {}
+        for part in subterms(expr):
+            if isinstance(part, ir.Local) and part.uid in env:
+                names[part.name] = show(to_value(domains, part.type, env[part.uid]))
+        short = {name: value for name, value in names.items() if len(value) <= _LONGEST}
+        shown = _replaced(text(expr.span), short)
+        return shown if verdict else f"not {shown}"
+
+
+def _replaced(text: str, names: Mapping[str, str]) -> str:
+    """The text with names replaced by values, except for fields (`x.name`)."""
+    return re.sub(r"(?<![\w.])[A-Za-z_]\w*", lambda word: names.get(word[0], word[0]), text)
+
+
+def _depends_on_state(expr: ir.Expr) -> bool:
+    """Whether the value depends on the state, so that the text alone does not show it."""
+    return any(isinstance(part, ir.Read | ir.Call | ir.Old) for part in subterms(expr))

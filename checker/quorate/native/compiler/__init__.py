@@ -1,0 +1,1 @@
+"""From an instance to C: lowering, optimisation and printing. The entry point is `program`."""

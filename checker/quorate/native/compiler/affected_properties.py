@@ -1,0 +1,108 @@
+"""The properties that a step can affect: those that read a variable that the step writes.
+
+The search evaluates only these properties after a step. All others have the same value as in the state before, where
+they were already checked: if one was violated there, the search has found it and no longer looks for it. Sets of
+properties are words with one bit for each property.
+
+For the same reason, a property of each node (`local_properties`) is evaluated only for the node that takes the step, if
+the step changes nothing that the property reads for other nodes. The highest bits of the word contain this node.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Sequence, Set
+
+from quorate.explore.problem import Goal
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.control_paths import Path
+from quorate.language.traverse import bottom_up
+from quorate.native.compiler.local_properties import Local, local_form, written_at
+
+NODE_AT = 56
+"""The first bit of the number of the node that takes the step, counted from 1; 0 means that all nodes are affected.
+
+The lower bits are those of goals (GOAL_BITS in runtime.h)."""
+
+MOST_NODES = 255
+"""The largest number that fits there."""
+
+SHARED_BIT = NODE_AT - 1
+"""All goals from this number on share one bit."""
+
+
+class Touch:
+    """The goals of a search that each step can affect.
+
+    `still`: the step properties that can be violated even if a step changes nothing that they read. `local`: for each
+    goal that is a property of each node its form, unless `whole` is set: then all steps affect all nodes.
+    `reads`: the variables of each goal.
+    """
+
+    def __init__(self, analysis: Analysis, goals: Sequence[Goal], *, whole: bool = False) -> None:
+        self._analysis = analysis
+        self.reads = [frozenset[str]().union(*map(analysis.reads, goal.clauses)) for goal in goals]
+        self.still = sum(
+            {self.bit(i) for i, goal in enumerate(goals) if goal.kind == "step" and not _stays(analysis, goal)}
+        )
+        forms = () if whole else ((i, local_form(analysis, goal)) for i, goal in enumerate(goals[:SHARED_BIT]))
+        self.local: dict[int, Local] = {i: form for i, form in forms if form is not None}
+
+    def bit(self, goal: int) -> int:
+        """The bit of a goal, by its number."""
+        return 1 << min(goal, SHARED_BIT)
+
+    def by(self, path: Path) -> int:
+        """The goals that a step along the path can affect, including those in `still`."""
+        touched = {self.bit(i) for i, reads in enumerate(self.reads) if reads & path.writes}
+        return sum(touched) | self.still
+
+    def node(self, path: Path) -> ir.Binder | None:
+        """The parameter with the only node for which the path can affect local goals. None: all nodes, or no goal."""
+        written = {i: self.reads[i] & path.writes for i in self.local if self.reads[i] & path.writes}
+        if not written or not path.parameters or any(self.local[i].sort != path.parameters[0].type for i in written):
+            return None
+        there = written_at(self._analysis, path, path.parameters[0].uid)
+        if all(each <= there - self.local[i].elsewhere for i, each in written.items()):
+            return path.parameters[0]
+        return None
+
+
+def _stays(analysis: Analysis, goal: Goal) -> bool:
+    """Whether a step property is certainly true if the step changes nothing that the property reads."""
+    for clause in goal.clauses:
+        if not analysis.total(clause):
+            return False
+        still = bottom_up(analysis.inlined(clause, itertools.count(-(1 << 41), -1)), _without_old)
+        if not _evident(still, frozenset()):
+            return False
+    return True
+
+
+def _without_old(expr: ir.Expr) -> ir.Expr:
+    return expr.operand if isinstance(expr, ir.Old) else expr
+
+
+def _evident(expr: ir.Expr, given: Set[ir.Expr]) -> bool:
+    """Whether a condition follows from the given ones by its syntax alone. It must be defined in all states."""
+    if expr in given:
+        return True
+    match expr:
+        case ir.Const(value=value):
+            return value is True
+        case ir.And(items=items):
+            return all(_evident(item, given) for item in items)
+        case ir.Or(items=items):
+            return any(_evident(item, given) for item in items)
+        case ir.Binary(operator="=>", left=left, right=right):
+            return _evident(right, {*given, *(left.items if isinstance(left, ir.And) else (left,))})
+        case ir.Binary(operator="<=" | ">=", left=left, right=right):
+            return left == right and not isinstance(left.type, ty.Option)
+        case ir.Binary(operator="==" | "<=>" | "subset", left=left, right=right):
+            return left == right
+        case ir.Quantified(kind="forall", where=where, body=body):
+            return _evident(body, given if where is None else {*given, where})
+        case _:
+            return False

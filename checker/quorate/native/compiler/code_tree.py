@@ -1,0 +1,450 @@
+"""The tree between a spec and its C program. It consists of terms, which have values, and statements.
+
+Lowering creates the tree, each optimisation transforms it, and `print_c` writes it as C. Trees are immutable. Terms are
+evaluated from left to right. A name is visible from its declaration to the end of the innermost loop, branch or lazily
+evaluated operand around it.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import field, fields, replace
+from functools import cache, reduce
+from operator import is_
+from typing import Any, TypeAlias, TypeVar
+
+from quorate.support.frozen import frozen, frozen_by_identity
+
+BOOL, WORD, SIGNED, ROW = "bool", "uint64_t", "int64_t", "const uint64_t *"
+"""C types of values: a condition, a code, an integer, and a row (a value of more than 62 bits, passed as the position
+of its first bit)."""
+
+STATE, IMAGE, WORKER = "const State *", "State *", "Worker *"
+
+
+class Node:
+    """A term or statement. Python's operators build terms; integers become constants."""
+
+    def __add__(self, other: Operand) -> Term:
+        return operation("+", self, other)
+
+    def __sub__(self, other: Operand) -> Term:
+        return operation("-", self, other)
+
+    def __mul__(self, other: Operand) -> Term:
+        return operation("*", self, other)
+
+    def __floordiv__(self, other: Operand) -> Term:
+        return operation("/", self, other)
+
+    def __mod__(self, other: Operand) -> Term:
+        return operation("%", self, other)
+
+    def __and__(self, other: Operand) -> Term:
+        return operation("&", self, other)
+
+    def __or__(self, other: Operand) -> Term:
+        return operation("|", self, other)
+
+    def __lshift__(self, other: Operand) -> Term:
+        return operation("<<", self, other)
+
+
+@frozen_by_identity
+class Name(Node):
+    """A constant or variable of a C function. Two objects are always different names, even if `wish` is the same."""
+
+    wish: str
+    type: str
+
+
+@frozen
+class Constant(Node):
+    value: int
+    type: str = WORD
+
+
+@frozen
+class Table(Node):
+    """A constant row of `width` bits, given as a number."""
+
+    wish: str
+    bits: int
+    width: int
+
+
+@frozen
+class Bound(Node):
+    """The index of a bound of the instance."""
+
+    name: str
+
+
+@frozen
+class Operation(Node):
+    """A C operator, a cast (the name of a type), or a function of runtime.h or values.h."""
+
+    operator: str
+    operands: tuple[Term, ...]
+
+
+@frozen
+class Bits(Node):
+    """The bits [at, at + width) of a row, a state or a word, at most 64."""
+
+    of: Term
+    at: Term
+    width: int
+
+
+@frozen
+class Part(Node):
+    """The row that begins at bit `at` of another row or a state."""
+
+    of: Term
+    at: Term
+
+
+@frozen
+class Select(Node):
+    """One of two words, depending on a condition. The other word is not evaluated."""
+
+    condition: Term
+    then: Term
+    otherwise: Term
+
+
+@frozen
+class Exists(Node):
+    """Whether the condition holds for some value of the name. `every`: do not stop at the first such value."""
+
+    name: Name
+    source: Source
+    condition: Term
+    every: bool = False
+
+
+@frozen
+class Filter(Node):
+    """The numbers for which the condition holds, as a bit mask."""
+
+    name: Name
+    source: Source
+    condition: Term
+
+
+@frozen
+class Block(Node):
+    """A value that is computed after some statements."""
+
+    body: Body
+    value: Term
+
+
+@frozen
+class Kept(Node):
+    """A costly value. It is computed once, and read by its name wherever the name is visible.
+
+    Two of these with the same name have the same value, so comparisons ignore the value. `movable`: the value is
+    defined wherever the names in it are, so it can be computed before it is needed.
+    """
+
+    name: Name
+    value: Term = field(compare=False)
+    movable: bool
+
+
+Term: TypeAlias = (
+    Name | Constant | Table | Bound | Operation | Bits | Part | Select | Exists | Filter | Block | Kept
+)  # fmt: skip
+Operand: TypeAlias = "Node | int"
+
+# --- sources of loops -------------------------------------------------------------------------------
+
+
+@frozen
+class Range(Node):
+    """The numbers from `start` to `end`, exclusive."""
+
+    start: Term
+    end: Term
+
+
+@frozen
+class Members(Node):
+    """The positions of the bits that are set, in a word or in a row of `width` bits."""
+
+    of: Term
+    width: int
+
+
+Source: TypeAlias = Range | Members
+
+# --- statements -------------------------------------------------------------------------------------
+
+
+@frozen
+class Let(Node):
+    """Definition of a constant."""
+
+    name: Name
+    value: Term
+
+
+@frozen
+class Declare(Node):
+    """Declaration of a variable with the initial value `start`: a word, or a row of `width` bits."""
+
+    name: Name
+    start: Term
+    width: int = 0
+
+
+@frozen
+class Next(Node):
+    """Declaration of a state as a copy of another state or of a row."""
+
+    name: Name
+    start: Term
+
+
+@frozen
+class Assign(Node):
+    name: Name
+    value: Term
+
+
+@frozen
+class Put(Node):
+    """Replacement of the bits [at, at + width) of a variable or a state. `blank`: these bits are zero before.
+
+    `word`: the word of a state that contains the bits, if it is the same for each `at`.
+    """
+
+    to: Term
+    at: Term
+    width: int
+    value: Term
+    blank: bool = False
+    word: int | None = None
+
+
+@frozen
+class Do(Node):
+    """Call of a function for its side effects."""
+
+    call: Term
+
+
+@frozen
+class When(Node):
+    condition: Term
+    then: Body
+    otherwise: Body = ()
+
+
+@frozen
+class Loop(Node):
+    name: Name
+    source: Source
+    body: Body
+
+
+@frozen
+class Attempt(Node):
+    """Statements that `Leave` can exit."""
+
+    body: Body
+
+
+@frozen
+class Leave(Node):
+    """Jump to the end of the innermost `Attempt`, or to the end of the function if there is none."""
+
+
+@frozen
+class Return(Node):
+    value: Term
+
+
+Statement: TypeAlias = Let | Declare | Next | Assign | Put | Do | When | Loop | Attempt | Leave | Return
+Body: TypeAlias = tuple[Statement, ...]
+
+
+@frozen
+class Function:
+    """A C function. `name` is used unchanged. `comment` names the part of the spec that the function implements."""
+
+    name: str
+    type: str
+    parameters: tuple[Name, ...]
+    body: Body
+    comment: str = ""
+
+
+def identifier(*words: object) -> str:
+    """A C identifier that consists of these words."""
+    return "_".join(re.findall("[A-Za-z0-9]+", " ".join(map(str, words))))
+
+
+# --- construction of terms --------------------------------------------------------------------------
+
+FALSE, TRUE, ZERO = Constant(0), Constant(1), Constant(0)
+
+
+def term(operand: Operand) -> Any:
+    """The operand as a term. An integer becomes a constant."""
+    return Constant(operand) if isinstance(operand, int) else operand
+
+
+def operation(operator: str, *operands: Operand) -> Operation:
+    """An operation; integers become constants."""
+    return Operation(operator, tuple(map(term, operands)))
+
+
+def negated(condition: Term) -> Term:
+    """The negation of a condition."""
+    return operation("!", condition)
+
+
+def both(*conditions: Term) -> Term:
+    """The conjunction of conditions. Evaluation goes from left to right and stops at the first false one."""
+    needed = [condition for condition in conditions if condition is not TRUE] or [TRUE]
+    return reduce(lambda left, right: Select(left, right, FALSE), needed)
+
+
+def either(*conditions: Term) -> Term:
+    """The disjunction of conditions. Evaluation goes from left to right and stops at the first true one."""
+    return reduce(lambda left, right: Select(left, TRUE, right), conditions or (FALSE,))
+
+
+def entry(wish: str, entries: Sequence[int], index: Term, width: int) -> Bits:
+    """An entry of a constant table of numbers, each of at most `width` bits."""
+    if len(entries) * width > 62:
+        step = 1 << (width - 1).bit_length()  # so that no entry crosses a word boundary
+        table = sum(number << step * i for i, number in enumerate(entries))
+        return Bits(Table(wish, table, len(entries) * step), index * step, width)
+    return Bits(Constant(sum(number << width * i for i, number in enumerate(entries))), index * width, width)
+
+
+_CONDITIONS = frozenset({"==", "!=", "<", "<=", ">", ">=", "!", "same_row", "any_bit", "inside_row", "list_has"})
+
+
+def type_of(of: Term) -> str:
+    """The C type of a term."""
+    match of:
+        case Name(_, type_) | Constant(_, type_) | Kept(Name(_, type_)):
+            return type_
+        case Table() | Part():
+            return ROW
+        case Exists() | Bits(width=1):
+            return BOOL
+        case Operation("row"):
+            return ROW
+        case Operation(operator) if operator in _CONDITIONS:
+            return BOOL
+        case Operation("int64_t"):
+            return SIGNED
+        case Operation("+" | "-" | "*", operands) if any(type_of(each) == SIGNED for each in operands):
+            return SIGNED
+        case Select(_, then, otherwise):
+            types = {type_of(each) for each in (then, otherwise) if each not in (FALSE, TRUE)}
+            return SIGNED if SIGNED in types else WORD if WORD in types else BOOL
+        case Block(_, value):
+            return type_of(value)
+        case _:
+            return WORD
+
+
+def is_row(of: Term) -> bool:
+    """Whether a term is passed as the position of its first bit."""
+    return type_of(of) in (ROW, STATE, IMAGE)
+
+
+def is_short(term: Term) -> bool:
+    """Whether a term is as cheap to repeat as a name."""
+    match term:
+        case Name() | Constant() | Table():
+            return True
+        case Bits(Name(), Constant()) | Part(Name() | Table(), Constant()):
+            return True
+        case _:
+            return False
+
+
+# --- traversal --------------------------------------------------------------------------------------
+
+N = TypeVar("N", bound=Any)
+
+
+@cache
+def _parts(kind: Any) -> tuple[tuple[str, bool], ...]:
+    """The fields that contain terms or statements, in order of evaluation, and whether each contains several."""
+    several = {"Term": False, "Source": False, "Body": True, "tuple[Term, ...]": True}
+    return tuple((f.name, several[f.type]) for f in fields(kind) if f.type in several)
+
+
+def children(node: Any) -> Iterator[Any]:
+    """The immediate children in order of evaluation, without the declared name."""
+    for name, several in _parts(node.__class__):
+        part = getattr(node, name)
+        if several:
+            yield from part
+        else:
+            yield part
+
+
+def inside(node: Any) -> Iterator[Any]:
+    """The node and all its descendants, parents first. The descendants of each kept value are visited once."""
+    todo, seen = [node], set()
+    while todo:
+        yield (here := todo.pop())
+        if isinstance(here, Kept):
+            if here.name in seen:
+                continue
+            seen.add(here.name)
+        todo.extend(reversed([*children(here)]))
+
+
+def rebuilt(node: N, change: Callable[[Any], Any]) -> N:
+    """The node after applying `change` to each of its `children`, or the same object if nothing changes.
+
+    To replace a statement by any number of statements, `change` returns a tuple.
+    """
+    changes = {}
+    for name, several in _parts(node.__class__):
+        old = getattr(node, name)
+        if old.__class__ is Constant:
+            continue
+        new = _each(old, change) if several else change(old)
+        if new is not old:
+            changes[name] = new
+    return replace(node, **changes) if changes else node
+
+
+def _each(parts: tuple[Any, ...], change: Callable[[Any], Any]) -> tuple[Any, ...]:
+    new: list[Any] = []
+    for part in parts:
+        changed = part if part.__class__ is Constant else change(part)
+        new += changed if isinstance(changed, tuple) else (changed,)
+    return parts if len(new) == len(parts) and all(map(is_, new, parts)) else tuple(new)
+
+
+_DECLARATIONS: frozenset[Any] = frozenset({Let, Declare, Next, Loop, Exists, Filter})
+
+
+def declared(node: Any) -> Name | None:
+    """The name that the node itself declares."""
+    return node.name if node.__class__ in _DECLARATIONS else None
+
+
+def may_leave(node: Any) -> bool:
+    """Whether the node contains a `Leave` or `Return`, which can also end statements around the node."""
+    return any(isinstance(part, Leave | Return) for part in inside(node))
+
+
+def free(node: Any) -> frozenset[Name]:
+    """The names that occur in the node and are not declared in it."""
+    parts = [*inside(node)]
+    return frozenset(part for part in parts if isinstance(part, Name)) - {declared(part) for part in parts}

@@ -1,0 +1,139 @@
+"""Symmetry reduction: the sorts whose elements are interchangeable in an instance.
+
+No literal of the language names an element, so the user need not declare symmetry. Only quorums and constants that an
+instance lists can distinguish elements. For such sorts, only the permutations that preserve these lists are used.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from math import factorial
+
+from quorate.interpret.domains import Value
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.native.compiler.lower.encoding import Encoding
+from quorate.native.compiler.shapes import Finite, Shape, parts
+from quorate.support.frozen import frozen
+
+MOST_SORTS, MOST_ELEMENTS, MOST_LISTED = 8, 16, 7
+"""Two limits of runtime.h, and the maximum size of a sort whose permutations are listed because only some are
+allowed."""
+
+
+@frozen
+class Permuted:
+    """A sort whose elements can be permuted. `rows`: the allowed permutations, or None for all.
+
+    `fixed`: this many elements, from the first on, keep their names.
+    """
+
+    name: str
+    size: int
+    rows: tuple[tuple[int, ...], ...] | None
+    fixed: int = 0
+
+
+def permuted_sorts(encoding: Encoding) -> tuple[Permuted, ...]:
+    """The sorts that symmetry reduction permutes, in order of declaration."""
+    found = []
+    for decl in encoding.analysis.spec.sorts:
+        size = encoding.domains.sizes[decl.name]
+        mentioned = any(mentions(encoding, field.shape, {decl.name}) for field in encoding.layout.fields)
+        if not 2 <= size <= MOST_ELEMENTS or not mentioned:
+            continue
+        if _is_untouched(encoding, decl.name):
+            found.append(Permuted(decl.name, size, None))
+        elif size <= MOST_LISTED:
+            rows = tuple(row for row in itertools.permutations(range(size)) if _keeps(encoding, decl.name, row))
+            if len(rows) > 1:
+                found.append(Permuted(decl.name, size, None if len(rows) == factorial(size) else rows))
+    return tuple(found[:MOST_SORTS])
+
+
+def for_liveness(sorts: Iterable[Permuted], spec: ir.Spec) -> Iterator[Permuted]:
+    """The permutations that fix the elements for which liveness properties are checked.
+
+    If a clause binds k names of a sort, these are its first k elements. If not all permutations of the sort are
+    allowed, the clause is checked for all elements.
+    """
+    bound = [[b.type for b in clause.binders] for property_ in spec.liveness for clause in property_.clauses]
+    for sort in sorts:
+        fixed = max((types.count(ty.Sort(sort.name)) for types in bound), default=0)
+        if fixed == 0 or (sort.rows is None and sort.size - fixed > 1):
+            yield replace(sort, fixed=fixed)
+
+
+def mentions(encoding: Encoding, shape: Shape, sorts: set[str]) -> bool:
+    """Whether values of the shape contain elements of one of the sorts, or quorums of them."""
+    for part in parts(shape):
+        match part:
+            case Finite(ty.Sort(name), _) if name in sorts:
+                return True
+            case Finite(ty.Quorum(name), _) if _elements(encoding, name) in sorts:
+                return True
+            case _:
+                pass
+    return False
+
+
+def _elements(encoding: Encoding, quorum: str) -> str:
+    of = encoding.element_shape(quorum).type
+    assert isinstance(of, ty.Sort | ty.Order)
+    return of.name
+
+
+def _is_untouched(encoding: Encoding, sort: str) -> bool:
+    """Whether no list of the instance can distinguish elements of the sort."""
+    families = dict(encoding.instance.decl.quorums)
+    listed = any(
+        _elements(encoding, q.name) == sort and isinstance(families.get(q.name), ir.Listed)
+        for q in encoding.analysis.spec.quorums
+    )
+    return not listed and not any(
+        mentions(encoding, encoding.constant(c.name)[0], {sort}) for c in encoding.analysis.spec.constants
+    )
+
+
+def _keeps(encoding: Encoding, sort: str, row: tuple[int, ...]) -> bool:
+    """Whether a permutation preserves all quorum families and constants of the instance."""
+    for quorum in encoding.analysis.spec.quorums:
+        family = set(encoding.domains.families[quorum.name])
+        if _elements(encoding, quorum.name) == sort and {frozenset(row[e] for e in m) for m in family} != family:
+            return False
+    return all(
+        renamed(encoding, constant.type, world.constants[constant.name], sort, row) == world.constants[constant.name]
+        for world in encoding.instance.worlds
+        for constant in encoding.analysis.spec.constants
+    )
+
+
+def renamed(encoding: Encoding, type_: ty.Type, value: Value, sort: str, row: tuple[int, ...]) -> Value:
+    """A value after a permutation of the elements of a sort: element e becomes row[e]."""
+
+    def go(type_: ty.Type, value: Value) -> Value:
+        match type_:
+            case ty.Sort(name):
+                return row[value] if name == sort else value
+            case ty.Quorum(name) if _elements(encoding, name) == sort:
+                family = encoding.domains.families[name]
+                return family.index(frozenset(row[e] for e in family[value]))
+            case ty.Option(item):
+                return None if value is None else go(item, value)
+            case ty.Record() | ty.Message():
+                pairs = zip(encoding.domains.fields(type_), value, strict=True)
+                return tuple(go(item, x) for (_, item), x in pairs)
+            case ty.Map(key, item):
+                keys = encoding.domains.values(key, encoding.analysis.spec.span)
+                entries = {go(key, k): go(item, x) for k, x in zip(keys, value, strict=True)}
+                return tuple(entries[k] for k in keys)
+            case ty.Set(item):
+                return frozenset(go(item, x) for x in value)
+            case ty.Seq(_, item):
+                return tuple(go(item, x) for x in value)
+            case _:
+                return value
+
+    return go(type_, value)

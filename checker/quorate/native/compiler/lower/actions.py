@@ -1,0 +1,212 @@
+"""C functions for actions: a loop for each choice, guards as early as possible, then the state after the step."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from typing import assert_never
+
+from quorate.language import control_paths as cp
+from quorate.language import ir
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler.affected_properties import MOST_NODES, NODE_AT, Touch
+from quorate.native.compiler.lower.choices import all_choices, choices, nested
+from quorate.native.compiler.lower.context import Escape
+from quorate.native.compiler.lower.encoding import Encoding
+from quorate.native.compiler.lower.expressions import ExpressionLowering
+from quorate.native.compiler.lower.guards import Fork, fork, schedule, without_defined
+from quorate.native.compiler.lower.updates import assign
+from quorate.native.compiler.lower.values import THE_WORKER, Lowered, fits, named
+from quorate.native.compiler.shapes import Shape, Unsupported, codes, size
+from quorate.support.frozen import frozen
+
+FEW_WORDS = 8
+"""Up to this many words of a state are compared one by one."""
+
+DEADLOCK, FAULT, FIRST_GOAL = 0, 1, 2
+"""Numbers of findings in a generated program: deadlock, undefined operation, then the goals in order."""
+
+
+def action_function(
+    encoding: Encoding, number: int, action: ir.ActionDecl, touch: Touch, *, fairness: bool = False
+) -> c.Function:
+    """The function that takes all steps of an action from a state. With `fairness`, it first gives the runtime the
+    fairness group of each step."""
+    state = c.Name("s", c.STATE)
+    escape = Escape(_left("undefined", FAULT, number), lambda bound: _left("cut", c.Bound(bound)))
+    body: c.Body = ()
+    found = cp.paths(encoding.analysis.spec, action)
+    if found and fairness and action.fairness is not None:
+        steps = _Steps(ExpressionLowering(encoding, escape, state), number, touch)
+        body = steps.in_groups(action.parameters, action.parameters, action.fairness, fork(found))
+    elif found:
+        parameters, found = without_defined(action.parameters, found, encoding.analysis)
+        empty = [b.domain is not None or codes(encoding.shapes.of(b.type)) == 0 for b in parameters]
+        body = _Steps(ExpressionLowering(encoding, escape, state), number, touch).function_body(
+            parameters, empty, fork(found)
+        )
+        body = (_group(number, 0), *body) if fairness else body
+    names = ", ".join(binder.name for binder in action.parameters)
+    comment = f"{action.kind} {action.qualified}({names}), line {action.span.line}"
+    return c.Function(c.identifier("step", number, action.qualified), "void", (THE_WORKER, state), body, comment)
+
+
+def _left(function: str, *arguments: c.Term | int) -> c.Body:
+    """Report why a step is disabled, and continue with the next choice."""
+    return c.Do(c.operation(function, THE_WORKER, *arguments)), c.Leave()
+
+
+def _group(action: int, group: c.Term | int) -> c.Do:
+    """Gives the runtime the fairness group of the next steps."""
+    return c.Do(c.operation("fair", THE_WORKER, action, group))
+
+
+UNDEFINED_GROUP = 1 << 63
+"""This bit marks a group if it is undefined whether the step is fair."""
+
+MOST_GROUPS = 1 << 48
+"""The number of choices of its parameters that an action with fairness may have."""
+
+
+def group_of(parameters: Iterable[Lowered]) -> c.Term:
+    """The number of a fairness group, from 1. Its digits are the codes of the parameters, the lowest one first."""
+    group: c.Term = c.Constant(1)
+    weight = 1
+    for value in parameters:
+        count = codes(value.shape)
+        if count is None or weight * count > MOST_GROUPS:
+            raise Unsupported("a fair step has too many choices of its parameters")
+        group, weight = group + value.code * weight, weight * count
+    return group
+
+
+def parameter_shapes(encoding: Encoding, action: ir.ActionDecl) -> list[Shape]:
+    """The shapes that the parameters of a fair action have in `group_of`."""
+    lower = ExpressionLowering(encoding, Escape((), lambda bound: ()), c.Name("s", c.STATE))
+    all_choices(lower, action.parameters, None)
+    return [lower.names[binder.uid].shape for binder in action.parameters]
+
+
+@frozen
+class _Steps:
+    """The steps of one action."""
+
+    lower: ExpressionLowering
+    number: int
+    touch: Touch
+
+    def function_body(self, parameters: Sequence[ir.Binder], empty: Sequence[bool], tree: Fork) -> c.Body:
+        slots = schedule(parameters, tree.items, self.lower.encoding.analysis, empty)
+        return self.choose(list(parameters), slots, tree)
+
+    def in_groups(
+        self, left: Sequence[ir.Binder], parameters: Sequence[ir.Binder], fairness: ir.Fairness, tree: Fork
+    ) -> c.Body:
+        """The steps inside loops for all parameters. No guard comes before the group, which depends on them all: a
+        bound that disables the step must know the group."""
+        if left:
+            if not self.lower.total(left[0].domain):
+                raise Unsupported("the choices for a parameter of a fair step can be undefined")
+            openings = choices(self.lower, left[0])
+            return nested(openings, (c.Attempt(self.in_groups(left[1:], parameters, fairness, tree)),))
+        group = group_of(self.lower.names[binder.uid] for binder in parameters)
+        steps = self.function_body((), (), tree)
+        if fairness.where is None:
+            return (_group(self.number, group), *steps)
+        # The condition may be undefined if the guards are false. Then the runtime must not see a step of the group.
+        undefined: c.Body = (c.Leave(),)
+        condition = replace(self.lower, escape=Escape(undefined, lambda bound: undefined)).condition(fairness.where)
+        known = c.When(condition, (_group(self.number, group),), (_group(self.number, 0),))
+        return (_group(self.number, group | UNDEFINED_GROUP), c.Attempt((known,)), *steps)
+
+    def choose(self, parameters: Sequence[ir.Binder], slots: Sequence[Sequence[cp.Item]], tree: Fork) -> c.Body:
+        """Statements for the items of the first slot, then a loop for the next choice with the other slots."""
+        first = [statement for item in slots[0] for statement in self.item(item)]
+        if len(slots) == 1:
+            return (*first, *self.rest(tree))
+        match slots[1]:
+            case [cp.Choose(binder, where), *items]:
+                left, inner = [], [items, *slots[2:]]
+            case _:
+                (binder, *left), where, inner = parameters, None, [*slots[1:]]
+        openings = choices(self.lower, binder)
+        test = () if where is None else (self.skip_unless(self.lower.condition(where)),)
+        return (*first, *nested(openings, (c.Attempt((*test, *self.choose(left, inner, tree))),)))
+
+    def skip_unless(self, condition: c.Term) -> c.When:
+        """Continue with the next choice unless the condition holds."""
+        return c.When(c.negated(condition), (c.Leave(),))
+
+    def under(self, history: bool) -> ExpressionLowering:
+        """The lowering for an item. In ghost updates, the end of an order is an error, not a disabled step."""
+        undefined = self.lower.escape.undefined
+        return replace(self.lower, escape=Escape(undefined, lambda bound: undefined)) if history else self.lower
+
+    def item(self, item: cp.Item) -> Sequence[c.Statement]:
+        """The statements for an item of a path that is not a choice."""
+        match item:
+            case cp.Guard(condition, history=history):
+                return (self.skip_unless(self.under(history).condition(condition)),)
+            case cp.Bound(condition, bound):
+                return (self.lower.cut_unless(self.lower.condition(condition), bound),)
+            case cp.Define(binder, value, history=history):
+                return self.under(history).define(binder.uid, value, binder.name)
+            case cp.Check(variable, value, history=history):
+                lower = self.under(history)
+                let, new = named(lower.value(value), variable)
+                return (*let, lower.fail_unless(fits(new, lower.encoding.layout.by_name[variable].shape)))
+            case cp.Choose():
+                raise AssertionError("`choose` handles choices")
+            case _:
+                assert_never(item)
+
+    def rest(self, tree: Fork) -> c.Body:
+        """The code that follows the common prefix of the paths: their branches, or the step of the only path."""
+        if isinstance(tree.end, cp.Path):
+            return self.step(tree.end)
+        match [way.items[:1] for way in tree.end]:
+            case [(cp.Guard(condition, history=history),), (cp.Guard(ir.Not(opposite)),)] if condition == opposite:
+                yes, no = (self.way(Fork(way.items[1:], way.end)) for way in tree.end)
+                return (c.When(self.under(history).condition(condition), yes, no),)
+            case _:
+                return tuple(statement for way in tree.end for statement in self.way(way))
+
+    def way(self, tree: Fork) -> c.Body:
+        """One of several branches. Leaving it does not skip the others."""
+        return (c.Attempt(self.function_body((), (), tree)),)
+
+    def step(self, path: cp.Path) -> c.Body:
+        """Statements that compute the state after the step and report it."""
+        still = c.Do(c.operation("emit_still", THE_WORKER, self.number))
+        if not path.updates and not path.limits:
+            return (still,)
+        layout, state, after = self.lower.encoding.layout, self.lower.state, c.Name("n", c.STATE)
+        updates = [
+            statement
+            for update in path.updates
+            for statement in assign(self.under(update.history), after, layout.by_name[update.variable], update.value)
+        ]
+        then = replace(self.lower, state=after)
+        limits = [then.cut_unless(then.condition(limit.condition), limit.bound) for limit in path.limits]
+        emit = c.Do(c.operation("emit", THE_WORKER, self.number, self.touched(path), after))
+        changed = _differ(state, after, layout.words_of(path.writes))
+        return (c.Next(after, state), *updates, *limits, c.When(changed, (emit,), (still,)))
+
+    def touched(self, path: cp.Path) -> c.Term:
+        """The properties that the step can affect, with the node that takes it (see `affected_properties`)."""
+        touched, node = c.Constant(self.touch.by(path)), self.touch.node(path)
+        value = None if node is None else self.lower.names.get(node.uid)
+        if value is None or size(value.shape) > MOST_NODES:
+            return touched
+        return touched | (value.code + 1 << NODE_AT)
+
+
+def _differ(state: c.Name, after: c.Name, words: Sequence[int]) -> c.Term:
+    """Whether two states differ in one of these words."""
+    if len(words) > FEW_WORDS:
+        return c.operation("!=", c.operation("compare_states", state, after), 0)
+    difference: c.Term = c.FALSE
+    for word in words:
+        at = c.Constant(64 * word)
+        difference = difference | c.operation("^", c.Bits(state, at, 64), c.Bits(after, at, 64))
+    return c.operation("!=", difference, 0)

@@ -1,0 +1,147 @@
+"""Loops over the values of a type, or over the elements of a set.
+
+They are lists of loops, tests and declarations without a body. `exists` and `nested` insert the body. If a loop over
+the parts of a set has the same effect, the set itself is not built.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from typing import TypeAlias
+
+from quorate.language import ir
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.lower.context import Lowering
+from quorate.native.compiler.lower.membership import contains
+from quorate.native.compiler.lower.values import (
+    Lowered,
+    equal,
+    is_valid,
+    item_at,
+    items_of,
+    named,
+    number,
+)
+
+MOST_CHOICES = 1 << 32
+"""The maximum number of codes in a loop."""
+
+Opening: TypeAlias = c.Loop | c.When | c.Let
+
+
+def nested(openings: Sequence[Opening], body: c.Body) -> c.Body:
+    """The body inside the loops and tests."""
+    for opening in reversed(openings):
+        match opening:
+            case c.Loop():
+                body = (replace(opening, body=body),)
+            case c.When():
+                body = (replace(opening, then=body),)
+            case c.Let():
+                body = (opening, *body)
+    return body
+
+
+def exists(openings: Sequence[Opening], condition: c.Term, every: bool = False) -> c.Term:
+    """Whether the condition holds for one of the choices. `every`: evaluate it for all of them."""
+    for opening in reversed(openings):
+        match opening:
+            case c.Loop(name, source):
+                condition = c.Exists(name, source, condition, every)
+            case c.When(test):
+                condition = c.Select(test, condition, c.FALSE)
+            case c.Let():
+                condition = c.Block((opening,), condition)
+    return condition
+
+
+def choices(lower: Lowering, binder: ir.Binder) -> list[Opening]:
+    """Loops over all choices for a binder. Its name is then defined."""
+    if binder.domain is None:
+        openings, value = all_values(lower.encoding.shapes.of(binder.type), binder.name)
+    else:
+        openings, value = elements(lower, binder.domain, binder)
+    lower.names[binder.uid] = value
+    return openings
+
+
+def all_choices(lower: Lowering, binders: Iterable[ir.Binder], where: ir.Expr | None) -> list[Opening]:
+    """Loops over all choices for several binders that satisfy a condition."""
+    openings = [opening for binder in binders for opening in choices(lower, binder)]
+    return openings if where is None else [*openings, c.When(lower.condition(where), ())]
+
+
+def all_values(shape: sh.Shape, wish: str) -> tuple[list[Opening], Lowered]:
+    """A loop over all values of a shape, and the current value."""
+    count = sh.codes(shape)
+    if count is None or count > MOST_CHOICES:
+        raise sh.Unsupported(f"`{wish}` ranges over too many values")
+    if isinstance(shape, sh.Integer):
+        name = c.Name(wish, c.SIGNED)
+        return [
+            c.Loop(name, c.Range(c.Constant(shape.low, c.SIGNED), c.Constant(shape.high + 1, c.SIGNED)), ())
+        ], Lowered(shape, name)
+    name = c.Name(wish, c.WORD)
+    loop, value = c.Loop(name, c.Range(c.ZERO, c.Constant(count)), ()), Lowered(shape, name)
+    return [loop] if sh.is_dense(shape) else [loop, c.When(is_valid(value), ())], value
+
+
+def elements(lower: Lowering, domain: ir.Expr, binder: ir.Binder) -> tuple[list[Opening], Lowered]:
+    """A loop over the elements of a set or quorum in order, and the current element."""
+    match domain:
+        case ir.SetOf(binders=(inner,), where=where, item=ir.Local(uid=uid)) if uid == inner.uid and lower.total(where):
+            return all_choices(lower, [inner], where), lower.names[uid]
+        case ir.Binary(operator="minus" | "intersect" as operator, left=left, right=right) if lower.total(right):
+            openings, value = elements(lower, left, binder)
+            test = contains(lower, value, right)
+            return [*openings, c.When(test if operator == "intersect" else c.negated(test), ())], value
+        case ir.SetLiteral(items=(only,)):
+            let, value = named(lower.value(only), binder.name)
+            return [*let], value
+        case ir.BagItems(bag=bag):
+            return _messages(lower.value(bag), binder.name)
+        case ir.Heads():
+            return _heads(lower, domain, binder.name)
+        case _:
+            return items(lower.set_value(domain), binder.name, lower.encoding.shape_of(binder.type))
+
+
+def items(whole: Lowered, wish: str, expected: sh.Shape | None = None) -> tuple[list[Opening], Lowered]:
+    """A loop over the items of a set, bag or queue, and the current item.
+
+    `expected`: the shape of the items if the set is always empty.
+    """
+    if isinstance(whole.shape, sh.Collection) and isinstance(whole.shape.item, sh.Nothing) and expected is not None:
+        whole = Lowered(sh.Collection(expected, None), c.ZERO)
+    let_whole, whole = named(whole, "items")
+    source, name, item = items_of(whole, wish)
+    let, value = named(item, wish)
+    return [*let_whole, c.Loop(name, source, ()), *let], value
+
+
+def _messages(bag: Lowered, wish: str) -> tuple[list[Opening], Lowered]:
+    """A loop over the different messages of a bag. The items are sorted, so equal messages are adjacent."""
+    let_bag, bag = named(bag, "bag")
+    source, index, item = items_of(bag, wish)
+    before = bag.item(index - 1, item.shape)
+    let, value = named(item, wish)
+    first = c.either(c.operation("==", index, 0), c.negated(equal(item, before)))
+    return [*let_bag, c.Loop(index, source, ()), c.When(first, ()), *let], value
+
+
+def _heads(lower: Lowering, heads: ir.Heads, wish: str) -> tuple[list[Opening], Lowered]:
+    """A loop over the queues to the receiver whose first message has the right kind, and this message."""
+    channels, receiver = lower.value(heads.channels), lower.code(heads.receiver)
+    rows = channels.shape
+    assert isinstance(rows, sh.Mapping) and isinstance(rows.value, sh.Mapping) and isinstance(rows.value.value, sh.Line)
+    line, sender = rows.value.value, c.Name("sender", c.WORD)
+    row = channels.part(item_at(rows, sender), rows.value)
+    queue = row.part(item_at(rows.value, receiver), line)
+    kind = [k.type.name for k in line.kinds].index(heads.kind)
+    head = queue.item(c.ZERO, line.item)
+    tag = head.part(c.Constant(line.item.payload), sh.Integer(0, len(line.kinds) - 1))
+    here = c.both(c.operation(">", queue.length.term, 0), equal(tag, number(kind)))
+    let, value = named(head.part(0, line.kinds[kind]), wish)
+    return [c.Loop(sender, c.Range(c.ZERO, c.Constant(sh.size(rows.key))), ()), c.When(here, ()), *let], value

@@ -1,0 +1,78 @@
+"""The context for lowering expressions: names in scope, the states to read, and what an undefined operation does."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable
+from dataclasses import field
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler.lower.encoding import Encoding
+from quorate.native.compiler.lower.values import Lowered, after, convert, fits, named
+from quorate.native.compiler.shapes import Finite, Shape
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Escape:
+    """The code to run when an operation is undefined, and when a bound of the instance disables the step."""
+
+    undefined: c.Body
+    cut: Callable[[str], c.Body]
+
+
+@frozen
+class Lowering(ABC):
+    """Translates the expressions of one function to terms. They read `state` and, in `old(…)`, the state `old`.
+
+    The only implementation is `expressions.Expressions`. Modules for single kinds of expressions import only this
+    class, so that there is no import cycle.
+    """
+
+    encoding: Encoding
+    escape: Escape
+    state: c.Name
+    old: c.Name | None = None
+    names: dict[int, Lowered] = field(default_factory=dict)
+    kept: dict[object, Lowered] = field(default_factory=dict)
+
+    @abstractmethod
+    def value(self, expr: ir.Expr) -> Lowered:
+        """The value of an expression."""
+
+    def condition(self, expr: ir.Expr) -> c.Term:
+        """The term of a boolean expression."""
+        return self.value(expr).term
+
+    def set_value(self, expr: ir.Expr) -> Lowered:
+        """The value of a set, or the set of members of a quorum."""
+        value = self.value(expr)
+        is_quorum = isinstance(value.shape, Finite) and isinstance(value.shape.type, ty.Quorum)
+        return self.encoding.members(value) if is_quorum else value
+
+    def total(self, *exprs: ir.Expr | None) -> bool:
+        """Whether the expressions are defined in all states."""
+        return all(expr is None or self.encoding.analysis.total(expr) for expr in exprs)
+
+    def fail_unless(self, condition: c.Term) -> c.When:
+        """Treat the operation as undefined unless the condition holds."""
+        return c.When(c.negated(condition), self.escape.undefined)
+
+    def cut_unless(self, condition: c.Term, bound: str) -> c.When:
+        """Treat the bound as reached unless the condition holds."""
+        return c.When(c.negated(condition), self.escape.cut(bound))
+
+    def checked(self, condition: c.Term, value: Lowered) -> Lowered:
+        """A value that is defined only where the condition holds."""
+        return value if condition is c.TRUE else after([self.fail_unless(condition)], value)
+
+    def fitted(self, value: Lowered, place: Shape) -> Lowered:
+        """The value, converted to the shape of its place. It is undefined if an integer is out of range."""
+        let, value = named(value, "new")
+        return after(let, self.checked(fits(value, place), convert(value, place)))
+
+    def code(self, expr: ir.Expr) -> c.Term:
+        """The code of an expression's value."""
+        return self.value(expr).code

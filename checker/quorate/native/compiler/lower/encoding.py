@@ -1,0 +1,111 @@
+"""The encoding of one instance: shapes of its types, positions of variables in a state, constants and quorums."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Sequence
+from dataclasses import field
+
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.instance import Instance
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.lower.values import Lowered, lookup
+from quorate.native.compiler.shapes import Sequence as SequenceShape
+from quorate.native.compiler.state_packing import Layout, encode, lay_out
+from quorate.support.frozen import frozen
+
+WORLD = "world"
+"""The field for the index of the world, which is an interpretation of the constants. No variable has this name."""
+
+
+@frozen
+class Encoding:
+    """An instance, and the representation of its values and states in C."""
+
+    instance: Instance
+    domains: Domains
+    shapes: sh.Shapes
+    layout: Layout
+    analysis: Analysis
+    uids: itertools.count[int] = field(default_factory=lambda: itertools.count(-(1 << 40), -1))
+
+    def shape_of(self, type_: ty.Type) -> sh.Shape | None:
+        """The shape of a type, or None if it contains integers without bounds."""
+        try:
+            return self.shapes.of(type_)
+        except sh.Unsupported:
+            return None
+
+    # --- quorums
+
+    def element_shape(self, quorum: str) -> sh.Finite:
+        """The shape of the elements of quorums."""
+        of = next(q.of for q in self.instance.spec.quorums if q.name == quorum)
+        shape = self.shapes.of(of)
+        assert isinstance(shape, sh.Finite)
+        return shape
+
+    def members(self, quorum: Lowered) -> Lowered:
+        """The members of a quorum as a set."""
+        assert isinstance(quorum.shape, sh.Finite) and isinstance(quorum.shape.type, ty.Quorum)
+        name = quorum.shape.type.name
+        shape = sh.Collection(self.element_shape(name), None)
+        return lookup(name, shape, [encode(shape, member) for member in self.domains.families[name]], quorum.term)
+
+    def quorum_of(self, quorum: str, members: c.Term) -> c.Term:
+        """The quorum with these members, which are given as a bit mask."""
+        family = {sum(1 << e for e in member): i for i, member in enumerate(self.domains.families[quorum])}
+        masks = 1 << self.element_shape(quorum).size
+        return c.entry(quorum, [family.get(mask, 0) for mask in range(masks)], members, len(family).bit_length())
+
+    # --- variables and constants
+
+    def read(self, name: str, state: c.Name) -> Lowered:
+        """The value of a variable or constant in a state."""
+        if (found := self.layout.by_name.get(name)) is not None:
+            return Lowered(found.shape, state).part(found.at, found.shape)
+        world = self.read(WORLD, state).code if WORLD in self.layout.by_name else c.ZERO
+        return lookup(name, *self.constant(name), world)
+
+    def constant(self, name: str) -> tuple[sh.Shape, list[int]]:
+        """The shape of a constant, and its value in each world as a number."""
+        type_ = next(constant.type for constant in self.instance.spec.constants if constant.name == name)
+        values = [world.constants[name] for world in self.instance.worlds]
+        shape = self.fitting(type_, values)
+        return shape, [encode(shape, value) for value in values]
+
+    def fitting(self, type_: ty.Type, values: Sequence[Value]) -> sh.Shape:
+        """The shape of a type. Integers without bounds get the range of the given values."""
+        match type_:
+            case ty.Int():
+                return sh.Integer(min(values), max(values)) if values else sh.Nothing()
+            case ty.Option(item):
+                return sh.Optional(self.fitting(item, [v for v in values if v is not None]))
+            case ty.Map(key, value):
+                return sh.Mapping(self.shapes.of(key), self.fitting(value, [x for v in values for x in v]))
+            case ty.Set(item):
+                inside = self.fitting(item, [x for v in values for x in v])
+                return self.shapes.set_of(inside, max([1, *map(len, values)]))
+            case ty.Seq(index, item):
+                inside = self.fitting(item, [x for v in values for x in v])
+                return SequenceShape(self.shapes.of(index), inside, self.domains.longest(type_))
+            case _:
+                return self.shapes.of(type_)
+
+
+def encoding_of(instance: Instance, room: int) -> Encoding:
+    """The encoding of an instance. `room`: the capacity of lists.
+
+    Raises Unsupported if the ranges of integers depend on constants that the instance leaves open.
+    """
+    domains = instance.worlds[0].domains
+    if any(world.domains is not domains for world in instance.worlds):
+        raise sh.Unsupported("the ranges of integers depend on a constant that the instance leaves open")
+    shapes = sh.Shapes(domains, room)
+    placed = [(v.name, shapes.of(v.type)) for v in instance.spec.variables]
+    if len(instance.worlds) > 1:
+        placed.append((WORLD, sh.Integer(0, len(instance.worlds) - 1)))
+    return Encoding(instance, domains, shapes, lay_out(placed), Analysis(instance.spec))

@@ -1,0 +1,147 @@
+"""Sets: comprehensions, operations, comparison and size."""
+
+from __future__ import annotations
+
+from itertools import takewhile
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.lower.choices import all_choices, exists, nested
+from quorate.native.compiler.lower.context import Lowering
+from quorate.native.compiler.lower.membership import has_item
+from quorate.native.compiler.lower.values import (
+    Lowered,
+    add_item,
+    after,
+    all_named,
+    built,
+    convert,
+    each_item,
+    equal,
+    every_item,
+    named,
+)
+
+
+def set_of(lower: Lowering, expr: ir.SetOf) -> Lowered:
+    """The value of a set comprehension."""
+    openings = all_choices(lower, expr.binders, expr.where)
+    item = lower.value(expr.item)
+    shape = lower.encoding.shapes.set_of(item.shape)
+    lets = [*takewhile(lambda opening: isinstance(opening, c.Let), openings)]
+    match openings[len(lets) :]:
+        case [c.Loop(name, source), *tests] if item.code is name and not sh.is_wide(shape):
+            return after(lets, Lowered(shape, c.Filter(name, source, exists(tests, c.TRUE))))
+    return built(shape, "set", lambda row: nested(openings, (add_item(row, 0, shape, item),)))
+
+
+def materialized(lower: Lowering, expr: ir.BagItems | ir.Heads) -> Lowered:
+    """The messages of a bag, or the first messages of queues, as a set."""
+    assert isinstance(expr.type, ty.Set)
+    binder = ir.Binder("item", next(lower.encoding.uids), expr.type.item, expr, expr.span)
+    item = ir.Local(type=binder.type, span=expr.span, name="item", uid=binder.uid)
+    return set_of(lower, ir.SetOf((binder,), None, item, type=expr.type, span=expr.span))
+
+
+def set_literal(lower: Lowering, items: list[Lowered]) -> Lowered:
+    """The set of these values."""
+    item: sh.Shape = sh.Nothing()
+    for value in items:
+        item = sh.join(item, value.shape)
+    shape = lower.encoding.shapes.set_of(item)
+    items = [convert(value, item) for value in items]
+    if sh.is_wide(shape):
+        return built(shape, "set", lambda row: [add_item(row, 0, shape, value) for value in items])
+    mask: c.Term = c.ZERO
+    for value in items:
+        mask = mask | c.TRUE << value.code
+    return Lowered(shape, mask)
+
+
+def combined(lower: Lowering, operator: str, left: ir.Expr, right: ir.Expr) -> Lowered:
+    """Union, intersection or difference."""
+    a, b = lower.set_value(left), lower.set_value(right)
+    shape = sh.join(a.shape, b.shape)
+    assert isinstance(shape, sh.Collection)
+    a, b = convert(a, shape), convert(b, shape)
+    if not sh.is_wide(shape):
+        return Lowered(shape, c.operation({"union": "|", "intersect": "&", "minus": "&~"}[operator], a.term, b.term))
+    if shape.room is not None:
+        return _combined_lists(operator, shape, a, b)
+    function = {"union": "join_row", "intersect": "meet_row", "minus": "less_row"}[operator]
+    return built(shape, "set", lambda row: [c.Do(c.operation(function, row, b.term, sh.bits(shape)))], start=a)
+
+
+def _combined_lists(operator: str, shape: sh.Collection, a: Lowered, b: Lowered) -> Lowered:
+    if operator == "union":
+        return built(shape, "set", lambda row: each_item(b, lambda item: [add_item(row, 0, shape, item)]), start=a)
+    lets, (a, b) = all_named([a, b], "set")
+
+    def keep(row: c.Name, item: Lowered) -> c.Body:
+        test = has_item(b, item)
+        return (c.When(test if operator == "intersect" else c.negated(test), (add_item(row, 0, shape, item),)),)
+
+    return after(lets, built(shape, "set", lambda row: each_item(a, lambda item: keep(row, item))))
+
+
+# --- comparison and size ----------------------------------------------------------------------------
+
+
+def subset(lower: Lowering, left: ir.Expr, right: ir.Expr) -> c.Term:
+    """Whether all elements of one set or quorum are in another."""
+    a, b = lower.set_value(left), lower.set_value(right)
+    shape = sh.join(a.shape, b.shape)
+    assert isinstance(shape, sh.Collection)
+    if shape.room is not None:
+        lets, (a, b) = all_named([a, b], "set")
+        return c.Block(lets, every_item(a, lambda item: has_item(b, item)))
+    a, b = convert(a, shape), convert(b, shape)
+    if sh.is_wide(shape):
+        return c.operation("inside_row", a.term, b.term, sh.bits(shape))
+    return c.operation("==", c.operation("&~", a.term, b.term), 0)
+
+
+def equality(lower: Lowering, left: ir.Expr, right: ir.Expr) -> c.Term:
+    """Whether two expressions have the same value."""
+    a = lower.value(left)
+    if isinstance(a.shape, sh.Collection) and right == ir.SetLiteral(items=(), type=right.type, span=right.span):
+        return _is_empty(a)
+    return equal(a, lower.value(right))
+
+
+def _is_empty(whole: Lowered) -> c.Term:
+    shape = whole.shape
+    assert isinstance(shape, sh.Collection)
+    if shape.room is not None:
+        return c.operation("==", whole.length.term, 0)
+    return (
+        c.negated(c.operation("any_bit", whole.term, sh.bits(shape)))
+        if sh.is_wide(shape)
+        else c.operation("==", whole.term, 0)
+    )
+
+
+def size_of(lower: Lowering, operand: ir.Expr) -> Lowered:
+    """The number of elements of a set or quorum."""
+    match operand:
+        case ir.Binary(operator="union", left=left, right=ir.SetLiteral(items=(item,))):
+            let, whole = named(lower.set_value(left), "set")
+            count, old = _count_of(whole), has_item(whole, lower.value(item))
+            assert isinstance(count.shape, sh.Integer)
+            more = count.term + c.Select(old, c.ZERO, c.TRUE)
+            return after(let, Lowered(sh.Integer(0, count.shape.high + 1), more))
+        case _:
+            return _count_of(lower.set_value(operand))
+
+
+def _count_of(whole: Lowered) -> Lowered:
+    """The number of items of a set."""
+    shape = whole.shape
+    assert isinstance(shape, sh.Collection)
+    if shape.room is not None:
+        return whole.length
+    function = "count_bits" if sh.is_wide(shape) else "__builtin_popcountll"
+    width = (sh.bits(shape),) if sh.is_wide(shape) else ()
+    return Lowered(sh.Integer(0, sh.bits(shape)), c.operation(c.SIGNED, c.operation(function, whole.term, *width)))

@@ -1,0 +1,250 @@
+"""Functions for canonical states: one renames the elements of permuted sorts, the others compute keys of elements.
+
+The key of an element is the same for all renamings of a state, see "Symmetry" in runtime.h.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from functools import cached_property
+
+from quorate.language import types as ty
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.interchangeable_sorts import Permuted, mentions
+from quorate.native.compiler.lower.actions import group_of, parameter_shapes
+from quorate.native.compiler.lower.choices import all_values, nested
+from quorate.native.compiler.lower.encoding import Encoding
+from quorate.native.compiler.lower.values import (
+    Lowered,
+    all_named,
+    built,
+    each_item,
+    item_at,
+    mapped,
+    named,
+    of_code,
+    put,
+)
+from quorate.support.frozen import frozen
+
+STATE_READ, RENAMING, RENAMED = c.Name("s", c.STATE), c.Name("to", "const Renaming *"), c.Name("out", c.IMAGE)
+COLOURS, ELEMENT, SORT = c.Name("colours", "const Colours *"), c.Name("e", "uint32_t"), c.Name("sort", "uint32_t")
+"""Parameters; see "Symmetry" in runtime.h."""
+
+
+def functions(encoding: Encoding, sorts: tuple[Permuted, ...]) -> Iterator[c.Function]:
+    """The functions `permute` and `element_key`, and those that they call."""
+    numbers = {sort.name: number for number, sort in enumerate(sorts)}
+    yield _Renaming(encoding, numbers).function()
+    keys = [_Key(encoding, numbers, sort).function() for sort in sorts]
+    yield from keys
+    each = [
+        c.When(c.operation("==", SORT, i), (c.Return(c.operation(key.name, *key.parameters)),))
+        for i, key in enumerate(keys)
+    ]
+    yield c.Function("element_key", c.WORD, (STATE_READ, COLOURS, SORT, ELEMENT), (*each, c.Return(c.ZERO)))
+
+
+def group_function(encoding: Encoding, sorts: tuple[Permuted, ...]) -> c.Function:
+    """The function `permute_group`, which renames the parameters in the number of a fairness group."""
+    renaming = _Renaming(encoding, {sort.name: number for number, sort in enumerate(sorts)})
+    action, group = c.Name("action", "uint32_t"), c.Name("group", c.WORD)
+    each = [
+        c.When(c.operation("==", action, number), renaming.renamed_group(group, shapes))
+        for number, decl in enumerate(encoding.analysis.spec.actions)
+        if decl.fairness is not None and all(map(sh.codes, shapes := parameter_shapes(encoding, decl)))
+    ]
+    return c.Function("permute_group", c.WORD, (action, group, RENAMING), (*each, c.Return(group)))
+
+
+@frozen
+class _Walk:
+    """Common parts of these functions. `numbers`: the index of each permuted sort."""
+
+    encoding: Encoding
+    numbers: dict[str, int]
+
+    def holds(self, shape: sh.Shape) -> bool:
+        """Whether values of the shape contain elements of a permuted sort."""
+        return mentions(self.encoding, shape, set(self.numbers))
+
+    def named_as(self, renaming: c.Name, sort: str, element: c.Term) -> c.Term:
+        """The new name of an element, or its colour."""
+        return c.operation("renamed", renaming, self.numbers[sort], element)
+
+
+@frozen
+class _Renaming(_Walk):
+    def function(self) -> c.Function:
+        width = 64 * self.encoding.layout.state_words
+        body: list[c.Put] = [c.Put(RENAMED, c.ZERO, width, c.Part(STATE_READ, c.ZERO))]
+        for field in self.encoding.layout.fields:
+            if self.holds(field.shape):
+                value = self.renamed(self.encoding.read(field.name, STATE_READ))
+                body.append(put(RENAMED, field.at, value, blank=False))
+        return c.Function("permute", "void", (STATE_READ, RENAMING, RENAMED), tuple(body))
+
+    def renamed(self, value: Lowered) -> Lowered:
+        """The value with all elements renamed."""
+        shape = value.shape
+        if not self.holds(shape):
+            return value
+        match shape:
+            case sh.Finite(ty.Sort(name)):
+                return Lowered(shape, self.named_as(RENAMING, name, value.term))
+            case sh.Finite(ty.Quorum(name)):
+                members = self.renamed(self.encoding.members(value))
+                return Lowered(shape, self.encoding.quorum_of(name, members.term))
+            case sh.Mapping():
+                return self.renamed_map(value, shape)
+            case sh.Tagged(kinds):
+                return built(shape, "message", lambda row: self.renamed_kinds(row, value, kinds), start=value)
+            case _:
+                return mapped(value, shape, lambda part, _: self.renamed(part), full=())
+
+    def renamed_group(self, group: c.Name, shapes: Iterable[sh.Shape]) -> c.Body:
+        """Return a fairness group after renaming its parameters, which have these shapes."""
+        values, rest = [], group - 1
+        for shape in shapes:
+            values.append(of_code(shape, rest % sh.size(shape)))
+            rest = rest // sh.size(shape)
+        lets, values = all_named(values, "parameter")
+        return (*lets, c.Return(group_of(map(self.renamed, values))))
+
+    def renamed_map(self, value: Lowered, shape: sh.Mapping) -> Lowered:
+        openings, key = all_values(shape.key, "key")
+        item = self.renamed(value.part(item_at(shape, key.code), shape.value))
+        new = item_at(shape, self.renamed(key).code)
+        return built(shape, "map", lambda row: nested(openings, (put(row, new, item),)))
+
+    def renamed_kinds(self, row: c.Name, value: Lowered, kinds: tuple[sh.Tuple, ...]) -> c.Body:
+        """Rename the elements in a message of one of several kinds."""
+        return tuple(
+            c.When(is_kind, (put(row, 0, self.renamed(message), blank=False),))
+            for is_kind, message in _messages(value, kinds)
+            if self.holds(message.shape)
+        )
+
+
+def _messages(value: Lowered, kinds: tuple[sh.Tuple, ...]) -> Iterator[tuple[c.Term, Lowered]]:
+    """For each kind, the condition that the message has this kind, and the message read as this kind."""
+    for number, kind in enumerate(kinds):
+        yield c.operation("==", _kind_of(value, kinds), number), value.part(0, kind)
+
+
+def _kind_of(value: Lowered, kinds: tuple[sh.Tuple, ...]) -> c.Term:
+    assert isinstance(value.shape, sh.Tagged)
+    return value.part(c.Constant(value.shape.payload), sh.Integer(0, len(kinds) - 1)).code
+
+
+@frozen
+class _Key(_Walk):
+    """The function that computes the key of an element of one sort. All renamings of a state have the same keys."""
+
+    sort: Permuted
+
+    @cached_property
+    def element(self) -> sh.Finite:
+        return sh.Finite(ty.Sort(self.sort.name), self.sort.size)
+
+    def function(self) -> c.Function:
+        key: c.Term = c.ZERO
+        for salt, field in enumerate(self.encoding.layout.fields, 1):
+            if self.sees(field.shape):
+                key = key + mix(self.view(self.encoding.read(field.name, STATE_READ)), salt)
+        if self.sort.fixed:  # canonical states order the elements by their keys
+            key = c.Select(c.operation("<", ELEMENT, self.sort.fixed), ELEMENT, key | 1 << 63)
+        return c.Function(c.identifier("key", self.sort.name), c.WORD, (STATE_READ, COLOURS, ELEMENT), (c.Return(key),))
+
+    def sees(self, shape: sh.Shape) -> bool:
+        """Whether values of the shape contain elements of the sort, and so can distinguish its elements."""
+        return mentions(self.encoding, shape, {self.sort.name})
+
+    def view(self, value: Lowered) -> c.Term:
+        """A hash of a value in which the element is marked, and all others are represented by their colours."""
+        let, value = named(value, "value")
+        return c.Block(let, self.view_named(value))
+
+    def view_named(self, value: Lowered) -> c.Term:
+        shape = value.shape
+        if not self.holds(shape):
+            return _plain(value)
+        match shape:
+            case sh.Finite(ty.Sort(name)):
+                colour = self.named_as(COLOURS, name, value.term)
+                same = c.operation("==", value.term, ELEMENT)
+                return c.Select(same, c.Constant(0xE1E), colour) if name == self.sort.name else colour
+            case sh.Finite(ty.Quorum()):
+                return self.view(self.encoding.members(value))
+            case sh.Optional():
+                return c.Select(value.is_some, mix(self.view(value.content), 1), c.ZERO)
+            case sh.Tuple(_, fields):
+                return _chain(self.view(value.field(name)) for name, _ in fields)
+            case sh.Mapping():
+                return self.view_map(value, shape)
+            case sh.Collection() | sh.Multiset():
+                return _summed(c.ZERO, lambda total: each_item(value, lambda item: self.add_item(total, item)))
+            case sh.Line() | sh.Sequence():
+                length = value.length.code
+                return _summed(
+                    length, lambda total: each_item(value, lambda item: [c.Assign(total, mix(total, self.view(item)))])
+                )
+            case sh.Tagged(kinds):
+                view = kind = _kind_of(value, kinds)
+                for is_kind, message in _messages(value, kinds):
+                    view = c.Select(is_kind, mix(kind, self.view(message)), view)
+                return view
+            case sh.Integer() | sh.Nothing() | sh.Finite():
+                raise AssertionError("holds no elements")
+
+    def view_map(self, value: Lowered, shape: sh.Mapping) -> c.Term:
+        """The hash of a map. If only its keys are elements of the sort, only the value for the element matters."""
+        if shape.key == self.element and not self.sees(shape.value):
+            return self.view(value.part(item_at(shape, ELEMENT), shape.value))
+        openings, key = all_values(shape.key, "key")
+        item = self.view(value.part(item_at(shape, key.code), shape.value))
+        entry = mix(self.view(key), mix(item, 2))
+        return _summed(c.ZERO, lambda total: nested(openings, (c.Assign(total, total + entry),)))
+
+    def add_item(self, total: c.Name, item: Lowered) -> c.Body:
+        """Add the hash of an item, unless its fields show that it does not contain the element."""
+        let, item = named(item, "item")
+        add = c.Assign(total, total + mix(self.view(item), 3))
+        mentioned = self.mentioned(item)
+        return (*let, add if mentioned is None else c.When(mentioned, (add,)))
+
+    def mentioned(self, item: Lowered) -> c.Term | None:
+        """The condition that an item contains the element, or None if its fields alone do not show this."""
+        fields = [item.field(name) for name, _ in item.shape.fields] if isinstance(item.shape, sh.Tuple) else [item]
+        seen = [field for field in fields if self.sees(field.shape)]
+        if not seen or any(field.shape != self.element for field in seen):
+            return None
+        return c.either(*(c.operation("==", field.term, ELEMENT) for field in seen))
+
+
+def mix(a: c.Term | int, b: c.Term | int) -> c.Term:
+    """A hash of two words."""
+    return c.operation("mix", a, b)
+
+
+def _chain(views: Iterable[c.Term]) -> c.Term:
+    """A hash of several hashes, which depends on their order."""
+    whole: c.Term = c.ZERO
+    for view in views:
+        whole = mix(whole, view)
+    return whole
+
+
+def _summed(start: c.Term, fill: Callable[[c.Name], c.Body]) -> c.Term:
+    """A word with the initial value `start`, after the statements that `fill` returns."""
+    total = c.Name("view", c.WORD)
+    return c.Block((c.Declare(total, start), *fill(total)), total)
+
+
+def _plain(value: Lowered) -> c.Term:
+    """The hash of a value that no renaming changes."""
+    if not c.is_row(value.term):
+        return value.code
+    width = sh.bits(value.shape)
+    return _chain(c.Bits(value.term, c.Constant(i), min(64, width - i)) for i in range(0, width, 64))

@@ -1,0 +1,143 @@
+"""Assignments to variables of the next state, which starts as a copy of the current one.
+
+If an expression changes only a part of a value, only this part is written.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language.traverse import free
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.lower.choices import all_choices, choices, items, nested
+from quorate.native.compiler.lower.context import Lowering
+from quorate.native.compiler.lower.sequences import before, change, has_place, item_shape, place_of, same_everywhere
+from quorate.native.compiler.lower.values import Lowered, add_item, item_at, named, put
+from quorate.native.compiler.state_packing import Field
+from quorate.support.frozen import frozen
+
+Unchanged = Callable[[ir.Expr], bool]
+
+
+@frozen
+class StateSlice:
+    """A part of the next state: its first bit and shape. `unchanged` recognises expressions for its current value."""
+
+    at: c.Term
+    shape: sh.Shape
+    unchanged: Unchanged
+
+    def part(self, at: c.Term | int, shape: sh.Shape, unchanged: Unchanged) -> StateSlice:
+        """A part of this place."""
+        return StateSlice(self.at + at, shape, unchanged)
+
+
+def assign(lower: Lowering, state: c.Name, field: Field, value: ir.Expr) -> c.Body:
+    """Assign the value of an expression to a variable."""
+
+    def unchanged(expr: ir.Expr) -> bool:
+        return isinstance(expr, ir.Read) and expr.name == field.name
+
+    first, last = field.at // 64, (field.at + sh.bits(field.shape) - 1) // 64
+    update = _Update(lower, state, first if first == last else None)
+    return update.change(StateSlice(c.Constant(field.at), field.shape, unchanged), value)
+
+
+def _never(expr: ir.Expr) -> bool:
+    return False
+
+
+@frozen
+class _Update:
+    """Writes to one variable of a state. `word`: the word that contains the variable, if there is only one."""
+
+    lower: Lowering
+    state: c.Name
+    word: int | None
+
+    def change(self, place: StateSlice, expr: ir.Expr) -> c.Body:
+        """Assign the value of an expression to a place."""
+        if place.unchanged(expr):
+            return ()
+        match expr, place.shape:
+            case ir.WithAt(), sh.Mapping() | sh.Sequence():
+                return self.change_item(place, expr)
+            case ir.WithField(operand=operand, field=name, value=new), sh.Tuple(_, fields) if sh.is_wide(place.shape):
+                index = place.shape.index(name)
+
+                def same(e: ir.Expr) -> bool:
+                    return isinstance(e, ir.FieldOf) and e.field == name and place.unchanged(e.operand)
+
+                below = sum(sh.bits(part) for _, part in fields[:index])
+                field = place.part(below, fields[index][1], same if place.unchanged(operand) else _never)
+                return (*self.change(place, operand), *self.change(field, new))
+            case ir.Binary(operator="union", left=left, right=right), sh.Collection():
+                return (*self.change(place, left), *self.add_all(place, place.shape, right))
+            case ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.Enqueue() | ir.Dequeue(), _:
+                changed = change(self.lower, self.state, place.at, place.shape, expr)
+                return (*self.change(place, before(expr)), *changed)
+            case ir.If(condition=condition, then=then, otherwise=otherwise), _:
+                return (
+                    c.When(self.lower.condition(condition), self.change(place, then), self.change(place, otherwise)),
+                )
+            case ir.MapOf(), sh.Mapping():
+                return self.change_all(place, place.shape, expr)
+            case _:
+                return (self.put(place, self.lower.fitted(self.lower.value(expr), place.shape)),)
+
+    def change_item(self, place: StateSlice, expr: ir.WithAt) -> c.Body:
+        key, operand = expr.key, expr.operand
+        while isinstance(operand, ir.WithAt) and operand.key == key and self.lower.total(operand):
+            operand = operand.operand  # the earlier assignment is overwritten
+        let_key, key_value = named(self.lower.value(key), "key")
+        whole = (
+            self.lower.value(operand) if isinstance(place.shape, sh.Sequence) else Lowered(place.shape, c.Constant(0))
+        )
+        let_at = c.Let(c.Name("at", c.WORD), place.at + place_of(place.shape, key_value))
+
+        def same(e: ir.Expr) -> bool:
+            return isinstance(e, ir.At) and e.key == key and place.unchanged(e.operand)
+
+        inner = same if place.unchanged(operand) else _never
+        item = StateSlice(let_at.name, item_shape(place.shape), inner)
+        there = has_place(whole, key_value)
+        checks = () if there is c.TRUE else (self.lower.fail_unless(there),)
+        return (*self.change(place, operand), *let_key, *checks, let_at, *self.change(item, expr.value))
+
+    def change_all(self, place: StateSlice, shape: sh.Mapping, expr: ir.MapOf) -> c.Body:
+        """Assign a map item by item, or at once if all items are the same and the map fits into a word."""
+        uid, body = expr.binder.uid, expr.body
+        if uid not in free(body) and sh.size(shape.key) > 0 and not sh.is_wide(shape):
+            value = same_everywhere(shape, self.lower.fitted(self.lower.value(body), shape.value))
+            return (self.put(place, value),)
+        openings = choices(self.lower, expr.binder)
+
+        def same(e: ir.Expr) -> bool:
+            return (
+                isinstance(e, ir.At) and isinstance(e.key, ir.Local) and e.key.uid == uid and place.unchanged(e.operand)
+            )
+
+        item = place.part(item_at(shape, self.lower.names[uid].code), shape.value, same)
+        return nested(openings, self.change(item, body))
+
+    def add_all(self, place: StateSlice, shape: sh.Collection, right: ir.Expr) -> c.Body:
+        """Add the elements of a set to a set."""
+        match right:
+            case ir.SetLiteral(items=each):
+                return tuple(self.add(place, shape, self.lower.value(item)) for item in each)
+            case ir.SetOf(binders=binders, where=where, item=item):
+                openings = all_choices(self.lower, binders, where)
+                return nested(openings, (self.add(place, shape, self.lower.value(item)),))
+            case _:
+                openings, element = items(self.lower.set_value(right), "item", shape.item)
+                return nested(openings, (self.add(place, shape, element),))
+
+    def add(self, place: StateSlice, shape: sh.Collection, item: Lowered) -> c.Statement:
+        added = add_item(self.state, place.at, shape, self.lower.fitted(item, shape.item))
+        return replace(added, word=self.word) if isinstance(added, c.Put) else added
+
+    def put(self, place: StateSlice, value: Lowered) -> c.Put:
+        return replace(put(self.state, place.at, value, blank=False), word=self.word)

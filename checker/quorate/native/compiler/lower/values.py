@@ -1,0 +1,416 @@
+"""Operations on values in generated code: access to parts, construction, conversion and comparison.
+
+All functions take values with a shape. They do not read expressions of the spec.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from collections.abc import Sequence as Several
+from math import prod
+
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler import shapes as sh
+from quorate.support.frozen import frozen
+
+THE_WORKER = c.Name("w", c.WORKER)
+"""The first argument of the functions of runtime.h."""
+
+OVERFLOW: c.Body = (c.Do(c.operation("overflow", THE_WORKER)),)
+"""The statements for a list that is full: the search ends, and starts again with longer lists."""
+
+
+@frozen
+class Lowered:
+    """A term and the shape of its value. The term is a row if the shape is wide, an integer, or else a code."""
+
+    shape: sh.Shape
+    term: c.Term
+
+    @property
+    def is_wide(self) -> bool:
+        return sh.is_wide(self.shape)
+
+    @property
+    def code(self) -> c.Term:
+        """The code of the value."""
+        if not isinstance(self.shape, sh.Integer):
+            return self.term
+        return c.operation(c.WORD, self.term - self.shape.low)
+
+    @property
+    def row(self) -> c.Term:
+        """The value as an argument of a function on rows."""
+        return self.term if self.is_wide else c.operation("row", self.code)
+
+    def part(self, at: c.Term | int, shape: sh.Shape) -> Lowered:
+        """The part that begins at bit `at`."""
+        if sh.is_wide(shape):
+            return Lowered(shape, c.Part(self.term, c.term(at)))
+        return of_code(shape, c.Bits(self.term, c.term(at), sh.bits(shape)) if sh.bits(shape) else c.ZERO)
+
+    def field(self, name: str) -> Lowered:
+        """A field of a record or message."""
+        shape = self.shape
+        assert isinstance(shape, sh.Tuple)
+        index = shape.index(name)
+        part = shape.fields[index][1]
+        if sh.bits(part) == 0:
+            return of_code(part, c.ZERO)
+        if self.is_wide:
+            return self.part(sum(sh.bits(s) for _, s in shape.fields[:index]), part)
+        above = self.term // stride(shape, index)
+        return of_code(part, above if index == 0 else above % sh.size(part))
+
+    @property
+    def is_some(self) -> c.Term:
+        """Whether an option contains a value."""
+        return c.Bits(self.term, c.ZERO, 1) if self.is_wide else c.operation("!=", self.term, 0)
+
+    @property
+    def content(self) -> Lowered:
+        """The value in an option that contains one."""
+        assert isinstance(self.shape, sh.Optional)
+        return self.part(1, self.shape.item) if self.is_wide else of_code(self.shape.item, self.term - 1)
+
+    @property
+    def length(self) -> Lowered:
+        """The length of a sequence, or the number of items in a list, as an integer."""
+        shape = self.shape
+        if isinstance(shape, sh.Sequence):
+            return self.part(shape.longest * sh.bits(shape.item), sh.Integer(0, shape.longest))
+        assert isinstance(shape, sh.List) and shape.room is not None
+        return self.part(0, sh.Integer(0, shape.room))
+
+    def item(self, index: c.Term, item: sh.Shape) -> Lowered:
+        """The item of a list at an index from 0."""
+        assert isinstance(self.shape, sh.List)
+        return self.part(index * sh.bits(item) + sh.length_bits(self.shape), item)
+
+
+def truth(condition: c.Term) -> Lowered:
+    """A condition as a value."""
+    return Lowered(sh.BOOL, condition)
+
+
+def number(value: int) -> Lowered:
+    """An integer constant."""
+    return Lowered(sh.Integer(value, value), c.Constant(value, c.SIGNED))
+
+
+def of_code(shape: sh.Shape, code: c.Term) -> Lowered:
+    """The value that has a code."""
+    if not isinstance(shape, sh.Integer):
+        return Lowered(shape, code)
+    return number(shape.low) if shape.low == shape.high else Lowered(shape, c.operation(c.SIGNED, code) + shape.low)
+
+
+def stride(shape: sh.Tuple, index: int) -> int:
+    """The weight of a field in the code of a record."""
+    return prod(sh.size(part) for _, part in shape.fields[index + 1 :])
+
+
+def item_at(shape: sh.Mapping | sh.Sequence, key: c.Term) -> c.Term:
+    """The first bit of the item with this key (of a map: its code; of a sequence: its position from 1)."""
+    if isinstance(shape, sh.Mapping):
+        return key * sh.bits(shape.value)
+    return (c.Constant(shape.longest) - key) * sh.bits(shape.item)
+
+
+def on_list(function: str, row: c.Term, shape: sh.List, *arguments: c.Term | int) -> c.Operation:
+    """A call of one of the functions on lists in values.h."""
+    return c.operation(function, row, sh.length_bits(shape), sh.bits(shape.item), *arguments)
+
+
+def named(value: Lowered, wish: str) -> tuple[tuple[c.Let, ...], Lowered]:
+    """The declaration of a name for the value, if it needs one, and the value under this name."""
+    if c.is_short(value.term):
+        return (), value
+    name = c.Name(wish, name_type(value.term))
+    return (c.Let(name, value.term),), Lowered(value.shape, name)
+
+
+def all_named(values: Several[Lowered], wish: str) -> tuple[c.Body, list[Lowered]]:
+    """The declarations of names for several values, and the values under these names."""
+    pairs = [named(value, wish) for value in values]
+    return tuple(let for lets, _ in pairs for let in lets), [value for _, value in pairs]
+
+
+def name_type(term: c.Term) -> str:
+    """The C type of a name for a term."""
+    return c.ROW if c.is_row(term) else c.type_of(term)
+
+
+def after(body: Several[c.Statement], value: Lowered) -> Lowered:
+    """A value that is computed after some statements."""
+    return Lowered(value.shape, c.Block(tuple(body), value.term)) if body else value
+
+
+def lookup(wish: str, shape: sh.Shape, values: Several[int], index: c.Term) -> Lowered:
+    """One of several constant values, which are given as numbers."""
+    if len(set(values)) == 1:
+        index, values = c.ZERO, values[:1]
+    if not sh.is_wide(shape):
+        return of_code(shape, c.entry(wish, values, index, sh.bits(shape)) if sh.bits(shape) else c.ZERO)
+    step = 64 * sh.words(shape)
+    table = sum(number << step * i for i, number in enumerate(values))
+    return Lowered(shape, c.Part(c.Table(wish, table, step * len(values)), index * step))
+
+
+# --- values under construction ----------------------------------------------------------------------
+
+
+def built(
+    shape: sh.Shape, wish: str, fill: Callable[[c.Name], Several[c.Statement]], start: Lowered | None = None
+) -> Lowered:
+    """A variable of this shape, after the statements that `fill` returns.
+
+    Its initial value is `start`, or zero in all bits.
+    """
+    name = c.Name(wish, c.ROW if sh.is_wide(shape) else c.WORD)
+    begin = c.ZERO if start is None else start.term if sh.is_wide(shape) else start.code
+    declaration = c.Declare(name, begin, max(1, sh.bits(shape)) if sh.is_wide(shape) else 0)
+    return Lowered(shape, c.Block((declaration, *fill(name)), name))
+
+
+def put(to: c.Term, at: c.Term | int, value: Lowered, blank: bool = True) -> c.Put:
+    """Assign a value to a part of a row."""
+    term = value.term if value.is_wide else value.code
+    return c.Put(to, c.term(at), sh.bits(value.shape), term, blank)
+
+
+def zero(shape: sh.Shape) -> Lowered:
+    """The value whose bits are all zero: none, or an empty collection."""
+    return Lowered(shape, c.Table("empty", 0, sh.bits(shape)) if sh.is_wide(shape) else c.ZERO)
+
+
+def construct(shape: sh.Tuple, fields: Several[Lowered]) -> Lowered:
+    """A record with these fields, which must have the shapes that it declares."""
+    if not sh.is_wide(shape):
+        code: c.Term = c.ZERO
+        for i, field in enumerate(fields):
+            code = code + field.code * stride(shape, i)
+        return Lowered(shape, code)
+
+    def fill(row: c.Name) -> c.Body:
+        ends = [sum(sh.bits(field.shape) for field in fields[:i]) for i in range(len(fields))]
+        return tuple(put(row, at, field) for at, field in zip(ends, fields, strict=True))
+
+    return built(shape, shape.type.name, fill)
+
+
+def some(value: Lowered, shape: sh.Optional) -> Lowered:
+    """An option that contains the value, which has the shape of its item."""
+    if not sh.is_wide(shape):
+        return Lowered(shape, value.code + 1)
+    return built(shape, "some", lambda row: (put(row, 0, truth(c.TRUE)), put(row, 1, value)))
+
+
+def add_item(to: c.Term, at: c.Term | int, shape: sh.List, item: Lowered, full: c.Body = OVERFLOW) -> c.Statement:
+    """Add an item of the right shape to a set, bag or queue that starts at bit `at`."""
+    if isinstance(shape, sh.Collection) and shape.room is None:
+        return c.Put(to, item.code + at, 1, c.TRUE, blank=True)
+    function = {sh.Collection: "set_put", sh.Multiset: "bag_put", sh.Line: "queue_put"}[type(shape)]
+    assert shape.room is not None
+    row = to if at == 0 else c.Part(to, c.term(at))
+    return c.When(c.negated(on_list(function, row, shape, shape.room, item.row)), full)
+
+
+# --- loops ------------------------------------------------------------------------------------------
+
+
+def each_item(whole: Lowered, body: Callable[[Lowered], Several[c.Statement]]) -> c.Body:
+    """A loop over the items of a collection, map or sequence, one after the other."""
+    let, whole = named(whole, "items")
+    source, name, item = items_of(whole, "item")
+    return (*let, c.Loop(name, source, tuple(body(item))))
+
+
+def some_item(whole: Lowered, test: Callable[[Lowered], c.Term]) -> c.Term:
+    """Whether a condition holds for an item of a collection, map or sequence."""
+    let, whole = named(whole, "items")
+    source, name, item = items_of(whole, "item")
+    return c.Block(let, c.Exists(name, source, test(item)))
+
+
+def every_item(whole: Lowered, test: Callable[[Lowered], c.Term]) -> c.Term:
+    """Whether a condition holds for all items of a collection, map or sequence."""
+    return c.negated(some_item(whole, lambda item: c.negated(test(item))))
+
+
+def items_of(whole: Lowered, wish: str) -> tuple[c.Range | c.Members, c.Name, Lowered]:
+    """The parts of a loop over a collection, map or sequence: the numbers to loop over, the variable, and the item."""
+    shape = whole.shape
+    index = c.Name("i", c.WORD)
+    match shape:
+        case sh.Collection(sh.Nothing()):
+            return c.Range(c.ZERO, c.ZERO), index, Lowered(sh.Nothing(), c.ZERO)
+        case sh.Collection(item, None):
+            name = c.Name(wish, c.WORD)
+            return c.Members(whole.term, sh.bits(shape)), name, of_code(item, name)
+        case sh.Collection(item) | sh.Multiset(item):
+            return c.Range(c.ZERO, whole.length.code), index, whole.item(index, item)
+        case sh.Line():
+            return c.Range(c.ZERO, whole.length.code), index, whole.item(index, shape.item)
+        case sh.Mapping(key, value):
+            return c.Range(c.ZERO, c.Constant(sh.size(key))), index, whole.part(item_at(shape, index), value)
+        case sh.Sequence(_, item):
+            end = whole.length.code + 1
+            return c.Range(c.Constant(1), end), index, whole.part(item_at(shape, index), item)
+        case _:
+            raise AssertionError(f"{shape} has no items")
+
+
+# --- conversions ------------------------------------------------------------------------------------
+
+
+def always_fits(value: sh.Shape, place: sh.Shape) -> bool:
+    """Whether every value of the first shape fits the second one. They may differ only in ranges and capacities."""
+    if isinstance(value, sh.List) and isinstance(place, sh.List):
+        return always_fits(value.item, place.item)
+    return sh.join(value, place) == place
+
+
+def fits(value: Lowered, place: sh.Shape) -> c.Term:
+    """The condition that all integers of a value are in the ranges of a shape."""
+    shape = value.shape
+    if always_fits(shape, place):
+        return c.TRUE
+    match shape, place:
+        case sh.Integer(low, high), sh.Integer(least, greatest):
+            above = () if least <= low else (c.operation(">=", value.term, c.Constant(least, c.SIGNED)),)
+            below = () if high <= greatest else (c.operation("<=", value.term, c.Constant(greatest, c.SIGNED)),)
+            return c.both(*above, *below)
+        case sh.Optional(), sh.Optional(item):
+            return c.either(c.negated(value.is_some), fits(value.content, item))
+        case sh.Tuple(), sh.Tuple(_, fields):
+            return c.both(*(fits(value.field(name), part) for name, part in fields))
+        case (
+            (sh.Mapping(), sh.Mapping(_, item))
+            | (sh.Collection(), sh.Collection(item))
+            | (sh.Sequence(), sh.Sequence(_, item))
+        ):
+            return every_item(value, lambda each: fits(each, item))
+        case _:
+            return c.TRUE  # messages in transit were checked when they were sent
+
+
+def convert(value: Lowered, place: sh.Shape) -> Lowered:
+    """The value, converted to a shape that it fits."""
+    match value.shape, place:
+        case shape, _ if shape == place:
+            return value
+        case sh.Nothing(), _:
+            return zero(place)
+        case sh.Optional(sh.Nothing()), sh.Optional():
+            return zero(place)
+        case sh.Integer(), sh.Integer():
+            return Lowered(place, value.term)
+        case _:
+            return mapped(value, place, convert)
+
+
+def mapped(
+    value: Lowered, place: sh.Shape, change: Callable[[Lowered, sh.Shape], Lowered], full: c.Body = OVERFLOW
+) -> Lowered:
+    """The value in another shape, after applying `change` to its immediate parts. `full`: statements for a full
+    list."""
+    let, value = named(value, "whole")
+    match place:
+        case sh.Optional():
+            result = _mapped_option(value, place, change)
+        case sh.Tuple(_, fields):
+            result = construct(place, [change(value.field(name), part) for name, part in fields])
+        case sh.Mapping() | sh.Sequence():
+            result = _mapped_row(value, place, change)
+        case sh.Collection() | sh.Multiset() | sh.Line():
+            inner = place.item
+
+            def add(row: c.Name) -> c.Body:
+                return each_item(value, lambda item: [add_item(row, 0, place, change(item, inner), full)])
+
+            result = built(place, "items", add)
+        case _:
+            raise AssertionError(f"{value.shape} cannot be converted to {place}")
+    return after(let, result)
+
+
+def _mapped_option(value: Lowered, place: sh.Optional, change: Callable[[Lowered, sh.Shape], Lowered]) -> Lowered:
+    found = some(change(value.content, place.item), place)
+    if sh.is_wide(place):
+        return built(place, "option", lambda row: [c.When(value.is_some, (put(row, 0, found),))])
+    return Lowered(place, c.Select(value.is_some, found.term, c.ZERO))
+
+
+def _mapped_row(
+    value: Lowered, place: sh.Mapping | sh.Sequence, change: Callable[[Lowered, sh.Shape], Lowered]
+) -> Lowered:
+    source, index, item = items_of(value, "item")
+    part = place.value if isinstance(place, sh.Mapping) else place.item
+
+    def fill(row: c.Name) -> c.Body:
+        copied = c.Loop(index, source, (put(row, item_at(place, index), change(item, part)),))
+        return (copied,) if isinstance(place, sh.Mapping) else (copied, put_length(row, place, value.length.term))
+
+    return built(place, "row", fill)
+
+
+def put_length(row: c.Name, shape: sh.Sequence, length: c.Term) -> c.Put:
+    """Assign the length of a sequence."""
+    return put(row, shape.longest * sh.bits(shape.item), Lowered(sh.Integer(0, shape.longest), length), blank=False)
+
+
+# --- comparisons ------------------------------------------------------------------------------------
+
+
+def equal(left: Lowered, right: Lowered) -> c.Term:
+    """Whether two values are equal."""
+    if isinstance(left.shape, sh.Integer) and isinstance(right.shape, sh.Integer):
+        return c.operation("==", left.term, right.term)
+    both_ = sh.join(left.shape, right.shape)
+    left, right = convert(left, both_), convert(right, both_)
+    if sh.is_wide(both_):
+        return c.operation("same_row", left.term, right.term, sh.bits(both_))
+    return c.operation("==", left.term, right.term)
+
+
+def ordered(left: Lowered, operator: str, right: Lowered) -> c.Term:
+    """A comparison of integers, elements of an order, or options of these."""
+    if not isinstance(left.shape, sh.Integer):
+        both_ = sh.join(left.shape, right.shape)
+        left, right = convert(left, both_), convert(right, both_)
+    return c.operation(operator, left.term, right.term)
+
+
+# --- validity ---------------------------------------------------------------------------------------
+
+
+def is_valid(value: Lowered) -> c.Term:
+    """Whether a code below `codes` represents a value."""
+    shape = value.shape
+    if sh.is_dense(shape):
+        return c.TRUE
+    match shape:
+        case sh.Optional():
+            return c.either(c.negated(value.is_some), is_valid(value.content))
+        case sh.Tuple(_, fields):
+            return c.both(*(is_valid(value.field(name)) for name, _ in fields))
+        case sh.Mapping() | sh.Collection():
+            return every_item(value, _valid_part)
+        case sh.Sequence(_, item, longest):
+            length = value.length.term
+            places = [(i, value.part(item_at(shape, c.Constant(i)), item)) for i in range(1, longest + 1)]
+            filled = (
+                c.Select(c.operation(">=", length, i), _valid_part(each), c.operation("==", each.code, 0))
+                for i, each in places
+            )
+            return c.both(c.operation("<=", length, longest), *filled)
+        case _:
+            raise AssertionError(f"there are no loops over {shape}")
+
+
+def _valid_part(part: Lowered) -> c.Term:
+    count = sh.codes(part.shape)
+    assert count is not None
+    small = () if count == 1 << sh.bits(part.shape) else (c.operation("<", part.code, count),)
+    return c.both(*small, is_valid(part))

@@ -1,0 +1,246 @@
+"""Constant folding.
+
+Evaluates operations on constants and conditions that are known, and replaces names whose value is as short as a name.
+"""
+
+from __future__ import annotations
+
+import operator as op
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from quorate.native.compiler import code_tree as c
+
+_COMPUTED: dict[str, Callable[[int, int], int]] = {
+    "+": op.add, "-": op.sub, "*": op.mul, "/": op.floordiv, "%": op.mod, "<<": op.lshift,
+    "&": op.and_, "|": op.or_, "^": op.xor, "&~": lambda a, b: a & ~b,
+}  # fmt: skip
+_COMPARED = {"==": op.eq, "!=": op.ne, "<": op.lt, "<=": op.le, ">": op.gt, ">=": op.ge}
+_OPPOSITE = {"==": "!=", "!=": "==", "<": ">=", ">=": "<", ">": "<=", "<=": ">"}
+_NEUTRAL = {"+": 0, "-": 0, "|": 0, "^": 0, "&~": 0, "<<": 0, "*": 1, "/": 1}
+"""Right operands that leave the left one as it is."""
+
+
+def fold(body: c.Body) -> c.Body:
+    """The statements after constant folding."""
+    return c.rebuilt(c.Block(body, c.FALSE), _Folding().fold).body
+
+
+KnownConditions = dict[c.Term, bool]
+"""Conditions that are known to be true or false."""
+
+
+@dataclass
+class _Folding:
+    """The state of the constant-folding pass.
+
+    `values`: names whose value is as short as a name, and folded kept values. `longer`: the values of other names.
+
+    `facts` follow from the tests around a node, and from earlier tests that leave if they fail. There are no facts
+    about `variables`, because these can change.
+    """
+
+    values: dict[c.Name, c.Term] = field(default_factory=dict)
+    longer: dict[c.Term, c.Term] = field(default_factory=dict)
+    variables: set[c.Name] = field(default_factory=set)
+    facts: KnownConditions = field(default_factory=dict)
+
+    def fold(self, node: Any) -> Any:
+        """A folded node. For a statement this may be a tuple of any number of statements."""
+        match node:
+            case c.Name():
+                return self.values.get(node, node)
+            case c.Kept(name) if name in self.values:
+                return self.values[name]
+            case c.Kept(name):
+                value = self.given({}, node.value)
+                self.values[name] = value if c.is_short(value) else replace(node, value=value)
+                return self.values[name]
+            case c.Let():
+                return self.let(c.rebuilt(node, self.fold))
+            case c.Select() | c.When():
+                return self.branches(node)
+            case c.Loop(_, c.Range(c.Constant(start), c.Constant(end))) if start >= end:
+                return ()
+            case c.Loop() | c.Exists() | c.Filter() | c.Attempt():
+                outside = self.facts
+                changed: Any = c.rebuilt(node, self.fold)
+                self.facts = outside
+                return simplified(changed)
+            case c.Declare(name):
+                self.variables.add(name)
+                return c.rebuilt(node, self.fold)
+            case _:
+                return self.decided(simplified(c.rebuilt(node, self.fold)))
+
+    def given(self, facts: KnownConditions, node: Any) -> Any:
+        """A node, folded with these facts."""
+        outside, self.facts = self.facts, facts
+        node = self.fold(node)
+        self.facts = outside
+        return node
+
+    def let(self, let: c.Let) -> c.Body:
+        if isinstance(let.value, c.Block):
+            return (*let.value.body, *self.let(c.Let(let.name, let.value.value)))
+        if c.is_short(let.value):
+            self.values[let.name] = let.value
+            return ()
+        self.longer[let.name] = let.value
+        return (let,)
+
+    def branches(self, node: c.Select | c.When) -> Any:
+        """Fold a conditional, and each branch with the outcome of the test.
+
+        If the first branch always leaves, the test is false in the statements that follow.
+        """
+        condition = self.fold(node.condition)
+        holds, fails = self.facts | self.learned(condition, True), self.facts | self.learned(condition, False)
+        if isinstance(node, c.Select):
+            return simplified(c.Select(condition, self.given(holds, node.then), self.given(fails, node.otherwise)))
+        then = self.given(holds, c.Attempt(node.then)).body
+        otherwise = self.given(fails, c.Attempt(node.otherwise)).body
+        if isinstance(condition, c.Constant):
+            return then if condition.value else otherwise
+        if then and isinstance(then[-1], c.Leave | c.Return):
+            self.facts = fails
+        return c.When(condition, then, otherwise)
+
+    def learned(self, condition: c.Term, holds: bool) -> KnownConditions:
+        """The facts that follow from a condition, or from its opposite."""
+        match condition:
+            case c.Operation("!", (operand,)):
+                return self.learned(operand, not holds)
+            case c.Select(first, second, c.Constant(0)) if holds:
+                return self.learned(first, True) | self.learned(second, True)
+            case c.Select(first, c.Constant(1), second) if not holds:
+                return self.learned(first, False) | self.learned(second, False)
+            case c.Operation(operator, (left, right)) if operator in _COMPARED:
+                if self.variables.isdisjoint(c.inside(condition)):
+                    key, same = self.key(operator, left, right)
+                    return {key: holds is same}
+        return {}
+
+    def key(self, operator: str, left: c.Term, right: c.Term) -> tuple[c.Term, bool]:
+        """The key of a comparison in `facts`, and whether it is the comparison itself or its negation."""
+        same = operator in ("==", "<", "<=")
+        left = self.longer.get(left, left)
+        return c.operation(operator if same else _OPPOSITE[operator], left, right), same
+
+    def decided(self, node: Any) -> Any:
+        """The node, or a constant if it is a comparison with a known outcome."""
+        match node:
+            case c.Operation(operator, (left, right)) if self.facts and operator in _COMPARED:
+                key, same = self.key(operator, left, right)
+                return c.Constant(int(self.facts[key] is same)) if key in self.facts else node
+            case _:
+                return node
+
+
+def simplified(node: c.Term) -> c.Term:
+    """A simpler term with the same meaning. The parts of the given term must be simplified."""
+    match node:
+        case c.Operation(_, (_, c.Constant(value))):
+            return _with_constant(node, node.operands[0], value)
+        case c.Operation("+" | "*" | "|" as operator, (c.Constant() as constant, other)):
+            return simplified(c.operation(operator, other, constant))
+        case c.Operation("+", (left, c.Operation("+", (right, c.Constant() as constant)))):
+            return simplified(simplified(left + right) + constant)
+        case c.Operation(_, (operand,)):
+            return _unary(node, operand)
+        case c.Operation():
+            return node
+        case c.Bits():
+            return _bits(node)
+        case c.Select():
+            return _select(node)
+        case c.Block((), value):
+            return value
+        case c.Block(body, c.Block(more, value)):
+            return c.Block((*body, *more), value)
+        case c.Part(c.Part(of, first), second):
+            return c.Part(of, simplified(first + second))
+        case c.Exists(_, c.Range(c.Constant(start), c.Constant(end))) if start >= end:
+            return c.FALSE
+        case c.Filter(_, c.Range(c.Constant(0), c.Constant(end)), c.Constant(1)):
+            return c.Constant((1 << end) - 1)
+        case c.Filter(_, c.Members(of), c.Constant(1)):
+            return of
+        case _:
+            return node
+
+
+def _with_constant(node: c.Operation, left: c.Term, value: int) -> c.Term:
+    """Simplify an operation whose right operand is a constant."""
+    match node.operator, left:
+        case "<<", _ if value < 0:  # only in a branch that a test of the range excludes
+            return c.ZERO
+        case operator, c.Constant(other) if operator in _COMPUTED:
+            return c.Constant(_COMPUTED[operator](other, value), c.type_of(node))
+        case operator, c.Constant(other) if operator in _COMPARED:
+            return c.Constant(int(_COMPARED[operator](other, value)))
+        case operator, _ if _NEUTRAL.get(operator) == value:
+            return left
+        case ("*" | "&", _) if value == 0:
+            return c.ZERO
+        case "%", _ if value == 1:
+            return c.ZERO
+        case "+", c.Operation("+", (inner, c.Constant(other))):
+            return simplified(inner + c.Constant(other + value, c.type_of(node)))
+        case "-", c.Operation("+", (inner, c.Constant(other))) if other >= value:
+            return simplified(inner + c.Constant(other - value, c.type_of(node)))
+        case "&", c.Bits(_, _, width) if value == (1 << width) - 1:
+            return left
+        case "!=", _ if value == 0 and c.type_of(left) == c.BOOL:
+            return left
+        case "==", _ if value == 0 and c.type_of(left) == c.BOOL:
+            return simplified(c.negated(left))
+        case _:
+            return node
+
+
+def _unary(node: c.Operation, operand: c.Term) -> c.Term:
+    match node.operator, operand:
+        case "!", c.Constant(value):
+            return c.Constant(int(not value))
+        case "!", c.Operation("!", (inner,)) if c.type_of(inner) == c.BOOL:
+            return inner
+        case "!", c.Operation(comparison, (left, right)) if comparison in _OPPOSITE:
+            return c.operation(_OPPOSITE[comparison], left, right)
+        case "int64_t" | "uint64_t" as type_, c.Constant(value):
+            return c.Constant(value, type_)
+        case "int64_t" | "uint64_t" as type_, _ if c.type_of(operand) == type_:
+            return operand
+        case "uint64_t", c.Operation("int64_t", (inner,)) if c.type_of(inner) == c.WORD:
+            return inner
+        case _:
+            return node
+
+
+def _bits(node: c.Bits) -> c.Term:
+    match node:
+        case c.Bits(c.Constant() | c.Table(), c.Constant(at)) if at < 0:  # a test of the range excludes this branch
+            return c.ZERO
+        case c.Bits(c.Constant(bits) | c.Table(_, bits), c.Constant(at), width):
+            return c.Constant(bits >> at & ((1 << width) - 1))
+        case c.Bits(c.Part(of, first), second, width):
+            return _bits(c.Bits(of, simplified(first + second), width))
+        case c.Bits(c.Bits(_, _, inner) as of, c.Constant(0), width) if inner <= width:
+            return of
+        case c.Bits(c.Bits(of, c.Constant(first), inner), c.Constant(second), width) if second < inner:
+            return c.Bits(of, c.Constant(first + second), min(width, inner - second))
+        case _:
+            return node
+
+
+def _select(node: c.Select) -> c.Term:
+    match node:
+        case c.Select(c.Constant(value), then, otherwise):
+            return then if value else otherwise
+        case c.Select(condition, c.Constant(1), c.Constant(0)) if c.type_of(condition) == c.BOOL:
+            return condition
+        case c.Select(condition, c.Constant(0), c.Constant(1)):
+            return simplified(c.negated(condition))
+        case _:
+            return node

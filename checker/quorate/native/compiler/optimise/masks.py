@@ -1,0 +1,224 @@
+"""Bit masks for quantifiers over at most 62 elements: a condition becomes the mask of the elements that satisfy it.
+
+`forall a in q: P(a)` then compares two words. If the mask itself needs a loop, it is used only if it can be computed
+outside of a loop that contains the quantifier.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+from typing import Any, cast
+
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler.optimise.folding import simplified
+
+MOST_ELEMENTS = 62
+MOST_PIECES = 16
+"""The maximum number of words that are combined into a mask."""
+
+LARGEST_TABLE = 12
+"""For sorts with at most this many elements, a table contains for each set whether it includes a quorum."""
+
+
+def use_masks(body: c.Body) -> c.Body:
+    """The statements with masks instead of loops where that is faster."""
+    return c.rebuilt(c.Block(body, c.FALSE), _Masks().change).body
+
+
+@dataclass
+class _Masks:
+    """The state of the pass that introduces bit masks.
+
+    `depth`: the loop nesting depth of the current node. `levels`: the depth at which each name is declared.
+    """
+
+    depth: int = 0
+    levels: dict[c.Name, int] = field(default_factory=dict)
+    kept: dict[tuple[c.Name, int], c.Kept] = field(default_factory=dict)
+
+    def change(self, node: Any) -> Any:
+        match node:
+            case c.Exists() | c.Filter() | c.Loop():
+                self.depth += 1
+                self.levels[node.name] = self.depth
+                node = c.rebuilt(node, self.change)
+                self.depth -= 1
+                return node if isinstance(node, c.Loop) else self.masked(node)
+            case c.Kept(name):
+                if (name, self.depth) not in self.kept:
+                    self.kept[name, self.depth] = c.rebuilt(node, self.change)
+                return self.kept[name, self.depth]
+            case _:
+                if (made := c.declared(node)) is not None:
+                    self.levels[made] = self.depth
+                return c.rebuilt(node, self.change)
+
+    def masked(self, node: c.Exists | c.Filter) -> c.Term:
+        """A quantifier or comprehension as an operation on masks, or unchanged."""
+        size = _size(node.source)
+        if size is None:
+            return node
+        domain = node.source.of if isinstance(node.source, c.Members) else c.Constant((1 << size) - 1)
+        if isinstance(node, c.Filter):
+            mask = mask_of(node.condition, node.name, size)
+            return node if mask is None or c.may_leave(mask) else simplified(domain & mask)
+        condition, inverted = _opened(node.condition), False
+        while isinstance(condition, c.Operation) and condition.operator == "!":
+            condition, inverted = _opened(condition.operands[0]), not inverted
+        if isinstance(node.source, c.Range):  # the table is about all numbers, and not only those in a set
+            found = _looked_up(node.name, size, condition, inverted)
+            if found is not None:
+                return found
+        mask = mask_of(condition, node.name, size)
+        if mask is None and self.pays(node):
+            mask = c.Filter(node.name, c.Range(c.ZERO, c.Constant(size)), condition)
+        if mask is None or c.may_leave(mask):
+            return node
+        kept = c.Kept(c.Name("mask", c.WORD), mask, movable=True)
+        return simplified(c.operation("!=", simplified(c.operation("&~" if inverted else "&", domain, kept)), 0))
+
+    def pays(self, node: c.Exists) -> bool:
+        """Whether the mask can be computed outside of a loop on which the domain of the quantifier depends."""
+        outside = min(self.depth, self.level(c.free(node.source)))
+        return outside > 0 and self.level(c.free(node.condition) - {node.name}) < outside
+
+    def level(self, names: frozenset[c.Name]) -> int:
+        """The lowest loop nesting depth at which all names are declared."""
+        return max((self.levels.get(name, 0) for name in names), default=0)
+
+
+def _size(source: c.Source) -> int | None:
+    """The maximum number of elements, or None if a word does not have one bit for each."""
+    match source:
+        case c.Members(of, size) if not c.is_row(of):
+            pass
+        case c.Range(c.Constant(0), c.Constant(size)):
+            pass
+        case _:
+            return None
+    return size if size <= MOST_ELEMENTS else None
+
+
+def _looked_up(name: c.Name, count: int, condition: c.Term, inverted: bool) -> c.Term | None:
+    """A quantifier over constant masks, such as quorums, as a lookup in a table. None if it has another form.
+
+    The table contains the truth value for each possible value of the other mask.
+    """
+    match condition:
+        case c.Operation("!=", (c.Operation("&" | "&~" as operator, (c.Bits(table, at, width), mask)), c.Constant(0))):
+            pass
+        case _:
+            return None
+    match table, at:
+        case ((c.Constant(bits) | c.Table(_, bits)), c.Operation("*", (index, c.Constant(step)))) if index is name:
+            members = [bits >> step * i & ((1 << width) - 1) for i in range(count)]
+        case _:
+            return None
+    if width > LARGEST_TABLE or _mentions(mask, name):
+        return None
+    others = [other if operator == "&" else ~other for other in range(1 << width)]
+    answers = [any((each & other != 0) != inverted for each in members) for other in others]
+    return c.entry("has quorum", answers, mask, 1)
+
+
+def _opened(term: c.Term) -> c.Term:
+    """The term without the names of its outermost parts, if it contains only declarations of constants."""
+    match term:
+        case c.Kept(_, value):
+            return _opened(value)
+        case c.Block(body, value) if all(isinstance(statement, c.Let) for statement in body):
+            return _opened(_without_names(body, value))
+        case _:
+            return term
+
+
+def _without_names(lets: c.Body, value: c.Term) -> c.Term:
+    """The value of a block, with the values of the declared names in place of the names."""
+    values: dict[c.Name, c.Term] = {}
+
+    def change(node: Any) -> Any:
+        if isinstance(node, c.Name):
+            return values.get(node, node)
+        changed = c.rebuilt(node, change)
+        if isinstance(node, c.Kept) and changed is not node:  # it is a different value now, so it gets another name
+            return replace(changed, name=c.Name(node.name.wish, node.name.type))
+        return changed
+
+    for let in lets:
+        assert isinstance(let, c.Let)
+        values[let.name] = change(let.value)
+    return cast(c.Term, change(value))
+
+
+def _mentions(term: c.Term, name: c.Name) -> bool:
+    return any(part is name for part in c.inside(term))
+
+
+def mask_of(condition: c.Term, name: c.Name, size: int) -> c.Term | None:
+    """The mask of the numbers below `size` that satisfy a condition, or None if this needs a loop."""
+    everything = c.Constant((1 << size) - 1)
+
+    def go(condition: c.Term) -> c.Term | None:
+        if not _mentions(condition, name):
+            has_loop = any(isinstance(part, c.Exists | c.Filter | c.Loop) for part in c.inside(condition))
+            return None if has_loop else c.Select(condition, everything, c.ZERO)
+        match condition:
+            case c.Kept() | c.Block() if (opened := _opened(condition)) is not condition:
+                return go(opened)
+            case c.Operation("!", (operand,)):
+                return _combined("&~", everything, go(operand))
+            case c.Select(test, then, c.Constant(0)) if not _mentions(test, name):
+                mask = go(then)
+                return mask and c.Select(test, mask, c.ZERO)
+            case c.Select(test, then, c.Constant(0)):
+                return _combined("&", go(test), go(then))
+            case c.Select(test, c.Constant(1), otherwise):
+                return _combined("|", go(test), go(otherwise))
+            case c.Operation("==", (left, right)) if c.type_of(left) == c.type_of(right) == c.BOOL:
+                return _combined("&~", everything, _combined("^", go(left), go(right)))
+            case c.Operation("==", (one, other)) if one is name or other is name:
+                rest = other if one is name else one
+                return None if _mentions(rest, name) or c.type_of(name) != c.WORD else c.TRUE << rest
+            case c.Operation("!=", (one, other)) if one is name or other is name:
+                return _combined("&~", everything, go(c.operation("==", one, other)))
+            case c.Bits(of, at, 1):
+                return _bits(of, at, 1, name, size)
+            case c.Operation("!=", (c.Operation("&", (c.Bits(of, at), c.Constant(pattern))), c.Constant(0))):
+                return _bits(of, at, pattern, name, size)
+            case c.Operation("!=", (c.Bits(of, at, width), c.Constant(0))):
+                return _bits(of, at, (1 << width) - 1, name, size)
+            case _:
+                return None
+
+    return go(condition)
+
+
+def _combined(operator: str, left: c.Term | None, right: c.Term | None) -> c.Term | None:
+    return None if left is None or right is None else simplified(c.operation(operator, left, right))
+
+
+def _bits(of: c.Term, at: c.Term, pattern: int, name: c.Name, size: int) -> c.Term | None:
+    """The mask of the numbers for which the row has a bit in common with the pattern at offset `at`."""
+    start = _without(at, name)
+    if start is None or _mentions(of, name) or pattern.bit_count() > MOST_PIECES:
+        return None
+    mask: c.Term = c.ZERO
+    for offset in range(pattern.bit_length()):
+        if pattern >> offset & 1:
+            mask = simplified(mask | c.Bits(of, simplified(start + offset), size))
+    return mask
+
+
+def _without(at: c.Term, name: c.Name) -> c.Term | None:
+    """The rest of a sum without this name, or None if the offset is not a sum with this name."""
+    match at:
+        case c.Name() if at is name:
+            return c.ZERO
+        case c.Operation("+", (left, right)) if not _mentions(right, name):
+            rest = _without(left, name)
+            return rest and simplified(rest + right)
+        case c.Operation("+", (left, right)) if not _mentions(left, name):
+            rest = _without(right, name)
+            return rest and simplified(left + rest)
+        case _:
+            return None

@@ -1,0 +1,418 @@
+"""The C text of a program. No other module writes C."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import TypeAlias, assert_never
+
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler.footprints import GoalFootprint
+from quorate.native.compiler.interchangeable_sorts import Permuted
+
+
+def program_text(
+    comments: Iterable[str],
+    macros: Mapping[str, int],
+    functions: Sequence[c.Function],
+    sorts: Sequence[Permuted],
+    footprints: Sequence[GoalFootprint] = (),
+) -> tuple[str, tuple[str, ...]]:
+    """The text of a program, and the names of the bounds that its steps can reach."""
+    printer = _Printer()
+    lines = [line for function in functions for line in printer.function(function)]
+    macros = {**macros, "BOUNDS": len(printer.bounds), **({"SORTS": len(sorts)} if sorts else {})}
+    head = [
+        *(f"// {comment}" for comment in comments),
+        *(f"#define {name} {_constant(value, c.WORD)}" for name, value in macros.items()),
+        '#include "runtime.h"',
+        '#include "values.h"',
+        "",
+        *printer.arrays(),
+        *(_groups(sorts) if sorts else ()),
+        *(_footprints(footprints) if footprints else ()),
+        "",
+    ]
+    return "\n".join([*head, *lines, '#include "kernel.h"', ""]), tuple(printer.bounds)
+
+
+def _groups(sorts: Sequence[Permuted]) -> Iterator[str]:
+    """Arrays with the sizes of the permuted sorts, and with the permutations of each sort that allows only some."""
+    yield f"static const uint8_t sort_sizes[SORTS] = {{{', '.join(str(sort.size) for sort in sorts)}}};"
+    groups = []
+    for number, sort in enumerate(sorts):
+        if sort.rows is None:
+            groups.append("{NULL, 0}")
+            continue
+        elements = ", ".join(str(element) for row in sort.rows for element in row)
+        yield f"static const uint8_t group_{number}[] = {{{elements}}};"
+        groups.append(f"{{group_{number}, {len(sort.rows)}}}")
+    yield f"static const Group sort_groups[SORTS] = {{{', '.join(groups)}}};"
+
+
+def _footprints(footprints: Sequence[GoalFootprint]) -> Iterator[str]:
+    """The array of footprints, with the arrays of their masks."""
+    for number, footprint in enumerate(footprints):
+        states = ("{{" + _words(mask, mask.bit_length()) + "}}" for mask in footprint.masks)
+        yield f"static const State masks_{number}[] = {{{', '.join(states)}}};"
+    rows = (f"{{{_word(each.goals)}, {len(each.masks) - 1}, masks_{n}}}" for n, each in enumerate(footprints))
+    yield f"#define FOOTPRINTS {len(footprints)}"
+    yield f"static const Footprint footprints[FOOTPRINTS] = {{{', '.join(rows)}}};"
+
+
+@dataclass
+class _Printer:
+    """Writes functions, and collects the tables and bounds that they use."""
+
+    tables: dict[c.Table, str] = field(default_factory=dict)
+    bounds: list[str] = field(default_factory=list)
+
+    def function(self, function: c.Function) -> Iterator[str]:
+        """The lines of a function."""
+        parameters = ", ".join(f"{p.type}{'' if p.type.endswith('*') else ' '}{p.wish}" for p in function.parameters)
+        if function.comment:
+            yield f"// {function.comment}"
+        yield f"static inline {function.type} {function.name}({parameters})"
+        yield "{"
+        writer = _Writer(self, {name: name.wish for name in function.parameters})
+        yield from _indented(writer.inside(lambda: writer.body(function.body)))
+        yield "}"
+        yield ""
+
+    def table(self, table: c.Table) -> str:
+        """The name of the constant array for a table."""
+        return self.tables.setdefault(table, f"table_{len(self.tables) + 1}_{c.identifier(table.wish)}")
+
+    def bound(self, name: str) -> int:
+        """The index of a bound."""
+        if name not in self.bounds:
+            self.bounds.append(name)
+        return self.bounds.index(name)
+
+    def arrays(self) -> Iterator[str]:
+        """The definitions of the tables that the functions use."""
+        for table, name in self.tables.items():
+            yield f"static const uint64_t {name}[] = {{{_words(table.bits, table.width)}}};"
+
+
+def _indented(lines: Sequence[str]) -> Iterator[str]:
+    return (f"    {line}" for line in lines)
+
+
+def _word(value: int) -> str:
+    return f"UINT64_C({value:#x})"
+
+
+def _words(bits: int, width: int) -> str:
+    return ", ".join(_word(bits >> at & ((1 << 64) - 1)) for at in range(0, max(1, width), 64))
+
+
+def _constant(value: int, type_: str) -> str:
+    if 0 <= value < 1 << 15:
+        return str(value)
+    return f"INT64_C({value})" if type_ == c.SIGNED or value < 0 else _word(value)
+
+
+RowAddress: TypeAlias = tuple[str, str]
+"""A row as the arguments `words, start` of the functions in values.h."""
+
+
+@dataclass
+class _Writer:
+    """Writes one function, line by line. If a term needs statements, they are written before the line that uses it."""
+
+    printer: _Printer
+    names: dict[c.Name, str]
+    rows: dict[c.Name, RowAddress] = field(default_factory=dict)
+    taken: set[str] = field(default_factory=set)
+    lines: list[str] = field(default_factory=list)
+    exits: list[str] = field(default_factory=list)
+
+    def fresh(self, wish: str) -> str:
+        """A new identifier. It ends with an underscore, so it cannot be a name of C or of runtime.h."""
+        base = c.identifier(wish)
+        name, count = f"{base}_", 1
+        while name in self.taken:
+            count += 1
+            name = f"{base}_{count}_"
+        self.taken.add(name)
+        return name if name[0].isalpha() else f"x{name}"
+
+    def declare(self, name: c.Name) -> str:
+        self.names[name] = self.fresh(name.wish)
+        return self.names[name]
+
+    def inside(self, write: Callable[[], object]) -> list[str]:
+        """The lines that `write` produces. They are returned instead of added to the function."""
+        outside, self.lines = self.lines, []
+        write()
+        inner, self.lines = self.lines, outside
+        return inner
+
+    def braces(self, head: str, lines: Sequence[str]) -> None:
+        self.lines += [f"{head} {{".lstrip(), *_indented(lines), "}"]
+
+    # --- statements
+
+    def body(self, body: c.Body) -> None:
+        for statement in body:
+            self.statement(statement)
+
+    def statement(self, statement: c.Statement) -> None:
+        match statement:
+            case c.Let(name, value) if c.is_row(value):
+                base, at = self.place(value)
+                if not at.isdigit():
+                    offset = self.fresh(f"{name.wish} at")
+                    self.lines.append(f"const unsigned {offset} = {at};")
+                    at = offset
+                self.rows[name] = (base, at)
+            case c.Let(name, value):
+                text = self.text(value)
+                self.lines.append(f"const {name.type} {self.declare(name)} = {text};")
+            case c.Declare(name, start, 0):
+                text = self.text(start)
+                self.lines.append(f"{name.type} {self.declare(name)} = {text};")
+            case c.Declare(name, start, width):
+                source = None if start == c.ZERO else self.arguments(start)
+                row = self.fresh(name.wish)
+                self.rows[name] = (row, "0")
+                self.lines.append(f"uint64_t {row}[{(width + 63) // 64}] = {{0}};")
+                if source is not None:
+                    self.lines.append(f"copy_row({row}, 0, {source}, {width});")
+            case c.Next(name, start):
+                state = self.fresh(name.wish)
+                if c.type_of(start) == c.STATE:
+                    self.lines.append(f"State {state} = *{self.text(start)};")
+                else:
+                    source = self.arguments(start)
+                    self.lines += [f"State {state};", f"copy_row({state}.w, 0, {source}, 64 * STATE_WORDS);"]
+                self.names[name] = f"(&{state})"
+            case c.Assign(name, value):
+                self.lines.append(f"{self.names[name]} = {self.text(value)};")
+            case c.Put():
+                self.put(statement)
+            case c.Do(call):
+                self.lines.append(f"{self.text(call)};")
+            case c.When():
+                self.when(statement)
+            case c.Loop(name, source, body):
+                self.loop(name, source, lambda: self.body(body))
+            case c.Attempt(body):
+                self.attempt(body)
+            case c.Leave():
+                self.lines.append(f"goto {self.exits[-1]};" if self.exits else "return;")
+            case c.Return(value):
+                self.lines.append(f"return {self.text(value)};")
+            case _:
+                assert_never(statement)
+
+    def put(self, put: c.Put) -> None:
+        at = self.text(put.at)
+        value = self.arguments(put.value)
+        if put.width == 0:
+            return
+        if not c.is_row(put.to):
+            variable = self.text(put.to)
+            if put.blank:
+                self.lines.append(f"{variable} |= (uint64_t){value} << {at};")
+            else:
+                self.lines.append(f"store(&{variable}, {at}, {put.width}, {value});")
+            return
+        base, start = self.place(put.to)
+        at = _sum(start, at)
+        if c.is_row(put.value):
+            self.lines.append(f"copy_row({base}, {at}, {value}, {put.width});")
+        elif put.word is not None:
+            self.lines.append(f"store_in_word(&{base}[{put.word}], {at}, {put.width}, {value});")
+        elif put.width == 1 and put.value == c.TRUE:
+            self.lines.append(f"put_bit({base}, {at});")
+        else:
+            self.lines.append(f"store({base}, {at}, {put.width}, {value});")
+
+    def when(self, when: c.When) -> None:
+        condition = self.text(when.condition)
+        then, otherwise = self.inside(lambda: self.body(when.then)), self.inside(lambda: self.body(when.otherwise))
+        if len(then) == 1 and not otherwise:
+            self.lines.append(f"if ({condition}) {then[0]}")
+            return
+        self.braces(f"if ({condition})", then)
+        if otherwise:
+            self.braces("else", otherwise)
+
+    def loop(self, name: c.Name, source: c.Source, write: Callable[[], None]) -> None:
+        """A loop whose body is written by `write`."""
+        match source:
+            case c.Range(start, end):
+                first, last = self.text(start), self.text(end)
+                index = self.declare(name)
+                head = f"for ({name.type} {index} = {first}; {index} < {last}; {index}++)"
+            case c.Members(of, width) if c.is_row(of):
+                row = self.arguments(of)
+                head = f"FOR_EACH_BIT_IN_ROW({self.declare(name)}, {row}, {width})"
+            case c.Members(of):
+                mask = self.text(of)
+                head = f"FOR_EACH_BIT({self.declare(name)}, {mask})"
+        self.braces(head, self.inside(write))
+
+    def attempt(self, body: c.Body) -> None:
+        label = self.fresh("next")
+        self.exits.append(label)
+        lines = self.inside(lambda: self.body(body))
+        self.exits.pop()
+        lines.append(f"{label}:;")
+        if self.lines:
+            self.braces("", lines)
+        else:
+            self.lines = lines
+
+    # --- terms
+
+    def text(self, term: c.Term) -> str:
+        """A C expression for a word. The lines that it needs are written first."""
+        match term:
+            case c.Name():
+                return self.names[term]
+            case c.Constant(value, type_):
+                return _constant(value, type_)
+            case c.Bound(name):
+                return str(self.printer.bound(name))
+            case c.Operation(operator, operands):
+                return self.operation(operator, operands)
+            case c.Bits(of, at, width) if c.is_row(of):
+                base, start = self.place(of)
+                return _load(base, _sum(start, self.text(at)), width)
+            case c.Bits(of, at, width):
+                word = _word(of.value) if isinstance(of, c.Constant) else self.text(of)
+                return _bits(word, self.text(at), width)
+            case c.Select():
+                return self.select(term)
+            case c.Exists(name, source, condition, every):
+                return self.exists(name, source, condition, every)
+            case c.Filter(name, source, condition):
+                mask = self.fresh("mask")
+                self.lines.append(f"uint64_t {mask} = 0;")
+                self.loop(
+                    name, source, lambda: self.branch(condition, [f"{mask} |= UINT64_C(1) << {self.names[name]};"])
+                )
+                return mask
+            case c.Block(body, value):
+                self.body(body)
+                return self.text(value)
+            case c.Kept(_, value):
+                return self.text(value)
+            case c.Table() | c.Part():
+                raise AssertionError("a row is not a word")
+            case _:
+                assert_never(term)
+
+    def operation(self, operator: str, operands: Sequence[c.Term]) -> str:
+        if (operator[0].isalpha() and operator not in (c.SIGNED, c.WORD)) or operator[0] == "_":
+            return f"{operator}({', '.join(map(self.arguments, operands))})"
+        texts = [self.text(each) for each in operands]
+        match operator, texts:
+            case "&~", [left, right]:
+                return f"({left} & ~{right})"
+            case "<<", [left, right]:
+                return f"((uint64_t){left} << {right})"
+            case _, [left, right]:
+                return f"({left} {operator} {right})"
+            case "!", [only]:
+                return f"!{only}"
+            case _, [only]:
+                return f"({operator}){only}"
+            case _:
+                raise AssertionError(operator)
+
+    def arguments(self, term: c.Term) -> str:
+        """A term as an argument of a function. A row needs two arguments."""
+        return ", ".join(self.place(term)) if c.is_row(term) and c.type_of(term) != c.STATE else self.text(term)
+
+    def place(self, term: c.Term) -> RowAddress:
+        """The array that contains a row, and the position of its first bit."""
+        match term:
+            case c.Name() if term in self.rows:
+                return self.rows[term]
+            case c.Name():
+                return f"{self.names[term]}->w", "0"
+            case c.Table():
+                return self.printer.table(term), "0"
+            case c.Part(of, at):
+                base, start = self.place(of)
+                return base, _sum(start, self.text(at))
+            case c.Operation("row", (word,)):
+                return f"(const uint64_t[]){{{self.text(word)}}}", "0"
+            case c.Block(body, value):
+                self.body(body)
+                return self.place(value)
+            case c.Kept(_, value):
+                return self.place(value)
+            case _:
+                raise AssertionError("a word is not a row")
+
+    def select(self, select: c.Select) -> str:
+        condition, type_ = self.text(select.condition), c.type_of(select)
+        (then, yes), (otherwise, no) = self.aside(select.then), self.aside(select.otherwise)
+        is_and = type_ == c.BOOL and select.otherwise == c.FALSE
+        is_or = type_ == c.BOOL and select.then == c.TRUE
+        if not then and not otherwise:
+            return f"({condition} {f'&& {yes}' if is_and else f'|| {no}' if is_or else f'? {yes} : {no}'})"
+        result = self.fresh("test" if type_ == c.BOOL else "choice")
+        if is_and or is_or:
+            self.lines.append(f"bool {result} = {condition};")
+            lines, text = (then, yes) if is_and else (otherwise, no)
+            self.braces(f"if ({'' if is_and else '!'}{result})", [*lines, f"{result} = {text};"])
+        else:
+            self.lines.append(f"{type_} {result};")
+            self.braces(f"if ({condition})", [*then, f"{result} = {yes};"])
+            self.braces("else", [*otherwise, f"{result} = {no};"])
+        return result
+
+    def aside(self, term: c.Term) -> tuple[list[str], str]:
+        """The lines that a term needs, without writing them, and its text."""
+        texts: list[str] = []
+        lines = self.inside(lambda: texts.append(self.text(term)))
+        return lines, texts[0]
+
+    def exists(self, name: c.Name, source: c.Source, condition: c.Term, every: bool) -> str:
+        found, done = self.fresh("found"), self.fresh("done")
+        self.lines.append(f"bool {found} = false;")
+        settle = [f"{found} = true;"] if every else [f"{found} = true;", f"goto {done};"]
+        self.loop(name, source, lambda: self.branch(condition, settle))
+        if not every:
+            self.lines.append(f"{done}:;")
+        return found
+
+    def branch(self, condition: c.Term, then: Sequence[str]) -> None:
+        """Write lines that run if a condition holds. They can be inside the loops of the condition and run several
+        times."""
+        match condition:
+            case c.Block(body, value):
+                self.body(body)
+                self.branch(value, then)
+            case c.Select(test, inner, c.Constant(0)):
+                self.braces(f"if ({self.text(test)})", self.inside(lambda: self.branch(inner, then)))
+            case c.Exists(name, source, inner):
+                self.loop(name, source, lambda: self.branch(inner, then))
+            case _:
+                self.braces(f"if ({self.text(condition)})", then)
+
+
+def _bits(word: str, shift: str, width: int) -> str:
+    """Bits of a word."""
+    return f"({word if shift == '0' else f'{word} >> {shift}'} & {_constant((1 << width) - 1, c.WORD)})"
+
+
+def _load(base: str, at: str, width: int) -> str:
+    """Bits of an array. Most are in a known word, and the compiler would take long to inline thousands of calls."""
+    if at.isdigit() and 0 < width <= 64 - int(at) % 64:
+        word, shift = divmod(int(at), 64)
+        return ("(bool)" if width == 1 else "") + _bits(f"{base}[{word}]", str(shift), width)
+    return f"has_bit({base}, {at})" if width == 1 else f"load({base}, {at}, {width})"
+
+
+def _sum(left: str, right: str) -> str:
+    """The sum of two offsets."""
+    if left.isdigit() and right.isdigit():
+        return str(int(left) + int(right))
+    return right if left == "0" else left if right == "0" else f"({left} + {right})"

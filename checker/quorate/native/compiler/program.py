@@ -1,0 +1,140 @@
+"""Translation of a problem to a C program with the functions that runtime.h requires."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from quorate.explore.problem import Problem
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler.affected_properties import NODE_AT, SHARED_BIT, Touch
+from quorate.native.compiler.footprints import footprints
+from quorate.native.compiler.interchangeable_sorts import Permuted, for_liveness, permuted_sorts
+from quorate.native.compiler.lower import symmetry
+from quorate.native.compiler.lower.actions import FIRST_GOAL, action_function
+from quorate.native.compiler.lower.encoding import WORLD, Encoding, encoding_of
+from quorate.native.compiler.lower.initial_states import initial_function
+from quorate.native.compiler.lower.properties import (
+    ACTION,
+    NODE,
+    STATE_AFTER,
+    STATE_BEFORE,
+    goal_function,
+    terminal_function,
+)
+from quorate.native.compiler.lower.values import THE_WORKER
+from quorate.native.compiler.optimise.folding import fold
+from quorate.native.compiler.optimise.hoisting import hoist
+from quorate.native.compiler.optimise.masks import use_masks
+from quorate.native.compiler.optimise.sharing import share
+from quorate.native.compiler.print_c import program_text
+from quorate.native.compiler.shapes import Unsupported, bits
+from quorate.native.compiler.state_packing import Layout
+from quorate.support.frozen import frozen
+
+MOST_BOUNDS = 64
+"""The limit in runtime.h."""
+
+TOUCHED = c.Name("touched", c.WORD)
+"""A parameter: one bit for each goal that a step may affect."""
+
+
+@frozen
+class Program:
+    """C source text, with the layout of its states, the names of its bounds, the sorts that it permutes, and the
+    capacity of its lists."""
+
+    text: str
+    layout: Layout
+    bounds: tuple[str, ...]
+    sorts: tuple[Permuted, ...]
+    room: int
+
+    @property
+    def has_world(self) -> bool:
+        """Whether states contain the index of a world, which is an interpretation of the constants."""
+        return WORLD in self.layout.by_name
+
+
+def optimised(function: c.Function) -> c.Function:
+    """The function after all optimisations."""
+    body = function.body
+    for optimisation in (fold, use_masks, hoist, share):
+        body = optimisation(body)
+    return replace(function, body=body)
+
+
+def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = False) -> Program:
+    """The program for a problem. `room`: the capacity of lists. With `fairness`, it can also search for fair runs, and
+    evaluates the goals only for them.
+
+    Raises Unsupported if only the interpreter can solve the problem, and SpecError if an initial value is undefined.
+    """
+    spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
+    encoding = encoding_of(problem.interpreter.instance, room)
+    sorts = permuted_sorts(encoding) if symmetric else ()
+    if fairness:
+        sorts = tuple(for_liveness(sorts, spec))
+    touch = Touch(encoding.analysis, problem.goals, whole=bool(sorts))  # the canonical state has other names for nodes
+    functions = [optimised(function) for function in _functions(encoding, problem, touch, sorts, fairness)]
+    fields = (f"  bits {f.at}..{f.at + bits(f.shape) - 1}: {f.name}" for f in encoding.layout.fields)
+    macros = {
+        "STATE_BYTES": encoding.layout.state_bytes,
+        "ACTIONS": max(1, len(spec.actions)),
+        "FINDINGS": FIRST_GOAL + len(problem.goals),
+        "MARKS": 0,
+        "STILL": touch.still,
+        **({"FAIRNESS": 1} if fairness else {}),
+    }
+    title = f"{spec.name}, instance {decl.name}: generated, do not edit."
+    lasting = [i for i, goal in enumerate(problem.goals) if goal.kind in ("invariant", "lemma")]
+    text, bounds = program_text([title, *fields], macros, functions, sorts, footprints(encoding, touch, lasting))
+    if len(bounds) > MOST_BOUNDS:
+        raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
+    return Program(text, encoding.layout, bounds, sorts, room)
+
+
+def _functions(
+    encoding: Encoding, problem: Problem, touch: Touch, sorts: tuple[Permuted, ...], fairness: bool
+) -> Iterator[c.Function]:
+    """All functions that runtime.h requires. Each comes after the functions that it calls."""
+    spec = problem.interpreter.spec
+    yield initial_function(encoding, problem.interpreter)
+    steps = [
+        action_function(encoding, number, action, touch, fairness=fairness)
+        for number, action in enumerate(spec.actions)
+    ]
+    yield from steps
+    yield c.Function("expand", "void", (THE_WORKER, STATE_BEFORE), tuple(_call(step, STATE_BEFORE) for step in steps))
+    goals = [
+        goal_function(encoding, number, goal, touch.local.get(number)) for number, goal in enumerate(problem.goals)
+    ]
+    yield from goals
+    yield _checks("check_state", goals, touch, (STATE_BEFORE,))
+    yield _checks("check_step", goals, touch, (STATE_BEFORE, ACTION, STATE_AFTER))
+    terminals = [p for p in spec.properties if p.kind == "terminal"]
+    yield terminal_function(encoding, terminals, problem.deadlock)
+    if sorts:
+        yield from symmetry.functions(encoding, sorts)
+    if sorts and fairness:
+        yield symmetry.group_function(encoding, sorts)
+
+
+def _call(function: c.Function, *arguments: c.Name) -> c.Do:
+    return c.Do(c.operation(function.name, THE_WORKER, *arguments))
+
+
+def _checks(name: str, goals: Sequence[c.Function], touch: Touch, parameters: tuple[c.Name, ...]) -> c.Function:
+    """The function that checks all goals with these parameters, unless a step cannot affect them or they were found."""
+    calls = [
+        c.When(
+            c.both(
+                TOUCHED & touch.bit(i), c.TRUE if i < SHARED_BIT else c.operation("wanted", THE_WORKER, FIRST_GOAL + i)
+            ),
+            (_call(goal, *((NODE,) if i in touch.local else ()), *parameters),),
+        )
+        for i, goal in enumerate(goals)
+        if goal.parameters[-len(parameters) :] == parameters
+    ]
+    node = c.Let(NODE, c.Bits(TOUCHED, c.Constant(NODE_AT), 64 - NODE_AT))
+    return c.Function(name, "void", (THE_WORKER, TOUCHED, *parameters), (node, *calls))

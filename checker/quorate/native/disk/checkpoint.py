@@ -1,0 +1,169 @@
+"""The state of a search on disk as an immutable value, and its text with a checksum.
+
+States are in *files*, which never change. The hashes of states are divided into *parts*, one for each shard with which
+the search began. Packed states are written in hexadecimal digits here, which keeps their order.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterable
+from dataclasses import dataclass, is_dataclass
+from functools import cache
+from itertools import zip_longest
+from pathlib import Path
+from typing import Any, get_args, get_origin, get_type_hints
+
+from quorate.support.frozen import frozen
+
+
+@frozen
+class StateFile:
+    """The sorted states from `first` to `last` of one part. `depths`: the lowest and the highest of their levels."""
+
+    name: int
+    rows: int
+    part: int
+    depths: tuple[int, ...]
+    first: str
+    last: str
+
+
+@frozen
+class RowRange:
+    """The rows of a file from `start` to before `end`."""
+
+    file: StateFile
+    start: int
+    end: int
+
+
+@dataclass(frozen=True, order=True)
+class Sighting:
+    """A finding, as `Record` in search.h and in the same order. States are words; `after` is empty without a step."""
+
+    finding: int
+    depth: int
+    is_step: bool
+    state: tuple[int, ...]
+    action: int
+    after: tuple[int, ...]
+
+
+def sums(a: Iterable[int], b: Iterable[int]) -> tuple[int, ...]:
+    return tuple(x + y for x, y in zip_longest(a, b, fillvalue=0))
+
+
+@frozen
+class StepTotals:
+    """The result of expanding some states. It does not depend on the order in which totals are added."""
+
+    expanded: int = 0
+    taken: tuple[int, ...] = ()
+    bounds: tuple[int, ...] = ()
+    sightings: tuple[Sighting, ...] = ()
+
+    def __add__(self, other: StepTotals) -> StepTotals:
+        least = {each.finding: each for each in sorted(self.sightings + other.sightings, reverse=True)}
+        taken, bounds = sums(self.taken, other.taken), sums(self.bounds, other.bounds)
+        return StepTotals(self.expanded + other.expanded, taken, bounds, tuple(least.values()))
+
+
+@frozen
+class OpenLevel:
+    """Work on the frontier: the states that are `waiting`, and the successors and totals of the others."""
+
+    waiting: tuple[RowRange, ...] = ()
+    spills: tuple[StateFile, ...] = ()
+    totals: StepTotals = StepTotals()
+
+    def __add__(self, other: OpenLevel) -> OpenLevel:
+        return OpenLevel(self.waiting + other.waiting, self.spills + other.spills, self.totals + other.totals)
+
+
+NOT_BEGUN = OpenLevel()
+
+
+@frozen
+class SearchIdentity:
+    """All that the files of a search depend on: the digest of the engine, options, and the digest of the program."""
+
+    engine: str
+    options: tuple[str, ...]
+    program: str
+
+
+@frozen
+class Manifest:
+    """A search whose `files` have the levels up to `depth`. The last of them is the frontier, and may be empty.
+
+    `totals` are those of the levels before it. `room`: the capacity of lists. `sequence` grows with each checkpoint.
+    `finished`: the search has its verdict.
+    """
+
+    identity: SearchIdentity
+    room: int
+    parts: int
+    sequence: int = 0
+    finished: bool = False
+    depth: int = -1
+    files: tuple[StateFile, ...] = ()
+    discovered: tuple[int, ...] = ()
+    totals: StepTotals = StepTotals()
+    level: OpenLevel = NOT_BEGUN
+
+    @property
+    def all_files(self) -> tuple[StateFile, ...]:
+        return self.files + self.level.spills
+
+    def files_at(self, depth: int) -> list[StateFile]:
+        """The files that can have states of a level."""
+        return [file for file in self.all_files if file.depths[0] <= depth <= file.depths[-1]]
+
+
+def rows_of(files: Iterable[StateFile]) -> int:
+    return sum(file.rows for file in files)
+
+
+def digest(content: bytes) -> str:
+    return hashlib.sha256(content).hexdigest()
+
+
+@cache
+def engine_digest() -> str:
+    """The digest of the source code of the native engine."""
+    paths = sorted(path for path in Path(__file__).parent.parent.rglob("*") if path.suffix in (".py", ".c", ".h"))
+    return digest(b"\0".join(path.read_bytes() for path in paths))
+
+
+def encode(manifest: Manifest) -> bytes:
+    """A line with a digest, and a line of JSON."""
+    body = json.dumps(manifest, default=vars).encode() + b"\n"
+    return digest(body).encode() + b"\n" + body
+
+
+def decode(content: bytes) -> Manifest | None:
+    """The inverse of `encode`. None if the content is damaged."""
+    expected, _, body = content.partition(b"\n")
+    if expected != digest(body).encode():
+        return None
+    try:
+        manifest: Manifest = _typed(Manifest, json.loads(body))
+    except (ValueError, TypeError, KeyError, RecursionError):
+        return None
+    return manifest
+
+
+_field_types = cache(get_type_hints)
+
+
+def _typed(kind: Any, value: Any) -> Any:
+    """A value of JSON as a value of this type."""
+    if isinstance(kind, type) and is_dataclass(kind):
+        return kind(**{name: _typed(field, value[name]) for name, field in _field_types(kind).items()})
+    if get_origin(kind) is tuple:
+        return tuple(_typed(get_args(kind)[0], item) for item in value)
+    if type(value) is not kind:
+        raise TypeError(value)
+    return value

@@ -1,0 +1,129 @@
+"""Shards as actors of Ray. No other module uses Ray."""
+
+from __future__ import annotations
+
+import importlib
+import logging
+import os
+import signal
+import socket
+from collections import Counter
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, chdir, contextmanager
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import Any, cast
+
+from quorate.native.disk.errors import ShardLost, no_cluster
+from quorate.native.disk.shard import Shard, ShardSettings
+
+_START = "start one with `ray start --head`, and check it with `ray status`"
+
+
+class _Remote:
+    """A shard in an actor, with the methods of `Shard`."""
+
+    def __init__(self, ray: Any, actor: Any) -> None:
+        self._ray, self._actor = ray, actor
+
+    def __getattr__(self, name: str) -> Callable[..., Any]:
+        return partial(self._call, name)
+
+    def read(self, *arguments: object) -> Any:
+        """A reference to the bytes. Ray resolves it for `write`, so they do not pass through this machine."""
+        return self._actor.read.remote(*arguments)
+
+    def _call(self, name: str, *arguments: object) -> Any:
+        errors = self._ray.exceptions
+        try:
+            return self._ray.get(getattr(self._actor, name).remote(*arguments))
+        except errors.RayError as error:
+            cause = error
+            while isinstance(cause, errors.RayTaskError):
+                cause = cause.cause
+            raise (ShardLost(_last_line(cause)) if isinstance(cause, errors.RayError) else cause) from None
+
+
+@contextmanager
+def connected(address: str) -> Iterator[None]:
+    """Connect this process to a cluster, unless it is connected already."""
+    ray = _ray()
+    with ExitStack() as stack:
+        if not ray.is_initialized():
+            stack.callback(ray.shutdown)
+            _connect(ray, address)
+        yield
+
+
+def start_shards(
+    settings: ShardSettings, count: int | None, threads: int | None, stack: ExitStack
+) -> list[tuple[Shard, ShardSettings]]:
+    """Start shards on the nodes that are alive, by default one on each with all its cores. `stack` ends them."""
+    ray = _ray()
+    nodes = [node for node in ray.nodes() if node["Alive"] and node["Resources"].get("CPU", 0) >= 1]
+    if not nodes:
+        raise no_cluster("no machine of the cluster has a CPU", "add one with `ray start --address HOST:PORT`")
+    nodes.sort(key=_machine)
+    places = [nodes[i % len(nodes)] for i in range(count or len(nodes))]
+    sharing, shards = Counter(map(_machine, places)), []
+    for i, node in enumerate(places):
+        rank = [_machine(other) for other in places[:i]].count(_machine(node))
+        own = replace(
+            settings,
+            path=settings.path.absolute() / (f"shard-{rank}" if rank else ""),
+            threads=threads or max(1, int(node["Resources"]["CPU"]) // places.count(node)),
+            sharing=sharing[_machine(node)],
+        )
+        shards.append((_start(ray, node, own.threads, stack), own))
+    return shards
+
+
+def _machine(node: dict[str, Any]) -> str:
+    return str(node["NodeManagerAddress"])
+
+
+def _start(ray: Any, node: dict[str, Any], threads: int, stack: ExitStack) -> Shard:
+    """Besides its tasks, an actor must be able to receive files and to report its progress."""
+    place = ray.util.scheduling_strategies.NodeAffinitySchedulingStrategy(node["NodeID"], soft=False)
+    actor = ray.remote(num_cpus=0, max_concurrency=2 * threads + 4, scheduling_strategy=place)(Shard).remote()
+    stack.callback(ray.kill, actor)
+    return cast(Shard, _Remote(ray, actor))
+
+
+def _ray() -> Any:
+    os.environ.setdefault("RAY_USAGE_STATS_ENABLED", "0")
+    try:
+        return importlib.import_module("ray")
+    except ImportError:
+        raise no_cluster("Ray is not installed", "run `pip install 'quorate-checker[cluster]'`") from None
+
+
+def _connect(ray: Any, address: str) -> None:
+    if address not in ("auto", "local"):
+        _probe(address)
+    handler = signal.getsignal(signal.SIGTERM)
+    own = {"include_dashboard": False} if address == "local" else {}
+    try:
+        with chdir(Path(__file__).parents[3]):  # Ray adds the working directory to the module path of its workers
+            ray.init(address, logging_level=logging.ERROR, log_to_driver=False, **own)
+    except Exception as error:  # Ray has no common class for these errors
+        raise no_cluster(f"cannot connect to `{address}`: {_last_line(error)}", _START) from None
+    finally:
+        if signal.getsignal(signal.SIGTERM) is not handler:  # Ray's handler exits without a checkpoint
+            signal.signal(signal.SIGTERM, handler)
+
+
+def _probe(address: str) -> None:
+    """Fail at once if nothing listens at an address. Ray would try for many minutes."""
+    host, _, port = address.rpartition(":")
+    try:
+        socket.create_connection((host.strip("[]"), int(port)), timeout=20).close()
+    except (ValueError, OverflowError):
+        raise no_cluster(f"`{address}` is not an address", "use `auto`, `local` or HOST:PORT") from None
+    except OSError:
+        raise no_cluster(f"there is no cluster at `{address}`", _START) from None
+
+
+def _last_line(error: BaseException) -> str:
+    return (str(error).strip().splitlines() or [type(error).__name__])[-1]

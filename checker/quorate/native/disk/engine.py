@@ -1,0 +1,121 @@
+"""The interface of the search on disk: opens the shards, and opens them again if one of them is lost."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections import Counter
+from collections.abc import Callable
+from contextlib import ExitStack, closing, nullcontext
+from dataclasses import dataclass, field, replace
+
+from quorate.explore.problem import Options, Problem, Storage
+from quorate.explore.search import Answer, Progress
+from quorate.native import engine as native
+from quorate.native.build import BuildError
+from quorate.native.disk import cluster
+from quorate.native.disk.checkpoint import Manifest, engine_digest
+from quorate.native.disk.errors import DiskError, ShardLost, Suspended, no_cluster, unusable
+from quorate.native.disk.session import DiskSession
+from quorate.native.disk.shard import Shard, ShardSettings
+from quorate.native.disk.shards import Member, Shards
+from quorate.source import Diagnostic, SpecError
+
+MOST_LOSSES = 5
+"""How often a search continues after the loss of a shard, without getting any further."""
+
+_LOCK_PATIENCE = 60.0  # seconds until the process of a lost shard must have ended
+
+
+def explore(
+    problem: Problem,
+    options: Options,
+    progress: Callable[[Progress], None] | None,
+    storage: Storage,
+    shortcut: Callable[[], Answer | None] = lambda: None,
+) -> Answer:
+    """Solve a problem as the native engine does, with the states on disk if necessary. Raises SpecError.
+
+    A new search first tries `shortcut`, when the directory is known to be usable.
+    """
+    try:
+        if options.hash_compact:
+            raise DiskError("Q0713", "`--disk` does not work with `--hash-compact`", "remove `--hash-compact`")
+        with nullcontext() if storage.cluster is None else cluster.connected(storage.cluster):
+            return _Attempts(problem, options, progress, storage, shortcut).answer()
+    except Suspended as reason:
+        return native.nothing(problem, reason.end)
+    except DiskError as error:
+        code, message, hint = error.args
+    except (native.Unavailable, BuildError) as reason:
+        code, message, hint = "Q0714", f"`--disk` needs compiled code: {reason}", "remove `--disk`"
+    raise SpecError([Diagnostic(code, message, hint=hint)])
+
+
+@dataclass
+class _Attempts:
+    """`own`: the last checkpoint that this command wrote. `losses`: the lost shards, by the states expanded before."""
+
+    problem: Problem
+    options: Options
+    progress: Callable[[Progress], None] | None
+    storage: Storage
+    shortcut: Callable[[], Answer | None]
+    start: float = field(default_factory=time.monotonic)
+    own: Manifest | None = None
+    losses: Counter[int] = field(default_factory=Counter)
+
+    def answer(self) -> Answer:
+        while True:
+            try:
+                with ExitStack() as stack:
+                    return self._attempt(self._open(stack))
+            except ShardLost as reason:
+                self._count_loss(reason)
+
+    def _open(self, stack: ExitStack) -> Shards:
+        options, storage = self.options, self.storage
+        threads, patience = options.threads or os.cpu_count() or 1, _LOCK_PATIENCE if self.losses else 0.0
+        settings = ShardSettings(
+            storage.directory, threads, options.memory, storage.space, engine_digest(), 1, patience
+        )
+        if storage.cluster is None:
+            shards = [(Shard(), settings)]
+        else:
+            shards = cluster.start_shards(settings, storage.shards, options.threads, stack)
+        return Shards([stack.enter_context(closing(Member(*each))) for each in shards])
+
+    def _attempt(self, shards: Shards) -> Answer:
+        before, resumed = shards.stored, self._resumed(shards.stored)
+        session = DiskSession(shards, self.storage, resumed)
+        try:
+            answer = (None if resumed else self.shortcut()) or native.explore(
+                self.problem, self.options, self.progress, session.search, self.start
+            )
+        finally:
+            self.own = self.own if shards.stored is before else shards.stored
+        notes = list(answer.notes)
+        if self.storage.resume and resumed is None:
+            notes.insert(0, f"`{self.storage.directory}` had no checkpoint, so the search started from the beginning")
+        if lost := self.losses.total():
+            notes.insert(0, f"a shard was lost {'once' if lost == 1 else f'{lost} times'}, and its work was repeated")
+        return replace(answer, notes=tuple(notes))
+
+    def _resumed(self, stored: Manifest | None) -> Manifest | None:
+        """The checkpoint to continue from. A new search replaces a finished one, but not an unfinished one."""
+        if stored is None or not stored.files:
+            return None
+        if self.storage.resume or self.own is not None:
+            return stored
+        if not stored.finished:
+            hint = "add `--resume` to continue it, or choose another directory"
+            raise unusable(self.storage.directory, "has an unfinished search", hint)
+        return None
+
+    def _count_loss(self, reason: ShardLost) -> None:
+        reached = 0 if self.own is None else self.own.totals.expanded + self.own.level.totals.expanded
+        self.losses[reached] += 1
+        if self.losses[reached] > MOST_LOSSES:
+            hint = "check that each machine has Quorate and enough memory, and continue with `--resume`"
+            raise no_cluster(f"shards are lost again and again: {reason}", hint)
+        time.sleep(2 ** (self.losses[reached] - 1) - 1)  # Ray needs some time to notice that a machine is gone

@@ -1,0 +1,45 @@
+"""Moves the complete levels of a search in memory to disk. The level that it was expanding is expanded again."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from quorate.native.disk.checkpoint import Manifest, StateFile
+from quorate.native.disk.merging import MOST_RUNS, fewer_runs
+from quorate.native.disk.shards import Member, Shards
+from quorate.native.library import Search
+
+
+class MemoryLevels:
+    """Observes a search that has not started yet. `shards` has one shard, which is in this process."""
+
+    def __init__(self, search: Search, shards: Shards, empty: Manifest) -> None:
+        (self._member,) = shards.members
+        self._search, self._shards, self._state = search, shards, empty
+        self._operations = self._member.shard.operations
+        self._operations.observe(search, self._before_level)
+
+    def move(self) -> Manifest:
+        """Write the levels and a checkpoint. The search must have ended, and can only be closed afterwards."""
+        depths = range(self._state.depth + 1)
+        files: tuple[StateFile, ...] = ()
+        if depths:
+            self._operations.dismantle(self._search, depths[-1])
+        for first in depths[::MOST_RUNS]:
+            tasks = ((self._member, partial(self._write, depth)) for depth in depths[first : first + MOST_RUNS])
+            files = fewer_runs(self._shards, (*files, *self._shards.run(tasks)))
+            self._shards.tidy(files)
+        state = replace(self._state, files=files)
+        self._shards.commit(state)
+        return state
+
+    def _before_level(self) -> None:
+        counts, (_, discovered, _) = self._search.counts(), self._search.by_action()
+        totals = self._operations.totals(self._search, counts.expanded)
+        self._state = replace(self._state, depth=counts.depth, discovered=tuple(discovered), totals=totals)
+
+    def _write(self, depth: int, member: Member) -> StateFile:
+        file = self._operations.write_level(self._search, depth)
+        member.made([file])
+        return file

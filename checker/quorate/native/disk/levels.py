@@ -1,0 +1,126 @@
+"""Breadth-first search with delayed duplicate detection.
+
+Tasks expand ranges of the frontier, and write the successors as sorted *spills*. At the end of a level, the spills are
+merged, and the states of earlier levels are removed. The rest is the next frontier. The result consists of sets, sums
+and minima, so it does not depend on threads, shards, memory or checkpoints.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from itertools import pairwise
+
+from quorate.explore.search import End
+from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, OpenLevel, RowRange, sums
+from quorate.native.disk.errors import Suspended
+from quorate.native.disk.merging import fewer_runs, fewer_spills, merged, task_count
+from quorate.native.disk.shards import Member, Shards
+from quorate.native.library import Settings, Stop
+
+SHORT_LEVELS = 1.0
+"""Levels share a checkpoint until they have taken this many seconds together."""
+
+
+class LevelSearch:
+    """`state` is always consistent, and other threads can read it. `interval`: the seconds between checkpoints."""
+
+    def __init__(self, shards: Shards, state: Manifest, settings: Settings, interval: float) -> None:
+        self.shards, self.state, self._settings, self._interval = shards, state, settings, interval
+        self._committed = time.monotonic()
+
+    def run(self) -> End:
+        """Search until the end or until the shards are stopped, and write a checkpoint."""
+        try:
+            while (end := self._end() or self.shards.stopped) is None:
+                self._advance()
+        except Suspended as reason:
+            end = self.shards.stopped or reason.end
+        with suppress(Suspended):  # the disk is full, and the checkpoint before remains valid
+            self.shards.commit(replace(self.state, finished=self._end() is not None))
+        return end
+
+    def _end(self) -> End | None:
+        """The same decision as `advance` in runtime.c."""
+        state, stop_on = self.state, self._settings.stop_on
+        if state.depth >= 0 and not state.files_at(state.depth):
+            return End.COMPLETE
+        found = [stop_on[each.finding] for each in state.totals.sightings]
+        if Stop.ALONE in found or 0 < found.count(Stop.TOGETHER) == stop_on.count(Stop.TOGETHER):
+            return End.FOUND
+        return End.DEPTH if state.depth == self._settings.depth else None
+
+    def _advance(self) -> None:
+        """Do the next piece of work, and write a checkpoint if it is due."""
+        level, interval = self.state.level, self._interval
+        if level == NOT_BEGUN:
+            self.state = replace(self.state, level=self._opened())
+            return
+        if level.waiting:
+            self.state = replace(self.state, level=self._expanded(level))
+        elif (spills := fewer_spills(self.shards, level.spills)) is not None:
+            self.state = replace(self.state, level=replace(level, spills=spills))
+        else:
+            self.state, interval = self._closed(self.state), min(interval, SHORT_LEVELS)
+        if time.monotonic() - self._committed >= interval:
+            self.shards.commit(self.state)
+            self._committed = time.monotonic()
+        elif not level.waiting:
+            self.shards.tidy(self.state.all_files)
+
+    def _opened(self) -> OpenLevel:
+        if self.state.depth < 0:
+            first = self.shards.members[0]
+            return self._delivered(first, first.shard.begin())
+        return OpenLevel(tuple(RowRange(file, 0, file.rows) for file in self.state.files_at(self.state.depth)))
+
+    def _expanded(self, level: OpenLevel) -> OpenLevel:
+        """Expand waiting states until the next checkpoint is due."""
+        deadline = self._committed + self._interval
+        tasks = [
+            (member, partial(self._expand, rows, deadline, number == 0))
+            for member in self.shards.members
+            for number, rows in enumerate(self._ranges(member, level.waiting))
+        ]
+        return sum(self.shards.run(tasks), replace(level, waiting=()))
+
+    def _ranges(self, member: Member, waiting: Sequence[RowRange]) -> Iterator[RowRange]:
+        """The waiting states of a shard, in ranges of similar size."""
+        own = [rows for rows in waiting if self.shards.owners[rows.file.part] is member]
+        total = sum(rows.end - rows.start for rows in own)
+        for rows in own:
+            size = rows.end - rows.start
+            count = max(1, round(task_count(member, total) * size / total))
+            for start, end in pairwise(rows.start + size * i // count for i in range(count + 1)):
+                yield RowRange(rows.file, start, end)
+
+    def _expand(self, rows: RowRange, deadline: float, at_least_once: bool, member: Member) -> OpenLevel:
+        """Expand a range, one table after the other. If the search must end, the complete tables are kept."""
+        done, found = OpenLevel((rows,)), [each.finding for each in self.state.totals.sightings]
+        try:
+            while done.waiting and not self.shards.stopped and (at_least_once or time.monotonic() < deadline):
+                more = member.shard.expand(done.waiting[0], found, deadline - time.monotonic())
+                done, at_least_once = replace(done, waiting=()) + self._delivered(member, more), False
+        except Suspended as reason:
+            self.shards.stop(reason.end)
+        return done
+
+    def _delivered(self, maker: Member, work: OpenLevel) -> OpenLevel:
+        maker.made(work.spills)
+        for file in work.spills:
+            self.shards.copy(file, self.shards.owners[file.part])
+        return work
+
+    def _closed(self, state: Manifest) -> Manifest:
+        frontier, discovered = merged(self.shards, state.level.spills, state.files)
+        return replace(
+            state,
+            depth=state.depth + 1,
+            files=fewer_runs(self.shards, state.files + frontier),
+            discovered=sums(state.discovered, discovered),
+            totals=state.totals + state.level.totals,
+            level=NOT_BEGUN,
+        )

@@ -1,0 +1,56 @@
+"""The counts and the traces of a search on disk. Traces are rebuilt backwards, and are the same as those of trace.h."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from quorate.native.disk.checkpoint import Manifest, Sighting, StateFile, rows_of, sums
+from quorate.native.disk.operations import StoredState, packed
+from quorate.native.disk.shards import Member, Shards
+from quorate.native.library import Counts, Library
+
+
+class DiskResults:
+    """`SearchResults` of the native engine. They have the steps and findings of an open level, but not its states."""
+
+    expected_loss = 0.0
+
+    def __init__(self, shards: Shards, state: Manifest, library: Library) -> None:
+        self._shards, self._state, self._shape = shards, state, library.shape
+        self._totals = state.totals + state.level.totals
+        self._sightings = {each.finding: each for each in self._totals.sightings}
+
+    def counts(self) -> Counts:
+        depth = max((file.depths[-1] for file in self._state.files), default=0)
+        # A level counts as the frontier until the next one is complete.
+        return Counts(rows_of(self._state.files), sum(self._totals.taken), self._state.totals.expanded, depth, 0.0, 0)
+
+    def by_action(self) -> tuple[list[int], list[int], list[int]]:
+        actions, bounds = [0] * self._shape.actions, [0] * self._shape.bounds
+        taken, discovered = sums(actions, self._totals.taken), sums(actions, self._state.discovered)
+        return list(taken), list(discovered), list(sums(bounds, self._totals.bounds))
+
+    def finding(self, number: int) -> tuple[int, bool] | None:
+        sighting = self._sightings.get(number)
+        return None if sighting is None else (sighting.depth, sighting.is_step)
+
+    def run_to(self, number: int, room: int) -> list[bytes]:
+        sighting = self._sightings[number]
+        run = [self._stored(sighting)]
+        while run[-1].depth > 0:
+            run.append(self._parent(run[-1]))
+        states = [*(each.words for each in reversed(run)), sighting.after][:room]
+        return [packed(words)[: self._shape.state_bytes] for words in states if words]
+
+    def _stored(self, sighting: Sighting) -> StoredState:
+        files = self._state.files_at(sighting.depth)
+        links = (self._shards.owners[file.part].shard.link(file, sighting.state) for file in files)
+        return StoredState(sighting.state, min(filter(None, links)), sighting.depth)
+
+    def _parent(self, state: StoredState) -> StoredState:
+        def parents(file: StateFile, owner: Member) -> list[StoredState]:
+            return owner.shard.parents(file, state)
+
+        files = self._state.files_at(state.depth - 1)
+        found = self._shards.run((self._shards.owners[file.part], partial(parents, file)) for file in files)
+        return min(parent for some in found for parent in some)

@@ -1,0 +1,167 @@
+"""A shard: the directory, the memory and the cores of one machine.
+
+It does not know the state of the search. Each task reads files and writes new ones, so a lost task can be repeated.
+Several tasks can run at once. All arguments and results can be pickled.
+"""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Collection, Sequence
+from contextlib import closing, suppress
+from dataclasses import replace
+from pathlib import Path
+
+from quorate.explore.search import End, memory_used
+from quorate.native.build import BuildError, Work, build
+from quorate.native.disk.checkpoint import Manifest, OpenLevel, RowRange, StateFile, engine_digest, rows_of
+from quorate.native.disk.directory import SearchDirectory
+from quorate.native.disk.errors import DamagedFile, Suspended, no_cluster
+from quorate.native.disk.operations import DiskOperations, ShardControl, StoredState
+from quorate.native.engine import PATIENCE, THOROUGH, libraries
+from quorate.native.library import Library, OutOfMemory, Search, Settings
+from quorate.support.frozen import frozen
+
+SMALLEST_TABLE = 1 << 20
+BUFFERS, BUFFERS_OF_PART = 3 << 20, 300 << 10
+"""The bytes that a thread needs besides its table, and for each part."""
+
+_SAMPLES = 16  # states for each range of a merge
+
+
+@frozen
+class ShardSettings:
+    """`memory` and `space` are limits for the machine, which has `sharing` shards. `engine` is the digest that the
+    shard's engine must have. `patience`: the seconds to wait for the lock."""
+
+    path: Path
+    threads: int
+    memory: int | None
+    space: int | None
+    engine: str
+    sharing: int = 1
+    patience: float = 0.0
+
+
+class Shard:
+    """Call `open` first, and `load` before the first task."""
+
+    def open(self, settings: ShardSettings) -> None:
+        if settings.engine != engine_digest():
+            raise no_cluster("a machine has another version of Quorate", "install the same version on all machines")
+        self._settings, self._space = settings, min(settings.space or 1 << 62, 1 << 62) // settings.sharing
+        self._directory = SearchDirectory(settings.path, settings.patience)
+        self._control = ShardControl(space=self._space, directory=self._directory.descriptor)
+        self._compiling = threading.Lock()
+
+    def close(self) -> None:
+        self._directory.close()
+
+    def load(self, source: str, parts: int) -> None:
+        """Compile a program for this machine, and divide the memory. Raises BuildError."""
+        library, self._better = libraries(Work(source, (), THOROUGH))
+        self.operations = DiskOperations(library, self._directory, self._control)
+        self._parts, self._optimise_at = parts, time.monotonic() + PATIENCE * len(source)
+        self._control.stop = 0
+        with self._table(None) as unlimited:  # without a limit, leave room for the system's cache of files
+            memory = self._settings.memory or self.operations.memory_limit(unlimited) // 2
+        for_thread = (memory // self._settings.sharing - memory_used()) // self._settings.threads
+        self._table_bytes = max(SMALLEST_TABLE, for_thread - BUFFERS - parts * BUFFERS_OF_PART)
+
+    def stop(self) -> None:
+        """Make long tasks end soon."""
+        self._control.stop = 1
+
+    def status(self) -> tuple[int, int]:
+        """The number of states that this shard has expanded, and the bytes of its files."""
+        return self._control.expanded, self._space - self._control.space
+
+    # --- tasks ---
+
+    def begin(self) -> OpenLevel:
+        """Write the initial states, which must fit into memory. No other task may be running."""
+        with self._table(self._table_bytes * self._settings.threads) as table:
+            self.operations.begin(table)
+            return self._spilled(table, -1, 0)
+
+    def expand(self, rows: RowRange, found: Collection[int], seconds: float) -> OpenLevel:
+        """Write the successors of as many states as memory and time allow, and of at least one."""
+        seconds = min(seconds, self._optimise())
+        with self._table(self._table_bytes, slots=min(2 * (rows.end - rows.start), self._table_bytes // 64)) as table:
+            end = self.operations.expand(table, rows, found, max(0.0, seconds))
+            done = self._spilled(table, rows.file.depths[0], end - rows.start)
+        return done if end == rows.end else replace(done, waiting=(replace(rows, start=end),))
+
+    def splitters(self, files: Sequence[StateFile], ranges: int) -> list[str]:
+        """States that divide the files into ranges of similar size."""
+        step = max(1, rows_of(files) // (ranges * _SAMPLES))
+        places = ((file, at) for file in files for at in range(file.name % step, file.rows, step))
+        return sorted({self.operations.state_at(*place) for place in places})[_SAMPLES::_SAMPLES][: ranges - 1]
+
+    def merge(
+        self, files: Sequence[StateFile], old: Sequence[StateFile], low: str, high: str | None
+    ) -> tuple[tuple[StateFile, ...], tuple[int, ...]]:
+        return self.operations.merge(files, old, low, high)
+
+    def link(self, file: StateFile, words: Sequence[int]) -> int:
+        return self.operations.link(file, words)
+
+    def parents(self, file: StateFile, state: StoredState) -> list[StoredState]:
+        """The states of the level before that match the link of a state, and have a step to it."""
+        candidates = (each for each in self.operations.matching(file, state.link) if each.depth == state.depth - 1)
+        with self._table(SMALLEST_TABLE) as table:
+            return [each for each in candidates if self.operations.leads_to(table, each, state)]
+
+    def has(self, file: StateFile) -> bool:
+        """Whether the directory has an intact copy of a file."""
+        try:
+            self.operations.verify(file)
+        except DamagedFile:
+            return False
+        return True
+
+    # --- the directory ---
+
+    def stored(self) -> Manifest | None:
+        return self._directory.stored()
+
+    def sync(self, names: Collection[int]) -> None:
+        self._directory.sync(names)
+
+    def store(self, manifest: Manifest) -> None:
+        self._directory.store(manifest)
+
+    def keep_only(self, names: Collection[int]) -> None:
+        """Delete all other files. No task may be running."""
+        self._control.space = self._space - self._directory.keep_only(names)
+
+    def size(self, name: str) -> int:
+        return self._directory.size(name)
+
+    def read(self, name: str, offset: int, size: int) -> bytes:
+        return self._directory.read(name, offset, size)
+
+    def write(self, name: str, offset: int, content: bytes) -> None:
+        self.operations.claim(len(content))
+        self._directory.write(name, offset, content)
+
+    def _table(self, memory: int | None, slots: int = 1) -> closing[Search]:
+        try:
+            return closing(self.operations.library.search(Settings(1, (), memory=memory, slots=min(slots, 1 << 31))))
+        except OutOfMemory:
+            raise Suspended(End.MEMORY) from None
+
+    def _spilled(self, table: Search, depth: int, expanded: int) -> OpenLevel:
+        totals = self.operations.totals(table, expanded, depth)
+        return OpenLevel((), self.operations.spill(table, depth + 1, self._parts), totals)
+
+    def _optimise(self) -> float:
+        """Compile optimised code if the search has taken long enough. Returns the seconds until this is due."""
+        with self._compiling:
+            left = self._optimise_at - time.monotonic()
+            if self._better is not None and left <= 0:
+                with suppress(BuildError):  # the current code is also correct, only slower
+                    self.operations.library = Library(build(self._better))
+                self._better = None
+            return float("inf") if self._better is None else left

@@ -1,0 +1,167 @@
+"""All shards of a search: runs their tasks in parallel, places files on them, and writes checkpoints.
+
+Each part has an *owner*, which has all of its files. Before a checkpoint, the next shard gets a copy of the complete
+levels. All shards store the checkpoint. So the search can continue without any one of them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from concurrent.futures import ThreadPoolExecutor, wait
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from typing import TypeVar
+
+from quorate.explore.search import End
+from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, StateFile, rows_of
+from quorate.native.disk.directory import file_names
+from quorate.native.disk.errors import DamagedFile, ShardLost, Suspended, damaged
+from quorate.native.disk.shard import Shard, ShardSettings
+
+CHUNK = 4 << 20
+"""The bytes of a file that are sent at once."""
+
+_T = TypeVar("_T")
+
+
+class Member:
+    """An open shard, with the threads that call it and the names of the files that it has."""
+
+    def __init__(self, shard: Shard, settings: ShardSettings) -> None:
+        shard.open(settings)
+        self.shard, self.settings = shard, settings
+        self.pool = ThreadPoolExecutor(settings.threads)
+        self.names: set[int] = set()
+
+    def made(self, files: Iterable[StateFile]) -> None:
+        self.names.update([file.name for file in files])
+
+    def close(self) -> None:
+        with suppress(ShardLost):
+            self.shard.stop()
+        self.pool.shutdown(cancel_futures=True)
+        with suppress(ShardLost):
+            self.shard.close()
+
+
+class Shards:
+    """`stored`: the last checkpoint. `stopped`: why the search must end."""
+
+    def __init__(self, members: Sequence[Member]) -> None:
+        self.members = members
+        self.owners = list(members)
+        self.stored = self._last_checkpoint()
+        self.stopped: End | None = None
+        self._protected: set[int] = set()  # the files that the checkpoint of some shard may need
+
+    def run(self, tasks: Iterable[tuple[Member, Callable[[Member], _T]]]) -> list[_T]:
+        """The results of tasks. If one fails, the others are stopped, and its exception is raised after their end."""
+        futures = [member.pool.submit(self._guarded, member, task) for member, task in tasks]
+        wait(futures)
+        for error in (future.exception() for future in futures):
+            if error is not None and not isinstance(error, Suspended):
+                raise error
+        return [future.result() for future in futures]
+
+    def on_all(self, task: Callable[[Member], _T]) -> list[_T]:
+        return self.run((member, task) for member in self.members)
+
+    def stop(self, end: End) -> None:
+        """Make running tasks end soon. The first reason counts."""
+        if self.stopped is None:
+            self.stopped = end
+            for member in self.members:
+                with suppress(ShardLost):
+                    member.shard.stop()
+
+    def load(self, source: str, parts: int) -> None:
+        self.stopped = None
+        self.on_all(lambda member: member.shard.load(source, parts))
+
+    def restore(self, manifest: Manifest) -> Manifest:
+        """Verify the files of a checkpoint, and bring each to its owner. If a spill is lost, its level begins again."""
+        self.run((member, partial(_look_for, file)) for member in self.members for file in manifest.all_files)
+        intact = set().union(*(member.names for member in self.members))
+        for file in manifest.files:
+            if file.name not in intact:
+                raise damaged((self.members[0].settings.path / file_names(file.name)[0]).with_suffix(".*"))
+        if any(file.name not in intact for file in manifest.level.spills):
+            manifest = replace(manifest, level=NOT_BEGUN)
+        self._assign(manifest)
+        self.tidy(manifest.all_files)
+        self._store(manifest)  # a directory with files always has a checkpoint
+        self.run((self.owners[file.part], partial(self.copy, file)) for file in manifest.all_files)
+        self.commit(manifest)
+        return manifest
+
+    def start(self, manifest: Manifest) -> None:
+        """Replace the stored search by one without files."""
+        self._assign(manifest)
+        self._store(manifest)
+        self.tidy(())
+
+    def commit(self, manifest: Manifest) -> None:
+        """Write a checkpoint, and then delete the files that it does not need."""
+        self.tidy(manifest.all_files)
+        backups = dict(zip(self.members, [*self.members[1:], self.members[0]], strict=True))
+        copies = ((backups[self.owners[file.part]], file) for file in manifest.files)
+        self.run((backup, partial(self.copy, file)) for backup, file in copies if file.name not in backup.names)
+        self.on_all(lambda member: member.shard.sync(member.names))
+        self._store(manifest)
+        self.tidy(())
+
+    def tidy(self, needed: Iterable[StateFile]) -> None:
+        """Delete all files but these and those of the last checkpoint."""
+        kept = self._protected | {file.name for file in needed}
+        for member in self.members:
+            member.names &= kept
+        self.on_all(lambda member: member.shard.keep_only(member.names))
+
+    def copy(self, file: StateFile, target: Member) -> None:
+        if file.name in target.names:
+            return
+        source = next(member.shard for member in self.members if file.name in member.names)
+        for name in file_names(file.name):
+            for offset in range(0, source.size(name), CHUNK):
+                target.shard.write(name, offset, source.read(name, offset, CHUNK))
+        target.made([file])
+
+    def _store(self, manifest: Manifest) -> None:
+        names = {file.name for file in manifest.all_files}
+        self.stored = stored = replace(manifest, sequence=self.stored.sequence + 1 if self.stored else 0)
+        self._protected |= names
+        self.on_all(lambda member: member.shard.store(stored))
+        self._protected = names
+
+    def _assign(self, manifest: Manifest) -> None:
+        """Spread the parts evenly, and prefer the shard that has most of their states."""
+        self.owners = []
+        for part in range(manifest.parts):
+            files = [file for file in manifest.all_files if file.part == part]
+            cost = {m: (self.owners.count(m), rows_of(f for f in files if f.name not in m.names)) for m in self.members}
+            self.owners.append(min(cost, key=cost.__getitem__))
+
+    def _last_checkpoint(self) -> Manifest | None:
+        """The newest checkpoint of any shard. A damaged one is an error only if there is no other."""
+        found, errors = [], []
+        for member in self.members:
+            try:
+                found.append(member.shard.stored())
+            except DamagedFile as error:
+                errors.append(error)
+        if errors and not any(found):
+            raise errors[0]
+        return max(filter(None, found), key=lambda manifest: manifest.sequence, default=None)
+
+    def _guarded(self, member: Member, task: Callable[[Member], _T]) -> _T:
+        try:
+            return task(member)
+        except Exception as error:
+            self.stop(error.end if isinstance(error, Suspended) else End.INTERRUPTED)
+            raise
+
+
+def _look_for(file: StateFile, member: Member) -> None:
+    if member.shard.has(file):
+        member.made([file])

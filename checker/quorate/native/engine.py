@@ -1,0 +1,252 @@
+"""The native engine: generates and compiles a C program for a problem, runs the search, and returns Python values.
+
+If a state does not fit into the lists of the program, the program is generated again with longer lists. So no state is
+ignored.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from typing import Protocol
+
+from quorate.explore.problem import Options, Problem
+from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, Progress, memory_used
+from quorate.interpret.interpreter import State
+from quorate.native.build import BuildError, Compilation, Work, build, kept
+from quorate.native.compiler.program import Program, generate
+from quorate.native.compiler.shapes import Unsupported
+from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
+from quorate.native.symmetric_runs import unfold
+
+FIRST_ROOM, MOST_ROOM = 16, 4096
+"""The capacity of lists in the first program, and the maximum capacity."""
+
+QUICK, THOROUGH = "-Og", "-O3"
+"""Optimisation levels of the compiler before a search starts, and while it runs.
+
+With `-Og`, the compiler needs two thirds of the time that it needs with `-O1`, and the code is 25 % slower.
+"""
+
+PATIENCE = 1.5e-5
+"""How long to search before compiling optimised code, in seconds for each character of the program.
+
+The compiler needs about the same time. So if the search ends before the compiler, the wasted time is at most that of
+the search.
+"""
+
+LONG = 60_000
+"""A program with more characters gains less from optimisation, so its search waits up to three times as long."""
+
+EVERY = 0.1  # seconds between two calls of `SearchWatch.look`
+
+ENDS = {
+    SearchEnd.COMPLETE: End.COMPLETE,
+    SearchEnd.FOUND: End.FOUND,
+    SearchEnd.DEPTH: End.DEPTH,
+    SearchEnd.TIME: End.TIME,
+    SearchEnd.MEMORY: End.MEMORY,
+    SearchEnd.INTERRUPTED: End.INTERRUPTED,
+}
+
+
+class Unavailable(Exception):
+    """The native engine cannot solve the problem. The message gives the reason in one clause."""
+
+
+class SearchResults(Protocol):
+    """The results of a search that has ended; see `Search`."""
+
+    @property
+    def expected_loss(self) -> float: ...
+
+    def counts(self) -> Counts: ...
+
+    def by_action(self) -> tuple[list[int], list[int], list[int]]: ...
+
+    def finding(self, number: int) -> tuple[int, bool] | None: ...
+
+    def run_to(self, number: int, room: int) -> list[bytes]: ...
+
+
+Searcher = Callable[[Problem, Options, Program, Library, "SearchWatch"], Answer | None]
+"""Runs a search with one program. Returns None if the lists of the program are too short."""
+
+
+def explore(
+    problem: Problem,
+    options: Options,
+    progress: Callable[[Progress], None] | None = None,
+    searcher: Searcher | None = None,
+    start: float | None = None,
+) -> Answer:
+    """Solve a problem with compiled code on all cores, by default in memory. The time limit counts from `start`.
+
+    Raises Unavailable if there is no compiler or the engine does not support something, and SpecError if an initial
+    value is undefined.
+    """
+    start = start or time.monotonic()
+    room = FIRST_ROOM
+    while room <= MOST_ROOM:
+        try:
+            program = generate(problem, room, options.symmetry and not problem.exact)
+            work = Work(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
+            library, better = libraries(work)
+        except (Unsupported, BuildError) as reason:
+            raise Unavailable(str(reason)) from None
+        except RecursionError:
+            raise Unavailable("a step or expression is nested too deeply to be compiled") from None
+        except KeyboardInterrupt:
+            return nothing(problem, End.INTERRUPTED)
+        answer = (searcher or _search)(problem, options, program, library, SearchWatch(progress, start, better))
+        if answer is not None:
+            return replace(answer, seconds=time.monotonic() - start)
+        room *= 2
+    raise Unavailable(f"a collection may have more than {MOST_ROOM} items")
+
+
+def libraries(work: Work) -> tuple[Library, Work | None]:
+    """The library to start with, and the work to compile an optimised one, unless it is cached already."""
+    found = kept(work)
+    if found is not None:
+        return Library(found), None
+    return Library(build(replace(work, level=QUICK))), work
+
+
+@dataclass
+class SearchWatch:
+    """Periodic work during a search: reports progress, and replaces the code of a long search by optimised code.
+
+    The compiler runs while the search continues. `start`: when the engine started.
+    """
+
+    progress: Callable[[Progress], None] | None
+    start: float
+    better: Work | None
+    compilation: Compilation | None = None
+
+    def look(self, search: Search) -> None:
+        counts = search.counts()
+        if self.progress is not None:
+            waiting, seconds = counts.states - counts.expanded, time.monotonic() - self.start
+            self.progress(Progress(counts.states, counts.transitions, counts.depth, waiting, seconds))
+        if self.better is not None and counts.seconds > _patience(len(self.better.source)):
+            with suppress(BuildError):  # the current code is also correct, only slower
+                self.compilation = Compilation(self.better)
+            self.better = None
+        if self.compilation is not None and self.compilation.done:
+            made = self.compilation.library()
+            if made is not None:
+                search.adopt(Library(made))
+            self.close()
+
+    def close(self) -> None:
+        if self.compilation is not None:
+            self.compilation.close()
+        self.compilation = None
+
+
+def _patience(characters: int) -> float:
+    return PATIENCE * characters * min(3, max(1, characters / LONG))
+
+
+def _search(
+    problem: Problem, options: Options, program: Program, library: Library, watch: SearchWatch
+) -> Answer | None:
+    """The `Searcher` that keeps all states in memory."""
+    try:
+        search = library.search(settings(problem, options, watch.start))
+    except OutOfMemory:
+        return nothing(problem, End.MEMORY)
+    try:
+        outcome = search.run(lambda: watch.look(search), EVERY)
+        return None if outcome is SearchEnd.CAPACITY else answer_of(problem, program, library, search, ENDS[outcome])
+    finally:
+        watch.close()
+        search.close()
+
+
+def settings(problem: Problem, options: Options, start: float) -> Settings:
+    stop_on = [_stop(problem, subject) for subject in (DEADLOCK, FAULT, *range(len(problem.goals)))]
+    memory = None if options.memory is None else max(1, options.memory - memory_used())
+    seconds = None if options.timeout is None else max(1e-3, options.timeout - (time.monotonic() - start))
+    return Settings(options.threads or os.cpu_count() or 1, stop_on, options.depth, memory, seconds)
+
+
+def _stop(problem: Problem, subject: int) -> Stop:
+    if subject in problem.stop_on:
+        return Stop.ALONE
+    return Stop.TOGETHER if subject in problem.enough else Stop.NEVER
+
+
+def nothing(problem: Problem, end: End) -> Answer:
+    """The answer if the search was stopped before it started."""
+    none = (0,) * len(problem.interpreter.spec.actions)
+    return Answer(end, 0, 0, 0, 0, none, none, (), ())
+
+
+def answer_of(problem: Problem, program: Program, library: Library, search: SearchResults, end: End) -> Answer:
+    """The results of a search as Python values."""
+    counts = search.counts()
+    taken, discovered, bounds = search.by_action()
+    actions = len(problem.interpreter.spec.actions)
+    named = zip(program.bounds, bounds, strict=True)
+    return Answer(
+        end,
+        counts.states,
+        counts.transitions,
+        counts.depth,
+        counts.states - counts.expanded,
+        tuple(taken[:actions]),
+        tuple(discovered[:actions]),
+        tuple(sorted((name, count) for name, count in named if count)),
+        _found(problem, program, library, search),
+        notes=tuple(_notes(search)),
+        symmetry=tuple(sort.name for sort in program.sorts),
+    )
+
+
+def _notes(search: SearchResults) -> Iterator[str]:
+    """Warnings about the counts."""
+    if (loss := search.expected_loss) > 0:
+        yield f"states were compared by 64-bit hashes; the expected number of missed states is {loss:.1g}"
+
+
+def _found(problem: Problem, program: Program, library: Library, search: SearchResults) -> tuple[Found, ...]:
+    """All findings, with their runs as Python values. Probes have no run."""
+    subjects = [DEADLOCK, FAULT, *range(len(problem.goals))]
+    found = []
+    for number, subject in enumerate(subjects):
+        finding = search.finding(number)
+        if finding is None or (subject == DEADLOCK and not problem.deadlock):
+            continue
+        if subject >= 0 and problem.goals[subject].kind == "probe":
+            found.append(Found(subject, ()))
+            continue
+        depth, is_step = finding
+        packed = search.run_to(number, depth + 1 + is_step)
+        if program.sorts:
+            # If a step violates a step property, the state after it is not canonical yet.
+            forms = [library.canonical(state) for state in packed]
+            run = unfold(problem, subject, is_step, forms, lambda state: _canonical(program, library, state))
+        else:
+            run = tuple(state_of(program, state) for state in packed)
+        found.append(Found(subject, run))
+    return tuple(sorted(found, key=lambda each: (len(each.run), each.subject)))
+
+
+def state_of(program: Program, packed: bytes) -> State:
+    """A packed state in the form of the interpreter: the values of the variables, then the index of the world."""
+    values = program.layout.decode(packed)
+    return values if program.has_world else (*values, 0)
+
+
+def _canonical(program: Program, library: Library, state: State) -> bytes | None:
+    try:
+        packed = program.layout.encode(state if program.has_world else state[:-1])
+    except ValueError:  # a list is too short for it, so the search did not reach this state
+        return None
+    return library.canonical(packed)

@@ -1,0 +1,264 @@
+"""Fair runs in compiled code: a search of all states, then the algorithm of the reference on the stored states.
+
+The search ignores the other properties of the instance. All formulas become goals of the program, one for each choice
+of the names that a clause binds. Symmetry reduction does not rename the chosen elements.
+"""
+
+from __future__ import annotations
+
+import itertools
+import time
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from quorate.explore.liveness.questions import FoundRun, OutOfBudget, Question
+from quorate.explore.problem import Goal, Options, Problem
+from quorate.explore.search import Progress
+from quorate.interpret.closures import Env
+from quorate.interpret.interpreter import Interpreter
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.native.build import BuildError, Work, build
+from quorate.native.compiler.interchangeable_sorts import permuted_sorts
+from quorate.native.compiler.lower.actions import FAULT, FIRST_GOAL
+from quorate.native.compiler.lower.encoding import encoding_of
+from quorate.native.compiler.program import Program, generate
+from quorate.native.compiler.shapes import Unsupported, bits
+from quorate.native.engine import FIRST_ROOM, MOST_ROOM, QUICK, THOROUGH, Unavailable, settings, state_of
+from quorate.native.library import (
+    FairStatus,
+    Library,
+    NativeFairGraph,
+    NativeQuestion,
+    OutOfMemory,
+    Search,
+    SearchEnd,
+)
+from quorate.support.frozen import frozen
+from quorate.verdict import Cut
+
+MOST_GOALS = 62
+"""A state has a word with a bit for each finding."""
+
+LARGE = 200_000
+"""From this number of states on, optimised code is compiled."""
+
+_CUTS: dict[SearchEnd, Cut] = {
+    SearchEnd.TIME: "time",
+    SearchEnd.MEMORY: "memory",
+    SearchEnd.INTERRUPTED: "interrupted",
+}
+
+
+@frozen
+class _Choice:
+    """A clause for one choice of its names, with the bits of its goals. `premise` also includes the domains of the
+    names, and `assumed` the assumptions of the property."""
+
+    names: Env
+    premise: int
+    goal: int
+
+
+class _Goals:
+    """The goals of the program: each formula for each choice of the names."""
+
+    def __init__(self, interpreter: Interpreter) -> None:
+        self.interpreter = interpreter
+        self.goals: list[Goal] = []
+        encoding = encoding_of(interpreter.instance, FIRST_ROOM)
+        # The elements of these sorts are interchangeable, so one choice stands for all that differ only by a renaming.
+        self.alike = {sort.name for sort in permuted_sorts(encoding) if sort.rows is None}
+        liveness = interpreter.spec.liveness
+        self.assumed = {p.name: sum(self.add(formula) for formula in p.assumed) for p in liveness}
+        self.choices = {id(clause): [*self.of_clause(clause)] for p in liveness for clause in p.clauses}
+
+    def add(self, formula: ir.Expr) -> int:
+        """The bit of a new goal."""
+        if len(self.goals) == MOST_GOALS:
+            raise Unsupported("the liveness properties have too many formulas and choices of names")
+        self.goals.append(Goal(f"formula{len(self.goals)}", "reachable", (formula,), formula.span))
+        return 1 << (FIRST_GOAL + len(self.goals) - 1)
+
+    def of_clause(self, clause: ir.LeadsTo) -> Iterator[_Choice]:
+        domains = self.interpreter.instance.worlds[0].domains
+        for values in itertools.product(*(domains.values(_simple(b.type), b.span) for b in clause.binders)):
+            if self.is_first(clause.binders, values):
+                names = {b.uid: value for b, value in zip(clause.binders, values, strict=True)}
+                true = ir.Const(type=ty.Bool(), span=clause.span, value=True)
+                premise = self.add(_for(clause.binders, values, clause.premise or true))
+                yield _Choice(names, premise, self.add(_for(clause.binders, values, clause.goal)))
+
+    def is_first(self, binders: Sequence[ir.Binder], values: Sequence[int]) -> bool:
+        """Whether interchangeable elements occur in order: each new one is the least that did not occur before."""
+        seen: dict[str, int] = {}
+        for binder, value in zip(binders, values, strict=True):
+            if isinstance(binder.type, ty.Sort) and binder.type.name in self.alike:
+                new = seen.get(binder.type.name, 0)
+                if value > new:
+                    return False
+                seen[binder.type.name] = max(new, value + 1)
+        return True
+
+
+def _simple(type_: ty.Type) -> ty.Type:
+    """The type itself, if its values can be written as constants."""
+    if isinstance(type_, ty.Sort | ty.Order | ty.Enum | ty.Bool | ty.Range):
+        return type_
+    raise Unsupported(f"a clause binds a name of type `{ty.show(type_)}`")
+
+
+def _for(binders: Sequence[ir.Binder], values: Sequence[int], formula: ir.Expr) -> ir.Expr:
+    """The formula for one choice of the names, and false if the choice is outside of their domains."""
+    if not binders:
+        return formula
+    equal = [
+        ir.Binary(
+            type=ty.Bool(),
+            span=b.span,
+            operator="==",
+            left=ir.Local(type=b.type, span=b.span, name=b.name, uid=b.uid),
+            right=ir.Const(type=b.type, span=b.span, value=value),
+        )
+        for b, value in zip(binders, values, strict=True)
+    ]
+    both = ir.And(type=ty.Bool(), span=formula.span, items=(*equal, formula))
+    return ir.Quantified(
+        type=ty.Bool(), span=formula.span, kind="exists", binders=tuple(binders), where=None, body=both
+    )
+
+
+@dataclass
+class NativeRuns:
+    """The fair runs of an instance, in compiled code."""
+
+    goals: _Goals
+    program: Program
+    search: Search
+    graph: NativeFairGraph
+    notes: tuple[str, ...] = ()
+
+    def find(self, question: Question) -> FoundRun | None:
+        spec, property_, clause = self.goals.interpreter.spec, question.property_, question.clause
+        excluded = [action.qualified in property_.excluded for action in spec.actions]
+        any_run = _Choice({}, 0, 0)
+        for choice in [any_run] if clause is None else self.goals.choices[id(clause)]:
+            initial = clause is not None and clause.premise is None
+            assumed = self.goals.assumed[property_.name]
+            wanted = NativeQuestion(choice.premise, choice.goal, assumed, initial, question.within_bounds, excluded)
+            found = self.graph.find(wanted)
+            _check(self.graph)
+            if found is not None:
+                states, loop_from = found
+                return FoundRun(tuple(state_of(self.program, each) for each in states), loop_from, choice.names)
+        return None
+
+    def begins(self, clause: ir.LeadsTo) -> bool:
+        return any(self.graph.occurs(choice.premise) for choice in self.goals.choices[id(clause)])
+
+    def limited(self) -> bool:
+        return self.graph.limited()
+
+    def close(self) -> None:
+        self.graph.close()
+        self.search.close()
+
+
+def native_runs(
+    interpreter: Interpreter,
+    options: Options,
+    progress: Callable[[Progress], None] | None = None,
+    states: int = 0,
+) -> NativeRuns:
+    """Explore all states. `states` is their number as far as it is known, which decides how well the code is optimised.
+
+    Raises Unavailable if the reference has to do it, and OutOfBudget.
+    """
+    if options.hash_compact:
+        raise Unavailable("with `--hash-compact`, no states are stored")
+    start, room = time.monotonic(), FIRST_ROOM
+    while room <= MOST_ROOM:
+        try:
+            goals = _Goals(interpreter)
+            problem = Problem(interpreter, tuple(goals.goals), False, frozenset(), frozenset(), True)
+            program = generate(problem, room, options.symmetry, fairness=True)
+            library = Library(build(Work(program.text, (), THOROUGH if states > LARGE else QUICK)))
+        except (Unsupported, BuildError) as reason:
+            raise Unavailable(str(reason)) from None
+        except RecursionError:
+            raise Unavailable("a step or expression is nested too deeply to be compiled") from None
+        found = _explored(goals, problem, program, library, options, start, progress)
+        if found is not None:
+            return found
+        room *= 2
+    raise Unavailable(f"a collection may have more than {MOST_ROOM} items")
+
+
+def _explored(
+    goals: _Goals,
+    problem: Problem,
+    program: Program,
+    library: Library,
+    options: Options,
+    start: float,
+    progress: Callable[[Progress], None] | None,
+) -> NativeRuns | None:
+    """Search with `program` and return the fair runs, or None if a collection exceeds the compiled capacity."""
+
+    def watch() -> None:
+        counts = search.counts()
+        if progress is not None:
+            waiting = counts.states - counts.expanded
+            progress(Progress(counts.states, counts.transitions, counts.depth, waiting, time.monotonic() - start))
+
+    try:
+        search = library.search(settings(problem, replace(options, depth=None), start))
+    except OutOfMemory:
+        raise OutOfBudget("memory") from None
+    try:
+        outcome = search.run(watch, 0.1)
+        if outcome is SearchEnd.CAPACITY:
+            search.close()
+            return None
+        if outcome is not SearchEnd.COMPLETE:
+            raise OutOfBudget(_CUTS[outcome])
+        if search.finding(FAULT) is not None:
+            raise Unavailable("an operation is undefined")
+        graph = search.fair_graph(_observed(interpreter=goals.interpreter, program=program), _strong(goals.interpreter))
+        try:
+            _check(graph)
+        except BaseException:
+            graph.close()
+            raise
+    except BaseException:
+        search.close()
+        raise
+    return NativeRuns(goals, program, search, graph)
+
+
+def _check(graph: NativeFairGraph) -> None:
+    """Raise OutOfBudget or Unavailable if the work on the graph did not end."""
+    match graph.status:
+        case FairStatus.STOPPED:
+            raise OutOfBudget(_CUTS[graph.outcome])
+        case FairStatus.MEMORY:
+            raise OutOfBudget("memory")
+        case FairStatus.UNSUPPORTED:
+            raise Unavailable("a formula is undefined, or there are too many fair steps")
+        case _:
+            pass
+
+
+def _strong(interpreter: Interpreter) -> list[bool]:
+    fairness = [action.fairness for action in interpreter.spec.actions]
+    return [each is not None and each.strength == "strong" for each in fairness]
+
+
+def _observed(interpreter: Interpreter, program: Program) -> bytes:
+    """The bits of a state whose change counts: not ghost state, and not the counters of limits."""
+    kinds = {v.name: v.kind for v in interpreter.spec.variables}
+    number = 0
+    for field in program.layout.fields:
+        if kinds.get(field.name) not in ("ghost", "limit"):
+            number |= ((1 << bits(field.shape)) - 1) << field.at
+    return number.to_bytes(program.layout.state_bytes, "little")

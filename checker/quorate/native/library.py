@@ -1,0 +1,353 @@
+"""Python interface of the native search, with ctypes.
+
+The structures and functions correspond to those in runtime.h. They pass numbers and bytes, and do not depend on a spec.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import threading
+from collections.abc import Callable, Sequence
+from enum import IntEnum
+from typing import TypeVar
+
+from quorate.support.frozen import frozen
+
+CONTRACT = 2
+
+_T = TypeVar("_T")
+
+
+class SearchEnd(IntEnum):
+    """Why a search ended; see runtime.h."""
+
+    COMPLETE = 0
+    FOUND = 1
+    DEPTH = 2
+    STATES = 3
+    TIME = 4
+    MEMORY = 5
+    INTERRUPTED = 6
+    CAPACITY = 7
+
+
+class Stop(IntEnum):
+    """Whether a finding ends the search: never, alone, or only together with all others of this kind.
+
+    See `Options.stop_on` in runtime.h.
+    """
+
+    NEVER = 0
+    ALONE = 1
+    TOGETHER = 2
+
+
+class _Options(ctypes.Structure):
+    _fields_ = (
+        ("threads", ctypes.c_uint32),
+        ("max_depth", ctypes.c_uint32),
+        ("max_states", ctypes.c_uint64),
+        ("max_bytes", ctypes.c_uint64),
+        ("max_seconds", ctypes.c_double),
+        ("initial_slots", ctypes.c_uint32),
+        ("reserved", ctypes.c_uint32),
+        ("stop_on", ctypes.POINTER(ctypes.c_uint8)),
+    )
+
+
+class _Progress(ctypes.Structure):
+    _fields_ = (
+        ("states", ctypes.c_uint64),
+        ("transitions", ctypes.c_uint64),
+        ("expanded", ctypes.c_uint64),
+        ("bytes", ctypes.c_uint64),
+        ("depth", ctypes.c_uint32),
+        ("running", ctypes.c_uint32),
+        ("seconds", ctypes.c_double),
+    )
+
+
+class _Finding(ctypes.Structure):
+    _fields_ = (
+        ("found", ctypes.c_uint32),
+        ("depth", ctypes.c_uint32),
+        ("action", ctypes.c_uint32),
+        ("is_step", ctypes.c_uint32),
+    )
+
+
+class _Shape(ctypes.Structure):
+    _fields_ = tuple(
+        (name, ctypes.c_uint32)
+        for name in ("contract", "state_bytes", "actions", "findings", "bounds", "marks", "sorts", "hash_compact")
+    )
+
+
+@frozen
+class Settings:
+    """The limits of a search, see `Options` in runtime.h. `stop_on`: whether each finding ends the search."""
+
+    threads: int
+    stop_on: Sequence[Stop]
+    depth: int | None = None
+    memory: int | None = None
+    seconds: float | None = None
+    slots: int = 0
+
+
+@frozen
+class Counts:
+    """The current counts of a search, or the final ones."""
+
+    states: int
+    transitions: int
+    expanded: int
+    depth: int
+    seconds: float
+    bytes: int
+
+
+class OutOfMemory(Exception):
+    """The system does not provide the memory that a search needs to start."""
+
+
+def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: float, stop: Callable[[], None]) -> _T:
+    """The result of a function, which runs in its own thread. Calls `watch` every `every` seconds, `stop` on Ctrl-C."""
+    result: list[_T] = []
+    errors: list[BaseException] = []
+    done = threading.Event()  # not `join`: if interrupted, Python 3.11 considers the thread ended
+
+    def run() -> None:
+        try:
+            result.append(function())
+        except BaseException as error:
+            errors.append(error)
+        done.set()
+
+    threading.Thread(target=run, daemon=True).start()
+    while not done.is_set():
+        try:
+            if not done.wait(every):
+                watch()
+        except KeyboardInterrupt:
+            stop()
+    if errors:
+        raise errors[0]
+    return result[0]
+
+
+class Library:
+    """A compiled program."""
+
+    def __init__(self, library: ctypes.CDLL) -> None:
+        self._c = library
+        library.model_shape.restype = _Shape
+        library.search_new.restype = ctypes.c_void_p
+        library.model_code.restype = ctypes.c_void_p
+        library.search_adopt.restype = ctypes.c_bool
+        library.search_expected_loss.restype = ctypes.c_double
+        self.shape: _Shape = library.model_shape()
+        if self.shape.contract != CONTRACT:
+            raise RuntimeError(f"the native search has version {self.shape.contract} of the interface, not {CONTRACT}")
+
+    @property
+    def code(self) -> ctypes.c_void_p:
+        """The argument for `Search.adopt`."""
+        return ctypes.c_void_p(self._c.model_code())
+
+    def canonical(self, packed: bytes) -> bytes:
+        """The canonical form of a packed state. The program must support symmetry.
+
+        It is the least packed state that results from renaming elements.
+        """
+        words = (len(packed) + 7) // 8
+        state, least = (ctypes.c_uint64 * words)(), (ctypes.c_uint64 * words)()
+        ctypes.memmove(state, packed, len(packed))
+        self._c.model_canonical(state, least)
+        return bytes(least)[: len(packed)]
+
+    def search(self, settings: Settings) -> Search:
+        """A new search, which is not started yet. Raises OutOfMemory."""
+        return Search(self._c, self.shape, settings)
+
+
+class Search:
+    """One search; call `close` when its results have been read."""
+
+    def __init__(self, library: ctypes.CDLL, shape: _Shape, settings: Settings) -> None:
+        self._c, self._shape = library, shape
+        stop_on = (ctypes.c_uint8 * shape.findings)(*map(int, settings.stop_on))
+        options = _Options(
+            threads=settings.threads,
+            max_depth=0xFFFFFFFF if settings.depth is None else min(settings.depth, 0xFFFFFFFF),
+            max_bytes=settings.memory or 0,
+            max_seconds=settings.seconds or 0.0,
+            initial_slots=settings.slots,
+            stop_on=ctypes.cast(stop_on, ctypes.POINTER(ctypes.c_uint8)),
+        )
+        self._kept = (stop_on, options)  # the search reads them while it runs
+        self._search = ctypes.c_void_p(library.search_new(ctypes.byref(options)))
+        if not self._search:
+            raise OutOfMemory
+
+    def run(self, watch: Callable[[], None], every: float) -> SearchEnd:
+        """Run the search until it ends, and call `watch` every `every` seconds. Ctrl-C stops the search."""
+        return SearchEnd(self.call(lambda: self._c.search_run(self._search), watch, every))
+
+    def call(self, function: Callable[[], _T], watch: Callable[[], None] = lambda: None, every: float = 0.1) -> _T:
+        """The result of a function of the library, which runs in its own thread. Ctrl-C stops the search."""
+        return in_thread(function, watch, every, lambda: self._c.search_stop(self._search))
+
+    @property
+    def handle(self) -> ctypes.c_void_p:
+        """The pointer to the search, for other libraries."""
+        return self._search
+
+    def counts(self) -> Counts:
+        """The current counts. Can be called at any time."""
+        p = _Progress()
+        self._c.search_progress(self._search, ctypes.byref(p))
+        return Counts(p.states, p.transitions, p.expanded, p.depth, p.seconds, p.bytes)
+
+    def adopt(self, other: Library) -> bool:
+        """Continue with optimised code for the same program. Returns False if `other` is another program."""
+        return bool(self._c.search_adopt(self._search, other.code))
+
+    def by_action(self) -> tuple[list[int], list[int], list[int]]:
+        """The steps taken and states discovered by each action, and the states in which each bound disabled a step."""
+        taken = (ctypes.c_uint64 * self._shape.actions)()
+        discovered = (ctypes.c_uint64 * self._shape.actions)()
+        bounds = (ctypes.c_uint64 * max(1, self._shape.bounds))()
+        marks = (ctypes.c_uint8 * max(1, self._shape.marks))()
+        self._c.search_counts(self._search, taken, discovered, bounds, marks)
+        return list(taken), list(discovered), list(bounds)[: self._shape.bounds]
+
+    def finding(self, number: int) -> tuple[int, bool] | None:
+        """The depth of a finding, and whether it is about a step. None if it was not found."""
+        finding = _Finding()
+        self._c.search_finding(self._search, number, ctypes.byref(finding))
+        return (finding.depth, bool(finding.is_step)) if finding.found else None
+
+    def run_to(self, number: int, room: int) -> list[bytes]:
+        """The packed states of the run to a finding. `room`: the maximum number of states."""
+        size = self._shape.state_bytes
+        buffer = (ctypes.c_uint8 * (room * size))()
+        count = self._c.search_trace(self._search, number, buffer, room)
+        packed = bytes(buffer)
+        return [packed[i * size : (i + 1) * size] for i in range(count)]
+
+    @property
+    def expected_loss(self) -> float:
+        """The expected number of states that were missed because of equal hashes."""
+        loss: float = self._c.search_expected_loss(self._search)
+        return loss
+
+    def fair_graph(self, observed: bytes, strong: Sequence[bool]) -> NativeFairGraph:
+        """The steps of all stored states with their fairness; see fairness.h. `observed` are the bits of a state whose
+        change counts, and `strong` has an entry for each action. Close it before the search."""
+        return NativeFairGraph(self, self._c, self._search, self._shape, observed, strong)
+
+    def close(self) -> None:
+        """Free the memory of the search."""
+        self._c.search_free(self._search)
+        self._search = ctypes.c_void_p()
+
+
+class FairStatus(IntEnum):
+    """The answer of fairness.h."""
+
+    NONE = 0
+    RUN = 1
+    STOPPED = 2
+    MEMORY = 3
+    UNSUPPORTED = 4
+
+
+class _Question(ctypes.Structure):
+    _fields_ = (
+        ("begin", ctypes.c_uint64),
+        ("avoid", ctypes.c_uint64),
+        ("lasting", ctypes.c_uint64),
+        ("initial", ctypes.c_uint32),
+        ("within", ctypes.c_uint32),
+        ("excluded", ctypes.POINTER(ctypes.c_uint8)),
+    )
+
+
+@frozen
+class NativeQuestion:
+    """A kind of run, as `FairQuestion` in fairness.h. Sets of goals are given as bits."""
+
+    begin: int
+    avoid: int
+    lasting: int
+    initial: bool
+    within: bool
+    excluded: Sequence[bool]
+
+
+class NativeFairGraph:
+    """The stored states with their fair steps. Check `status` before other methods are called."""
+
+    def __init__(
+        self,
+        search: Search,
+        library: ctypes.CDLL,
+        handle: ctypes.c_void_p,
+        shape: _Shape,
+        observed: bytes,
+        strong: Sequence[bool],
+    ) -> None:
+        self._c, self._search, self._shape = library, search, shape
+        library.fair_graph.restype = ctypes.c_void_p
+        library.fair_occurs.restype = library.fair_limited.restype = ctypes.c_bool
+        words = (shape.state_bytes + 7) // 8
+        bits, kinds = (ctypes.c_uint64 * words)(), (ctypes.c_uint8 * len(strong))(*strong)
+        ctypes.memmove(bits, observed, len(observed))
+        self._kept = (bits, kinds)  # the graph reads them
+        self._graph = ctypes.c_void_p(search.call(lambda: library.fair_graph(handle, bits, kinds)))
+
+    @property
+    def status(self) -> FairStatus:
+        """Why the graph cannot be used, or NONE."""
+        return FairStatus(self._c.fair_status(self._graph)) if self._graph else FairStatus.MEMORY
+
+    @property
+    def outcome(self) -> SearchEnd:
+        """What stopped the work, if the status is STOPPED."""
+        return SearchEnd(self._c.fair_outcome(self._graph))
+
+    def find(self, wanted: NativeQuestion) -> tuple[list[bytes], int] | None:
+        """The packed states of a run, and the place where its loop begins. None if there is none, or if the status has
+        changed."""
+        excluded = (ctypes.c_uint8 * len(wanted.excluded))(*wanted.excluded)
+        question = _Question(
+            wanted.begin,
+            wanted.avoid,
+            wanted.lasting,
+            wanted.initial,
+            wanted.within,
+            ctypes.cast(excluded, ctypes.POINTER(ctypes.c_uint8)),
+        )
+        status = self._search.call(lambda: self._c.fair_run(self._graph, ctypes.byref(question)))
+        if FairStatus(status) is not FairStatus.RUN:
+            return None
+        loop_from, states = ctypes.c_uint32(), []
+        for place in range(self._c.fair_path(self._graph, ctypes.byref(loop_from))):
+            packed = (ctypes.c_uint8 * self._shape.state_bytes)()
+            self._c.fair_state(self._graph, place, packed)
+            states.append(bytes(packed))
+        return states, loop_from.value
+
+    def occurs(self, goals: int) -> bool:
+        """Whether all these goals are true in some state."""
+        return bool(self._c.fair_occurs(self._graph, ctypes.c_uint64(goals)))
+
+    def limited(self) -> bool:
+        """Whether a bound disables a fair step."""
+        return bool(self._c.fair_limited(self._graph))
+
+    def close(self) -> None:
+        """Free the graph."""
+        self._c.fair_free(self._graph)
+        self._graph = ctypes.c_void_p()

@@ -1,0 +1,64 @@
+"""Conversion of runs of canonical states, which symmetry reduction finds, to runs of the spec.
+
+The interpreter takes the steps again. For each step, it looks for a next state with the expected canonical form.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+
+from quorate.explore.problem import Problem
+from quorate.explore.search import FAULT
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.interpreter import State, Taken
+from quorate.interpret.replay import NotARun
+
+Canonical = Callable[[State], bytes | None]
+"""The packed canonical form of a state, or None if the state does not fit into the packed form."""
+
+
+def unfold(
+    problem: Problem, subject: int, is_step: bool, run: Sequence[bytes], canonical: Canonical
+) -> tuple[State, ...]:
+    """A run of the spec whose states have the given canonical forms and whose end shows the finding `subject`.
+
+    `is_step`: the finding is about the last step. Raises NotARun if there is no such run.
+    """
+    interpreter = problem.interpreter
+    states = [_first(interpreter.initial(), run[0], canonical)]
+    for n, form in enumerate(run[1:], start=1):
+        before = states[-1]
+        found = _after(problem, before, form, canonical)
+        if is_step and n == len(run) - 1:
+            found = (after for after in found if _shows(problem, subject, before, after))
+        after = next(found, None)
+        if after is None:
+            raise NotARun(f"no step from state {n - 1} leads to the canonical form of state {n}")
+        states.append(after)
+    return tuple(states)
+
+
+def _first(initial: Iterator[State], form: bytes, canonical: Canonical) -> State:
+    for state in initial:
+        if canonical(state) == form:
+            return state
+    raise NotARun("no initial state has the canonical form of the first state")
+
+
+def _after(problem: Problem, state: State, form: bytes, canonical: Canonical) -> Iterator[State]:
+    for taken in problem.interpreter.steps(state):
+        if isinstance(taken, Taken) and canonical(taken.state) == form:
+            yield taken.state
+
+
+def _shows(problem: Problem, subject: int, before: State, after: State) -> bool:
+    """Whether a step violates the step property `subject` or, for `FAULT`, makes a step property undefined."""
+    interpreter = problem.interpreter
+    goals = [g for g in problem.goals if g.kind == "step"] if subject == FAULT else [problem.goals[subject]]
+    for goal in goals:
+        try:
+            if not interpreter.holds(goal.clauses, after, before) and subject != FAULT:
+                return True
+        except (CutOff, Fault):
+            return subject == FAULT
+    return False

@@ -1,0 +1,100 @@
+"""A run as a Mermaid sequence diagram, which GitHub and GitLab render in Markdown.
+
+There is a lane for each node that takes part and one for the environment, an arrow for each receipt, a cross for each
+lost message, and notes for changes. Messages that are still in transit at the end appear in notes only. Steps that
+repeat forever are in a frame.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.report.html.diagram import end
+from quorate.report.text.style import Look, printable
+from quorate.report.text.trace import effects, event, forever, message
+from quorate.verdict import Step, Trace
+
+MOST_STEPS = 60
+"""The most steps that are drawn. For a longer run these are the last ones, and the diagram says so."""
+
+_MOST_CHARACTERS = 90
+_ENVIRONMENT = "environment"
+_LOOK = Look(200)
+_ESCAPES = {"#": "#35;", ";": "#59;", "<": "#lt;", ">": "#gt;"}
+
+
+def sequence_diagram(trace: Trace) -> str:
+    """The text of the diagram, without a Markdown fence."""
+    first = max(0, len(trace.steps) - MOST_STEPS)
+    steps = list(enumerate(trace.steps, 1))[first:]
+    lanes = {name: f"n{i}" for i, name in enumerate(_participants([step for _, step in steps]))}
+    lines = ["sequenceDiagram"]
+    lines += [f"    participant {lane} as {_text(name)}" for name, lane in lanes.items()]
+    if first:
+        lines.append(f"    Note over {next(iter(lanes.values()))}: {first} steps before are not drawn")
+    for n, step in steps:
+        if n == max(first + 1, trace.loop.start):
+            lines.append(f"    loop {forever(trace)}")
+        lines += [f"    {line}" for line in _step(trace, n, step, lanes)]
+    if trace.loop:
+        lines.append("    end")
+    elif trace.loop_from is not None:
+        lines.append(f"    Note over {next(iter(lanes.values()))}: {forever(trace)}")
+    return "\n".join(lines) + "\n"
+
+
+def _participants(steps: list[Step]) -> list[str]:
+    """Nodes in the order of their names, after the environment if it takes part."""
+    nodes: set[str] = set()
+    needs = False
+    for step in steps:
+        if step.node is not None:
+            nodes.add(step.node)
+        if step.received is not None:
+            sender, receiver = _ends(step)
+            nodes |= {sender, receiver} - {_ENVIRONMENT}
+            needs = needs or _ENVIRONMENT in (sender, receiver)
+        elif step.node is None:
+            needs = True
+    return [*([_ENVIRONMENT] if needs or not nodes else []), *sorted(nodes, key=_by_number)]
+
+
+def _by_number(name: str) -> tuple[str, int]:
+    """A sort key that puts `s10` after `s9`."""
+    letters = name.rstrip("0123456789")
+    digits = name[len(letters) :]
+    return letters, int(digits) if digits else -1
+
+
+def _ends(step: Step) -> tuple[str, str]:
+    """The sender and receiver of the message that a step received or lost, or the environment if there is none."""
+    assert step.received is not None
+    return (
+        end(step.received, "from") or _ENVIRONMENT,
+        step.node or end(step.received, "to") or _ENVIRONMENT,
+    )
+
+
+def _step(trace: Trace, n: int, step: Step, lanes: dict[str, str]) -> Iterator[str]:
+    own = lanes[step.node if step.node is not None else _ENVIRONMENT] if _has_lane(step) else ""
+    if step.received is not None:
+        sender, receiver = _ends(step)
+        arrow = "-x" if step.kind == "lose" else "->>"
+        text = message(step.received, sender, receiver)
+        yield f"{lanes[sender]}{arrow}{lanes[receiver]}: {n}. {_text(text)}{' is lost' if step.kind == 'lose' else ''}"
+        lines = effects(trace, n, _LOOK)
+        own = own or lanes[receiver]
+    else:
+        lines = [f"{n}. {event(step).removeprefix(f'{step.node} ')}", *effects(trace, n, _LOOK)]
+    if lines:
+        yield f"Note over {own}: {'<br/>'.join(map(_text, lines))}"
+
+
+def _has_lane(step: Step) -> bool:
+    return step.node is not None or step.received is None
+
+
+def _text(text: str) -> str:
+    """Escapes characters that end a Mermaid statement or start markup."""
+    short = text if len(text) <= _MOST_CHARACTERS else f"{text[: _MOST_CHARACTERS - 1]}…"
+    return "".join(_ESCAPES.get(c, c) for c in printable(short))

@@ -1,0 +1,145 @@
+"""A report as SARIF 2.1.0, for code scanning: a result for each finding, a code flow for each counterexample.
+
+A code flow has a thread flow for each node and one for the environment; `executionOrder` gives the order of their
+steps. If a check could not end, there is a result and a notification, and the invocation is marked as unsuccessful.
+"""
+
+from __future__ import annotations
+
+import json
+from urllib.parse import quote
+
+from quorate.explain import codes, page
+from quorate.report.findings import RULES, Finding, findings
+from quorate.report.formats.json import JsonObject
+from quorate.report.results import PLAIN, Report
+from quorate.report.text.trace import effects, event, forever
+from quorate.verdict import Outcome, Place, Trace
+
+SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
+NOBODY = "environment"
+"""The thread flow of steps that do not belong to a node."""
+
+_MOST_RESULTS = 5_000
+_MOST_STEPS = 1_000
+
+_UNSUCCESSFUL = (
+    Outcome.INTERRUPTED,
+    Outcome.BUDGET,
+    Outcome.UNKNOWN,
+    Outcome.NOT_RUN,
+    Outcome.INVALID,
+    Outcome.INTERNAL,
+)
+"""Outcomes for which the analysis is incomplete."""
+
+
+def sarif(report: Report) -> str:
+    """The complete file, as text."""
+    found = findings(report)
+    rules = list(dict.fromkeys(f.rule for f in found))
+    driver: JsonObject = {
+        "name": "Quorate",
+        "semanticVersion": report.version,
+        "rules": [_rule(name) for name in rules],
+    }
+    if report.version == "unknown":
+        del driver["semanticVersion"]
+    run: JsonObject = {
+        "tool": {"driver": driver},
+        "columnKind": "unicodeCodePoints",
+        "automationDetails": {"id": "quorate/"},
+        "originalUriBaseIds": {"%SRCROOT%": {"description": {"text": "The root of the repository."}}},
+        "invocations": [_invocation(report, len(found) - _MOST_RESULTS)],
+        "results": [_result(report, f, rules.index(f.rule)) for f in found[:_MOST_RESULTS]],
+    }
+    return json.dumps({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}, indent=1) + "\n"
+
+
+def _rule(name: str) -> JsonObject:
+    known = name in codes()
+    sentence = page(name).title if known else RULES[name].sentence if name in RULES else name
+    text = page(name).text if known else sentence
+    camel = "".join(part.capitalize() for part in name.split("-"))
+    return {
+        "id": name,
+        "name": camel,
+        "shortDescription": {"text": sentence},
+        "fullDescription": {"text": sentence},
+        "help": {"text": text, "markdown": text},
+        "defaultConfiguration": {"level": "error"},
+        "properties": {"tags": ["protocol", "model-checking"]},
+    }
+
+
+def _invocation(report: Report, left_out: int) -> JsonObject:
+    invocation: JsonObject = {
+        "executionSuccessful": not any(r.outcome in _UNSUCCESSFUL for r in report.results),
+        "exitCode": report.exit_code,
+    }
+    if report.started:
+        invocation["startTimeUtc"] = report.started
+    notes: list[JsonObject] = [
+        {
+            "level": "error",
+            "message": {"text": f"{r.title}: {r.outcome.value}" + (f": {r.message}" if r.message else "")},
+            "locations": [_location(report, Place(r.file, 1, 1))],
+        }
+        for r in report.results
+        if r.outcome in _UNSUCCESSFUL and r.file
+    ]
+    if left_out > 0:
+        notes.append({"level": "warning", "message": {"text": f"{left_out:,} more findings are not in this file"}})
+    if notes:
+        invocation["toolExecutionNotifications"] = notes
+    return invocation
+
+
+def _result(report: Report, finding: Finding, index: int) -> JsonObject:
+    place = finding.place or Place(finding.file, 1, 1)
+    result: JsonObject = {
+        "ruleId": finding.rule,
+        "ruleIndex": index,
+        "level": finding.level,
+        "message": {"text": finding.title if finding.trace is None else f"{finding.title}\n\n{finding.text}"},
+        "locations": [_location(report, place, finding.end)],
+        # GitHub matches results by this name; the value need not be a hash of a line
+        "partialFingerprints": {"primaryLocationLineHash": f"{finding.fingerprint(report.path(place.file))}:1"},
+    }
+    if finding.trace is not None and finding.trace.steps:
+        result["codeFlows"] = [_code_flow(report, finding, finding.trace)]
+    if finding.known:
+        result["suppressions"] = [{"kind": "external", "justification": "listed as known in the configuration"}]
+    return result
+
+
+def _location(report: Report, place: Place, end: tuple[int, int] | None = None) -> JsonObject:
+    region: JsonObject = {"startLine": max(1, place.line), "startColumn": max(1, place.column)}
+    if end is not None:
+        region |= {"endLine": end[0], "endColumn": end[1]}
+    if place.text:
+        region["snippet"] = {"text": place.text}
+    path = report.path(place.file or ".")
+    absolute = path.startswith("/")
+    artifact: JsonObject = {"uri": ("file://" if absolute else "") + quote(path, errors="surrogateescape")}
+    if not absolute:
+        artifact["uriBaseId"] = "%SRCROOT%"
+    return {"physicalLocation": {"artifactLocation": artifact, "region": region}}
+
+
+def _code_flow(report: Report, finding: Finding, trace: Trace) -> JsonObject:
+    """The steps of the run, grouped by node. Of a longer run only the last thousand steps are included."""
+    first = max(0, len(trace.steps) - _MOST_STEPS)
+    flows: dict[str, list[JsonObject]] = {}
+    last = [] if trace.loop_from is None else [forever(trace)]
+    for n, step in enumerate(trace.steps[first:], first + 1):
+        who = step.node or NOBODY
+        text = "; ".join([event(step), *effects(trace, n, PLAIN), *(last if n == len(trace.steps) else [])])
+        place = step.place or Place(finding.file, 1, 1)
+        location = {**_location(report, place), "message": {"text": f"{n}. {text}"}}
+        flows.setdefault(who, []).append({"location": location, "executionOrder": n, "importance": "essential"})
+    text = finding.title if first == 0 else f"{finding.title} (its last {_MOST_STEPS:,} steps)"
+    return {
+        "message": {"text": text},
+        "threadFlows": [{"id": who, "message": {"text": who}, "locations": flow} for who, flow in flows.items()],
+    }

@@ -1,0 +1,1 @@
+"""Reports as self-contained web pages. The entry point is `page`."""

@@ -1,0 +1,399 @@
+"""A trace as a space-time diagram: a lane for each node, time from top to bottom, and an arrow for each message.
+
+The drawing is divided into one slice for each row of the page, so that each row can be as high as its text. Horizontal
+positions are percentages of the width. Vertical positions are pixels from the top of the slice, or its full height
+(`FULL`). Slices are independent of one another.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Literal, TypeAlias
+
+from quorate.report.text.style import printable
+from quorate.report.text.trace import message
+from quorate.support.frozen import frozen
+from quorate.verdict import BagValue, Clause, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, show
+
+EVENT = 18
+"""The distance of an event from the top of its row, in pixels."""
+
+FULL = "100%"
+"""The full height of a slice."""
+
+CROWD = 10
+"""If there are more nodes than this, nodes without an event have no lane."""
+
+COLORS = 8
+"""The number of colours for kinds of messages. Further kinds reuse them."""
+
+NOWHERE = "(no node)"
+"""The lane of steps that do not belong to a node, such as those of the environment."""
+
+# Horizontal distances, in lanes:
+_BEND = 0.22  # the bend in the arrow of a message from a node to itself
+_STUB = 0.36  # the length of the arrow of a message that never arrives
+
+Fate: TypeAlias = Literal["received", "again", "lost", "next", "waiting", "open"]
+
+
+@frozen
+class Journey:
+    """The path of a message from the row in which it was sent (0: before the run) to the row in which it ended.
+
+    `fate`: received; received again, as a duplicate; lost; next, because it is received when a loop repeats; waiting,
+    because it is not received in this run; or open, because no step of the spec receives messages of this kind and
+    steps only test whether they were sent.
+    """
+
+    message: RecordValue
+    sent: int
+    source: str
+    ended: int
+    target: str | None
+    fate: Fate
+
+
+@frozen
+class Lane:
+    """One lane: the name of its node, the role or parameter of that name, its position, and whether it has no event."""
+
+    name: str
+    role: str
+    x: float
+    quiet: bool
+
+
+@frozen
+class Mark:
+    """An event on a lane, by the kind of its step. `note` has the witnesses of the failing clause."""
+
+    x: float
+    kind: Literal["action", "timeout", "on", "crash", "stop", "lie", "lose", "partition", "heal", "witness"]
+    note: str = ""
+
+
+@frozen
+class Strand:
+    """The segment of a message's path in one slice, from one point to another."""
+
+    x1: float
+    y1: str
+    x2: float
+    y2: str
+    color: int
+    fate: Fate
+    head: bool
+    title: str
+    journey: int
+
+
+@frozen
+class DiagramRow:
+    """The drawing beside one row. `broken` has the positions of lanes that a crash interrupts."""
+
+    marks: tuple[Mark, ...] = ()
+    strands: tuple[Strand, ...] = ()
+    broken: frozenset[float] = frozenset()
+
+
+@frozen
+class Diagram:
+    """The complete diagram: lanes, a slice for each row, nodes without a lane, and the colour of each message kind."""
+
+    lanes: tuple[Lane, ...]
+    slices: tuple[DiagramRow, ...]
+    undrawn: tuple[str, ...]
+    colors: tuple[tuple[str, int], ...]
+    fates: tuple[Fate, ...]
+    kinds: tuple[str, ...]
+
+
+def diagram(trace: Trace, clauses: Sequence[Clause] = (), handled: frozenset[str] | None = None) -> Diagram:
+    """The diagram of a trace. Its last row marks the nodes that are witnesses of `clauses`.
+
+    `handled` has the kinds of messages that steps of the spec receive, if they are known.
+    """
+    owners = actors(trace)
+    ways = journeys(trace, owners, handled)
+    witnesses = _witnesses(clauses)
+    places, undrawn = _lanes(trace, owners, ways, set(witnesses))
+    lanes = tuple(
+        Lane(printable(name), printable(role), _percent(i + 0.5, len(places)), name not in _busy(owners, ways, trace))
+        for i, (name, role) in enumerate(places)
+    )
+    colors = {name: i % COLORS for i, name in enumerate(dict.fromkeys(way.message.name for way in ways))}
+    slices = _Slices([name for name, _ in places], len(trace.states), colors)
+    slices.events(trace, owners)
+    for number, way in enumerate(ways):
+        slices.journey(number, way)
+    slices.witnesses(witnesses)
+    return Diagram(
+        lanes,
+        slices.done(),
+        undrawn,
+        tuple(colors.items()),
+        tuple(dict.fromkeys(way.fate for way in ways)),
+        tuple(dict.fromkeys(mark.kind for marks in slices.marks for mark in marks)),
+    )
+
+
+# --- lanes ------------------------------------------------------------------------------------------
+
+
+def nodes(trace: Trace) -> dict[str, str]:
+    """The names of all nodes, each with its role."""
+    found: dict[str, str] = {}
+    for i, variable in enumerate(trace.variables):
+        value = trace.states[0][i]
+        if variable.role is not None and isinstance(value, MapValue):
+            found |= {show(key): variable.role for key, _ in value.entries}
+    for step in trace.steps:
+        if step.node is not None:
+            found.setdefault(step.node, step.action.partition(".")[0])
+    return found
+
+
+def actors(trace: Trace) -> tuple[str, ...]:
+    """The lane of each step: that of its node, of the sender, or of a node or process among its arguments."""
+    known = set(nodes(trace)) or set(_processes(trace)[1])
+    return tuple(_actor(step, known) for step in trace.steps)
+
+
+def _actor(step: Step, known: set[str]) -> str:
+    if step.node is not None:
+        return step.node
+    if step.kind == "lose":
+        return NOWHERE
+    senders = {name for sent in step.sent if (name := end(sent, "from")) is not None}
+    if len(senders) == 1:
+        return senders.pop()
+    return next((name for _, value in step.arguments[:1] if (name := show(value)) in known), NOWHERE)
+
+
+def _processes(trace: Trace) -> tuple[str, tuple[str, ...]]:
+    """For a spec without roles: the parameter and the map keys that are the first argument of most steps."""
+    best: tuple[int, str, tuple[str, ...]] = (0, "", ())
+    for i, variable in enumerate(trace.variables):
+        value = trace.states[0][i]
+        if variable.network or variable.ghost or not isinstance(value, MapValue):
+            continue
+        keys = tuple(show(key) for key, _ in value.entries)
+        firsts = [step.arguments[0] for step in trace.steps if step.arguments]
+        names = [name for name, argument in firsts if show(argument) in keys]
+        if len(names) > best[0]:
+            best = (len(names), names[0], keys)
+    return best[1], best[2]
+
+
+def end(sent: RecordValue, which: Literal["from", "to"]) -> str | None:
+    """The sender or receiver of a message; None if the message has no such field."""
+    return next((show(value) for name, value in sent.fields if name == which), None)
+
+
+def _busy(owners: tuple[str, ...], ways: list[Journey], trace: Trace) -> set[str]:
+    """The lanes with an event."""
+    acts = {owner for owner, step in zip(owners, trace.steps, strict=True) if step.kind != "lose"}
+    return acts | {name for way in ways for name in (way.source, way.target) if name is not None}
+
+
+def _lanes(
+    trace: Trace, owners: tuple[str, ...], ways: list[Journey], wanted: set[str]
+) -> tuple[list[tuple[str, str]], tuple[str, ...]]:
+    """The names of the lanes with their roles, and the names of nodes without a lane."""
+    roles = nodes(trace)
+    if not roles:
+        parameter, keys = _processes(trace)
+        roles = dict.fromkeys(keys, parameter)
+    busy = _busy(owners, ways, trace)
+    roles |= {name: "" for name in sorted(busy) if name not in roles and name != NOWHERE}
+    names = ([NOWHERE] if NOWHERE in busy or not roles else []) + list(roles)
+    kept = names if len(names) <= CROWD else [name for name in names if name in busy | wanted] or names[:1]
+    return [(name, roles.get(name, "")) for name in kept], tuple(printable(n) for n in names if n not in kept)
+
+
+def _percent(x: float, lanes: int) -> float:
+    """Convert a horizontal position, measured in lanes, to a percentage of the width."""
+    return round(100 * x / lanes, 2)
+
+
+def _witnesses(clauses: Sequence[Clause]) -> dict[str, list[str]]:
+    """The values of the outermost variables of the clauses, each with the names of these variables."""
+    found: dict[str, list[str]] = {}
+    for clause in clauses:
+        for name, value in clause.witnesses:
+            if isinstance(value, str | int) and not isinstance(value, bool) and name not in found.get(show(value), ()):
+                found.setdefault(show(value), []).append(name)
+    return found
+
+
+# --- paths of messages ------------------------------------------------------------------------------
+
+
+@dataclass
+class _Sent:
+    """A message that was sent, and its receivers so far."""
+
+    message: RecordValue
+    row: int
+    source: str
+    receivers: list[str] = field(default_factory=list)
+    lost: bool = False
+
+
+def journeys(trace: Trace, owners: tuple[str, ...], handled: frozenset[str] | None = None) -> list[Journey]:
+    """The paths of all messages in the order of their ends, then those of messages that were not received.
+
+    A receipt belongs to the first equal message that its node has not received yet, otherwise to the last one.
+    """
+    sent = [_Sent(m, 0, end(m, "from") or NOWHERE) for m in _on_the_way(trace)]
+    ways: list[Journey] = []
+    for row, (step, owner) in enumerate(zip(trace.steps, owners, strict=True), start=1):
+        if step.received is not None:
+            ways.append(_arrival(step.received, step, owner, row, sent))
+        sent += [_Sent(m, row, end(m, "from") or owner) for m in step.sent]
+    waiting = [each for each in sent if not each.receivers and not each.lost and each.row]
+    looped = {step.received for step in trace.steps[trace.loop.start - 1 :] if step.kind != "lose"}
+
+    def fate(message: RecordValue) -> Fate:
+        if handled is not None and message.name not in handled:
+            return "open"
+        return "next" if message in looped else "waiting"
+
+    return ways + [Journey(m.message, m.row, m.source, m.row, end(m.message, "to"), fate(m.message)) for m in waiting]
+
+
+def _arrival(received: RecordValue, step: Step, owner: str, row: int, sent: list[_Sent]) -> Journey:
+    alike = [each for each in sent if each.message == received and not each.lost]
+    addressed = end(received, "to") is not None
+    fresh = [e for e in alike if not (e.receivers if addressed else owner in e.receivers)]
+    if not alike:  # the trace does not show who sent it
+        alike = [_Sent(received, 0, end(received, "from") or NOWHERE)]
+        sent += alike
+        fresh = alike
+    origin = fresh[0] if fresh else alike[-1]
+    if step.kind == "lose":
+        origin.lost = not origin.receivers
+        return Journey(received, origin.row, origin.source, row, end(received, "to"), "lost")
+    origin.receivers.append(owner)
+    return Journey(received, origin.row, origin.source, row, owner, "received" if fresh else "again")
+
+
+def _on_the_way(trace: Trace) -> Iterator[RecordValue]:
+    """The messages in the network of the first state, which need not be an initial state."""
+    for variable, value in zip(trace.variables, trace.states[0], strict=True):
+        if variable.network:
+            yield from messages(value)
+
+
+def messages(network: ShownValue) -> Iterator[RecordValue]:
+    """The messages in the value of a network variable."""
+    match network:
+        case RecordValue():
+            yield network
+        case SetValue(items) | SeqValue(items):
+            for item in items:
+                yield from messages(item)
+        case BagValue(counts):
+            for item, count in counts:
+                for _ in range(count):
+                    yield from messages(item)
+        case MapValue(entries):
+            for _, value in entries:
+                yield from messages(value)
+        case _:
+            pass
+
+
+# --- drawing ----------------------------------------------------------------------------------------
+
+
+class _Slices:
+    """Builds the slices. Positions are in lanes here, and in percent in the result."""
+
+    def __init__(self, lanes: list[str], rows: int, colors: dict[str, int]) -> None:
+        self.at, self.colors = {name: i + 0.5 for i, name in enumerate(lanes)}, colors
+        self.marks: list[list[Mark]] = [[] for _ in range(rows)]
+        self.strands: list[list[Strand]] = [[] for _ in range(rows)]
+        self.broken: list[set[float]] = [set() for _ in range(rows)]
+
+    def done(self) -> tuple[DiagramRow, ...]:
+        parts = zip(self.marks, self.strands, self.broken, strict=True)
+        return tuple(DiagramRow(tuple(m), tuple(s), frozenset(b)) for m, s, b in parts)
+
+    def events(self, trace: Trace, owners: tuple[str, ...]) -> None:
+        for row, (step, owner) in enumerate(zip(trace.steps, owners, strict=True), start=1):
+            if step.kind == "lose":  # shown by the arrow, which ends in a cross
+                continue
+            x = self._percent(self.at[owner])
+            self.marks[row].append(Mark(x, step.kind))
+            if step.kind in ("crash", "stop"):
+                self.broken[row].add(x)
+
+    def witnesses(self, names: dict[str, list[str]]) -> None:
+        for node, called in names.items():
+            if node in self.at:
+                self.marks[-1].append(Mark(self._percent(self.at[node]), "witness", printable(", ".join(called))))
+
+    def journey(self, number: int, way: Journey) -> None:
+        x = self.at.get(way.source)
+        if x is None:
+            return
+        if way.fate in ("next", "waiting", "open"):
+            self._add(number, way, way.sent, (x, f"{EVENT}", x + self._reach(x, way.target), f"{EVENT + 14}"), True)
+            return
+        to = x + self._reach(x, way.target) if way.fate == "lost" else self.at[way.target or NOWHERE]
+        rows = way.ended - way.sent
+        if rows == 0:
+            return
+        bend = _BEND if to == x else 0.0
+        for k in range(rows + 1):
+            enters = x + (to - x) * (k - 0.4) / rows + bend if k else x
+            leaves = x + (to - x) * (k + 0.6) / rows + bend if k < rows else to
+            top, bottom = f"{EVENT}" if k == 0 else "0", f"{EVENT}" if k == rows else FULL
+            self._add(number, way, way.sent + k, (enters, top, leaves, bottom), k == rows)
+
+    def _percent(self, x: float) -> float:
+        return _percent(x, len(self.at))
+
+    def _reach(self, x: float, target: str | None) -> float:
+        """The signed length of the arrow of a message that does not arrive."""
+        to = self.at.get(target) if target is not None else None
+        if to is None or to == x:
+            return _STUB if x < len(self.at) - 0.5 else -_STUB
+        return _STUB if to > x else -_STUB
+
+    def _add(self, number: int, way: Journey, row: int, line: tuple[float, str, float, str], head: bool) -> None:
+        x1, y1, x2, y2 = line
+        strand = Strand(
+            self._percent(x1),
+            y1,
+            self._percent(x2),
+            y2,
+            self.colors[way.message.name],
+            way.fate,
+            head,
+            _title(way),
+            number,
+        )
+        self.strands[row].append(strand)
+
+
+def _title(way: Journey) -> str:
+    """The description of a message's path."""
+    begun = f"sent in step {way.sent}" if way.sent else "sent before this run"
+    match way.fate:
+        case "received":
+            ended = f"received by {way.target} in step {way.ended}"
+        case "again":
+            ended = f"received again by {way.target} in step {way.ended}"
+        case "lost":
+            ended = f"lost in step {way.ended}"
+        case "open":
+            ended = "not received by any step of the spec"
+        case "next":
+            ended = "received when the steps repeat"
+        case "waiting":
+            ended = "not received in this run"
+    return printable(f"{message(way.message)}: {begun}, {ended}")

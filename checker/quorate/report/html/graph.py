@@ -1,0 +1,228 @@
+"""Drawings of state graphs, for the HTML page and as DOT.
+
+States with equal values of the chosen variables share a node, and steps of the same action between two nodes share an
+arc. `layout` places the nodes, and `graph.html` is the template of the page.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+
+from quorate.report.html.diagram import COLORS
+from quorate.report.html.graph_layout import Point, layout
+from quorate.report.html.page import render
+from quorate.report.text.state_changes import brief
+from quorate.report.text.style import count, printable
+from quorate.report.text.trace import View, event
+from quorate.support.frozen import frozen
+from quorate.verdict import StateGraph
+
+_FEW = 60
+"""Up to this number of nodes, DOT shows values and events as labels; in larger graphs they are tooltips."""
+
+_PALETTE = ("#1f6fc4", "#b3541e", "#2e7d4f", "#8a3fa8", "#a8326b", "#00757d", "#6d6a1c", "#565b9c")
+
+
+@frozen
+class GraphNode:
+    """One node: the common values of its states, and their number.
+
+    `depth` is that of its first state. `inner` counts the steps between its states, which are not drawn. `unexplored`
+    means that the steps of some of its states were not explored.
+    """
+
+    number: int
+    values: tuple[str, ...]
+    states: int
+    depth: int
+    initial: bool
+    violated: tuple[str, ...]
+    unexplored: bool
+    inner: int
+
+
+@frozen
+class Arc:
+    """The steps of one action, by its number, from one node to another. `violates` has the step properties violated."""
+
+    source: int
+    target: int
+    action: int
+    events: tuple[str, ...]
+    violates: tuple[str, ...]
+
+
+@frozen
+class Drawing:
+    """Nodes in the order of their first states, arcs in the order of their first steps, actions, and variable names."""
+
+    title: str
+    names: tuple[str, ...]
+    merged: bool
+    states: int
+    steps: int
+    nodes: tuple[GraphNode, ...]
+    arcs: tuple[Arc, ...]
+    actions: tuple[str, ...]
+
+
+def draw(graph: StateGraph, by: Sequence[str] | None = None) -> Drawing:
+    """The drawing of a graph. If `by` names variables, states with equal values of them share a node.
+
+    Raises KeyError for a name that is not a variable.
+    """
+    chosen = _chosen(graph, by)
+    node_of, members = _classes(graph, chosen, merge=by is not None)
+    actions = {name: i for i, name in enumerate(dict.fromkeys(edge.step.action for edge in graph.edges))}
+    events: dict[tuple[int, int, int], dict[str, None]] = {}
+    violates: dict[tuple[int, int, int], set[str]] = {}
+    inner = [0] * len(members)
+    for edge in graph.edges:
+        key = (node_of[edge.source], node_of[edge.target], actions[edge.step.action])
+        if key[0] == key[1] and by is not None:
+            inner[key[0]] += 1
+            continue
+        events.setdefault(key, {})[event(edge.step)] = None
+        violates.setdefault(key, set()).update(edge.violates)
+    nodes = tuple(
+        GraphNode(
+            number,
+            tuple(printable(brief(graph.states[states[0]][i])) for i in chosen),
+            len(states),
+            graph.depths[states[0]],
+            states[0] < graph.initial,
+            tuple(sorted({printable(name) for s in states for name in graph.violated[s]})),
+            any(s in graph.unexplored for s in states),
+            inner[number],
+        )
+        for number, states in enumerate(members)
+    )
+    return Drawing(
+        printable(f"{graph.spec}, instance {graph.instance}"),
+        tuple(printable(graph.variables[i].full_name) for i in chosen),
+        by is not None,
+        len(graph.states),
+        len(graph.edges),
+        nodes,
+        tuple(Arc(*key, tuple(words), tuple(sorted(violates[key]))) for key, words in events.items()),
+        tuple(map(printable, actions)),
+    )
+
+
+def _chosen(graph: StateGraph, by: Sequence[str] | None) -> list[int]:
+    if by is None:
+        return [i for i, v in enumerate(graph.variables) if View(full=True).shows(v)]
+    known = {name: i for i, v in enumerate(graph.variables) for name in (v.short_name, v.full_name)}
+    return sorted({known[name] for name in by})
+
+
+def _classes(graph: StateGraph, chosen: list[int], *, merge: bool) -> tuple[list[int], list[list[int]]]:
+    """The node number of each state, and the states of each node."""
+    if not merge:
+        return list(range(len(graph.states))), [[s] for s in range(len(graph.states))]
+    numbers: dict[tuple[object, ...], int] = {}
+    members: list[list[int]] = []
+    node_of = []
+    for s, state in enumerate(graph.states):
+        number = numbers.setdefault(tuple(state[i] for i in chosen), len(members))
+        if number == len(members):
+            members.append([])
+        members[number].append(s)
+        node_of.append(number)
+    return node_of, members
+
+
+def heading(drawing: Drawing) -> str:
+    """The size of the drawing, in one line."""
+    nodes, states = len(drawing.nodes), drawing.states
+    text = f"{count(states, 'state')}, {count(drawing.steps, 'step')}"
+    if drawing.merged:
+        text += f"; {count(nodes, 'node')} by {', '.join(drawing.names)}"
+    if any(node.unexplored for node in drawing.nodes):
+        text += "; steps beyond the depth limit are not drawn"
+    return text
+
+
+# --- DOT --------------------------------------------------------------------------------------------
+
+
+def dot(drawing: Drawing) -> str:
+    """The drawing in DOT. Initial states have a double border, and states that violate a property are red."""
+    lines = [
+        f"// {drawing.title}: {heading(drawing)}",
+        *(f"// {_PALETTE[i % COLORS]}: {name}" for i, name in enumerate(drawing.actions)),
+        f"digraph {_quoted(drawing.title)} {{",
+        '  node [shape=box, style="rounded,filled", fillcolor="#ffffff", fontname=Helvetica, fontsize=11];',
+        "  edge [fontname=Helvetica, fontsize=9];",
+    ]
+    few = len(drawing.nodes) <= _FEW or drawing.merged
+    lines += [f"  s{node.number} [{_dot_node(drawing, node, few)}];" for node in drawing.nodes]
+    lines += [f"  s{arc.source} -> s{arc.target} [{_dot_arc(drawing, arc, few)}];" for arc in drawing.arcs]
+    return "\n".join([*lines, "}", ""])
+
+
+def _dot_node(drawing: Drawing, node: GraphNode, few: bool) -> str:
+    lines = [f"{name} = {value}" for name, value in zip(drawing.names, node.values, strict=True)]
+    lines += [f"violates {name}" for name in node.violated]
+    lines += [f"{node.states} states"] if node.states > 1 else []
+    label = lines if few else [str(node.number)]
+    parts = [f"label={_quoted(*label)}", f"tooltip={_quoted(*lines)}"]
+    parts += ["peripheries=2"] if node.initial else []
+    parts += ['color="#b3261e", penwidth=2, fillcolor="#fdecea"'] if node.violated else []
+    parts += ['style="rounded,filled,dashed"'] if node.unexplored else []
+    return ", ".join(parts)
+
+
+def _dot_arc(drawing: Drawing, arc: Arc, few: bool) -> str:
+    color = _PALETTE[arc.action % COLORS]
+    label = arc.events if few else (drawing.actions[arc.action],)
+    parts = [f'color="{color}"', f'fontcolor="{color}"', f"label={_quoted(*label)}"]
+    parts += [f"edgetooltip={_quoted(*arc.events)}"] if not few else []
+    parts += [f"penwidth=2.5, headlabel={_quoted(*(f'violates {name}' for name in arc.violates))}"] * bool(arc.violates)
+    return ", ".join(parts)
+
+
+def _quoted(*lines: str) -> str:
+    """A DOT string with left-aligned lines."""
+    escaped = [line.replace("\\", "\\\\").replace('"', '\\"') for line in lines]
+    return '"' + (escaped[0] if len(escaped) == 1 else "".join(f"{line}\\l" for line in escaped)) + '"'
+
+
+# --- the page ---------------------------------------------------------------------------------------
+
+
+def graph_page(drawing: Drawing) -> str:
+    """The drawing as an HTML page that stands alone; the same for the same drawing."""
+    forward = [(arc.source, arc.target) for arc in drawing.arcs]
+    places = layout([node.depth for node in drawing.nodes], forward)
+    data = {
+        "names": drawing.names,
+        "nodes": [[node.values, node.depth, node.states, node.inner, node.violated] for node in drawing.nodes],
+        "arcs": [[arc.source, arc.target, arc.action, arc.events, arc.violates] for arc in drawing.arcs],
+        "actions": drawing.actions,
+        "colors": COLORS,
+    }
+    return render(
+        "graph.html",
+        "graph.js",
+        title=drawing.title,
+        heading=heading(drawing),
+        drawing=drawing,
+        places=places,
+        paths=[_path(places[arc.source], places[arc.target], arc.source == arc.target) for arc in drawing.arcs],
+        width=max((p.x for p in places), default=0.0) + 60,
+        height=max((p.y for p in places), default=0.0) + 60,
+        data=json.loads(json.dumps(data)),
+        colors=COLORS,
+    )
+
+
+def _path(a: Point, b: Point, loop: bool) -> str:
+    """An arc as a path: downwards straight, to its own node as a loop, else bent, so that there and back are two."""
+    if loop:
+        return f"M{a.x + 8},{a.y - 5} c26,-22 26,32 0,10"
+    if b.y > a.y:
+        return f"M{a.x},{a.y} L{b.x},{b.y}"
+    side = 46 if b.x <= a.x else -46
+    return f"M{a.x},{a.y} Q{round((a.x + b.x) / 2 + side, 1)},{round((a.y + b.y) / 2, 1)} {b.x},{b.y}"

@@ -1,0 +1,346 @@
+"""Verdicts and traces as one self-contained HTML page: a diagram, the steps as text, and all states.
+
+The texts come from `exploration`, `proof` and `trace_text`; templates lay them out. The template engine escapes
+everything that comes from a spec. The page's security policy allows only its own script and no access to the network.
+"""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from functools import cache
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, diagram
+from quorate.report.results import Report, Result
+from quorate.report.text import exploration, proof
+from quorate.report.text.state_changes import brief
+from quorate.report.text.state_table import Table, tables
+from quorate.report.text.style import TIED, Look, count, printable
+from quorate.report.text.trace import View, changed, event, forever, sends
+from quorate.report.text.verdicts import is_proof, verdict_line
+from quorate.support.frozen import frozen
+from quorate.verdict import (
+    Assurance,
+    Clause,
+    InductionFailure,
+    MapValue,
+    ObligationResult,
+    Place,
+    PropertyResult,
+    ShownValue,
+    Status,
+    Trace,
+    Variable,
+    Verdict,
+    show,
+)
+
+if TYPE_CHECKING:
+    from jinja2 import Environment
+    from markupsafe import Markup
+
+_WIDE = Look(width=1_000_000)  # the browser wraps lines
+
+
+@frozen
+class StoryRow:
+    """One step of a run: its number, the event, changes (variable, text) and sent messages (text, colour)."""
+
+    number: int
+    event: str
+    changes: tuple[tuple[int, str], ...]
+    sends: tuple[tuple[str, int], ...]
+    place: str
+    slice: DiagramRow
+    color: int | None = None  # the colour of the received message
+
+
+@frozen
+class RelevantFact:
+    """A variable that the failing clause mentions: its last value, and the step that assigned it (0: none)."""
+
+    name: str
+    value: str
+    since: int
+    variable: int
+
+
+@frozen
+class Summary:
+    """A summary of one verdict: its subject, its sentence, and the status of each property."""
+
+    about: str
+    line: str
+    tone: str
+    properties: tuple[tuple[str, str, str, str], ...]
+
+
+@frozen
+class _Run:
+    """A run and its texts, before it is drawn.
+
+    `tone` is bad, expected, warn, plain or good. `why` has the clauses as a tree, `verb` says whether they fail or are
+    reached. `handled` has the kinds of messages that actions receive, `given` facts about the first state.
+    """
+
+    title: str
+    about: str
+    tone: str
+    trace: Trace
+    why: tuple[Clause, ...] = ()
+    verb: str = "fails"
+    error: str = ""
+    place: Place | None = None
+    remarks: tuple[str, ...] = ()
+    handled: frozenset[str] | None = None
+    start: str = "start"
+    given: tuple[str, ...] = ()
+
+
+@frozen
+class RunSection:
+    """One run with everything that the page shows about it.
+
+    `across` is the number of facts in one row. Each of the `variables` has its number, and whether it is shown
+    initially.
+    """
+
+    key: str
+    run: _Run
+    facts: tuple[RelevantFact, ...]
+    across: int
+    variables: tuple[tuple[int, Variable, bool], ...]
+    diagram: Diagram
+    rows: tuple[StoryRow, ...]
+    tables: tuple[Table, ...]
+
+
+def html(report: Report) -> str:
+    """The page of all results of a report."""
+    return page([result.verdict or _without(result) for result in report.results])
+
+
+def _without(result: Result) -> Verdict:
+    """A verdict for a result without one. It has an unknown property, and the reason."""
+    why = f"{result.outcome.value}: {result.message}"
+    unknown = PropertyResult(result.title, result.kind, Status.UNKNOWN, result.place, message=why)
+    return Verdict(result.file, result.name, "none", Assurance.INCONCLUSIVE, (unknown,), reason=why)
+
+
+def page(found: Sequence[Verdict] | Trace) -> str:
+    """The page of verdicts, or of a single trace, as HTML text. The same input always gives the same text."""
+    if isinstance(found, Trace):
+        title = f"A run of {count(len(found.steps), 'step')}"
+        if found.loop_from is not None:
+            title += f": {forever(found)}"
+        runs, summaries = [_Run(title, "", "plain", found)], []
+    else:
+        runs = [run for verdict in found for run in _runs(verdict)]
+        runs.sort(key=lambda run: _ORDER.index(run.tone))
+        summaries = [_summary(verdict) for verdict in found]
+    title = runs[0].title if runs else "; ".join(s.about for s in summaries) or "Nothing was checked"
+    sections = [_section(f"r{i}", run) for i, run in enumerate(runs, start=1)]
+    data = [_data(section) for section in sections]
+    return render(
+        "trace.html", "trace.js", title=title, sections=sections, summaries=summaries, data=data, nowhere=NOWHERE
+    )
+
+
+_ORDER = ("bad", "warn", "expected", "plain", "good")
+
+
+# --- templates --------------------------------------------------------------------------------------
+
+
+def render(template: str, script: str, **values: Any) -> str:
+    """A page from a template, with its style sheet and script included. No other script can run on the page."""
+    code = _asset("common.js") + _asset(script)
+    digest = base64.b64encode(hashlib.sha256(code.encode()).digest()).decode()
+    return _environment().get_template(template).render(style=_asset("page.css"), code=code, digest=digest, **values)
+
+
+def _asset(name: str) -> str:
+    return (Path(__file__).parent / "templates" / name).read_text(encoding="utf-8")
+
+
+@cache
+def _environment() -> Environment:
+    from jinja2 import Environment, FileSystemLoader, StrictUndefined
+
+    environment = Environment(
+        loader=FileSystemLoader(Path(__file__).parent / "templates"),
+        autoescape=True,
+        undefined=StrictUndefined,
+        trim_blocks=True,
+        lstrip_blocks=True,
+        keep_trailing_newline=True,
+    )
+    environment.filters["plain"] = printable
+    environment.filters["value"] = lambda value: printable(brief(value))
+    environment.filters["at"] = exploration.location
+    environment.filters["with_code"] = _with_code
+    return environment
+
+
+def _with_code(text: str) -> Markup:
+    """The text as HTML, with code between backticks as elements."""
+    from markupsafe import Markup, escape
+
+    return Markup(re.sub(r"`([^`]+)`", r"<code>\1</code>", str(escape(text))))
+
+
+# --- runs -----------------------------------------------------------------------------------------
+
+
+def _runs(verdict: Verdict) -> Iterator[_Run]:
+    """The runs of a verdict: counterexamples, counterexamples to induction, and witnesses."""
+    about = _about(verdict)
+    for result in verdict.properties:
+        if result.trace is not None and not (verdict.obligations and result.status is not Status.REACHED):
+            yield _of_property(result, result.trace, verdict, about)
+    for o in verdict.obligations:
+        if o.failure is not None:
+            yield from _of_obligation(o, o.failure, verdict)
+
+
+def _of_property(result: PropertyResult, trace: Trace, verdict: Verdict, about: str) -> _Run:
+    expected = result in verdict.violations and result not in verdict.failures
+    reached = result.status is Status.REACHED
+    title = exploration.headline(result, verdict) + (", as expected" if expected else "")
+    error = result.message + (f" [{result.code}]" if result.code else "")
+    tone = "good" if reached else "expected" if expected else "bad"
+    verb = "reached" if reached else "fails"
+    return _Run(
+        printable(title),
+        about,
+        tone,
+        trace,
+        result.clauses,
+        verb,
+        printable(error),
+        result.place,
+        (),
+        _handled(verdict),
+    )
+
+
+def _handled(verdict: Verdict) -> frozenset[str] | None:
+    names = [action.name for action in verdict.census.actions] or [o.action for o in verdict.obligations if o.action]
+    return frozenset(name.partition(".on ")[2] for name in names) if names else None
+
+
+def _of_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verdict) -> Iterator[_Run]:
+    sizes = ", ".join(f"{name} {size}" for name, size in failure.sizes)
+    about = printable(f"{verdict.spec}, {verdict.instance}" + (f": {sizes}" if sizes else ""))
+    why = (failure.clause,) if failure.clause else ()
+    remarks = [f"Means: {proof.meaning(o, failure)}."]
+    remarks += [f"Try: {suggestion}" for suggestion in failure.suggestions]
+    tone = "bad" if failure.reachable else "warn"
+    title, section, handled = printable(proof.headline(o)), tuple(map(printable, remarks)), _handled(verdict)
+    start, given = "a state that satisfies all assumptions", tuple(map(printable, failure.relevant))
+    yield _Run(title, about, tone, failure.trace, why, "fails", "", o.place, section, handled, start, given)
+    if failure.run is not None and failure.run.steps:
+        title += ": a run from an initial state that violates it"
+        yield _Run(title, about, "bad", failure.run, why, handled=handled)
+
+
+def _about(verdict: Verdict) -> str:
+    if verdict.obligations or verdict.graph is not None:
+        return printable(f"{verdict.spec}, {verdict.instance}")
+    return printable(exploration.instance(verdict).replace(TIED, " "))
+
+
+def _summary(verdict: Verdict) -> Summary:
+    line = verdict_line(verdict, _WIDE)
+    rows = []
+    for p in verdict.properties:
+        words, tone = proof.status_cell(p, verdict) if is_proof(verdict) else exploration.status_cell(p, verdict)
+        rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), tone))
+    head = line.partition(":")[0]
+    tones = {"holds": "good", "violated": "bad", "violated as expected": "expected", "not as expected": "bad"}
+    return Summary(_about(verdict), printable(line), tones.get(head, "warn"), tuple(rows))
+
+
+# --- one run ----------------------------------------------------------------------------------------
+
+
+def _section(key: str, run: _Run) -> RunSection:
+    drawn = diagram(run.trace, run.why, run.handled)
+    facts = tuple(_facts(run.trace, run.why))
+    across = max([*Counter(fact.variable for fact in facts).values(), 1])
+    mentioned = " ".join(exploration.texts(run.why))
+    variables = tuple((i, v, View().shows(v, mentioned)) for i, v in enumerate(run.trace.variables))
+    return RunSection(key, run, facts, across, variables, drawn, tuple(_rows(run, drawn)), tables(run.trace))
+
+
+def _rows(run: _Run, drawn: Diagram) -> Iterator[StoryRow]:
+    trace, colors = run.trace, dict(drawn.colors)
+    opening = [(-1, fact) for fact in run.given]
+    opening += [(-1, f"{name} = {brief(value)}") for name, value in trace.constants]
+    opening += [
+        (i, f"{v.full_name} = {brief(trace.states[0][i])}") for i, v in enumerate(trace.variables) if v.arbitrary
+    ]
+    yield StoryRow(0, run.start, tuple((i, printable(line)) for i, line in opening), (), "", drawn.slices[0])
+    for n, step in enumerate(trace.steps, start=1):
+        changes = tuple(
+            (i, line)
+            for i, v in enumerate(trace.variables)
+            if not v.network  # shown as sent messages
+            for line in changed(trace, n, i)
+        )
+        sent = tuple((line, colors.get(name, 0)) for name, line in sends(step))
+        color = colors.get(step.received.name) if step.received is not None else None
+        yield StoryRow(n, event(step), changes, sent, exploration.location(step.place), drawn.slices[n], color)
+
+
+def _facts(trace: Trace, clauses: tuple[Clause, ...]) -> Iterator[RelevantFact]:
+    """The variables that the clauses mention, for the nodes that are witnesses, unless steps of a loop change them."""
+    return (fact for fact in _mentioned(trace, clauses) if fact.since not in trace.loop)
+
+
+def _mentioned(trace: Trace, clauses: tuple[Clause, ...]) -> Iterator[RelevantFact]:
+    words = set(re.findall(r"\w+", " ".join(exploration.texts(clauses))))
+    witnesses = [show(value) for clause in clauses for _, value in clause.witnesses]
+    for i, variable in enumerate(trace.variables):
+        if variable.network or variable.short_name not in words:
+            continue
+        last = trace.states[-1][i]
+        if not isinstance(last, MapValue):
+            yield RelevantFact(printable(variable.full_name), printable(brief(last)), _since(trace, i, None), i)
+            continue
+        for key, value in last.entries:
+            if show(key) in witnesses:
+                name = show(key) + "." + variable.short_name if variable.role else f"{variable.name}[{show(key)}]"
+                yield RelevantFact(printable(name), printable(brief(value)), _since(trace, i, key), i)
+
+
+def _since(trace: Trace, i: int, key: ShownValue) -> int:
+    """The step that assigned the last value of a variable or of its entry; 0 if the value never changed."""
+
+    def value(n: int) -> ShownValue:
+        whole = trace.states[n][i]
+        return dict(whole.entries)[key] if isinstance(whole, MapValue) and key is not None else whole
+
+    n = len(trace.steps)
+    while n > 0 and value(n - 1) == value(len(trace.steps)):
+        n -= 1
+    return n
+
+
+# --- the state at each step -------------------------------------------------------------------------
+
+
+def _data(section: RunSection) -> dict[str, Any]:
+    """Data for the script: the initial text of each cell, then the cells that each step changes."""
+    cells = [cell for table in section.tables for row in table.rows for cell in row.cells]
+    texts = [[cell.text(state) for cell in cells] for state in section.run.trace.states]
+    steps = [
+        [[k, new] for k, (old, new) in enumerate(zip(texts[n], texts[n + 1], strict=True)) if old != new]
+        for n in range(len(texts) - 1)
+    ]
+    return {"start": texts[0], "steps": steps}

@@ -1,0 +1,1 @@
+"""Reports for the terminal. The entry point is `verdicts`."""

@@ -1,0 +1,214 @@
+"""The result of a conformance check as text: whether the trace is a behaviour of the spec, and the events that are
+not steps of it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any
+
+from quorate.report.formats.json import encode
+from quorate.report.text.exploration import labelled, witnesses
+from quorate.report.text.style import TIED, Look, Tone, printable, seconds, table, wrap
+from quorate.report.text.trace import View, render_trace
+from quorate.verdict import (
+    Assurance,
+    Census,
+    Conformance,
+    Conforms,
+    Cut,
+    Deviation,
+    EventAtFault,
+    Obstacle,
+    PropertyResult,
+    Status,
+    Verdict,
+    show,
+)
+
+_TONES: dict[Conforms, Tone] = {Conforms.YES: "good", Conforms.NO: "bad", Conforms.UNKNOWN: "warn"}
+_LONGEST = 240  # characters of an event that is quoted
+
+
+def report(found: Conformance, look: Look, view: View | None = None) -> str:
+    """The complete report: the answer, the last accepted steps, the rejected event with the reasons, and statistics."""
+    blocks = [_title(found, look), "\n".join(_answer(found, look))]
+    if found.trace is not None:
+        earlier = f"after {found.earlier:,} step{'s' * (found.earlier > 1)}, " if found.earlier else ""
+        last = f"  {earlier}the last accepted steps:"
+        blocks.append(look.paint(last, "soft") + "\n\n" + render_trace(found.trace, look, view))
+    if found.fault is not None:
+        blocks.append("\n".join(_fault(found.fault, look)))
+    if _rejected(found) > 1:
+        blocks += _deviations(found, look)
+    if found.actions and found.answer is Conforms.YES:
+        rows = [[(name, "plain"), (f"{count:,}", "plain")] for name, count in found.actions]
+        blocks.append(table([[("action", "soft"), ("taken", "soft")], *rows], look, right=frozenset({1})))  # type: ignore[list-item]
+    blocks.append("\n".join(line for note in _notes(found) for line in wrap(f"  {note}", look.width, indent=4)))
+    blocks.append(look.paint(f"  {found.events:,} events, {found.steps:,} steps, {seconds(found.seconds)}", "soft"))
+    return "\n\n".join(block for block in blocks if block)
+
+
+def _notes(found: Conformance) -> tuple[str, ...]:
+    if found.answer is Conforms.NO and found.reason:
+        return (*found.notes, f"there can be more deviations, because the check ended early: {found.reason}")
+    return found.notes
+
+
+def _title(found: Conformance, look: Look) -> str:
+    sizes = ", ".join(TIED.join(map(printable, pair)) for pair in found.sizes)
+    files = printable(", ".join(found.files))
+    text = f"{printable(found.spec)}, trace {files}" + (f": {sizes}" if sizes else "")
+    return "\n".join(look.paint(line, "strong") for line in wrap(text, look.width, indent=2))
+
+
+def sentence(found: Conformance) -> str:
+    """The answer with its scope."""
+    start = " from the given state" if found.started else ""
+    match found.answer:
+        case Conforms.YES if found.events == 0:
+            return "nothing to check: the trace has no events"
+        case Conforms.YES if found.assumed:
+            steps = f"{found.events - found.assumed:,} of {found.events:,} events are steps of the spec{start}"
+            return f"conforms: {steps}; the others depend on messages from before the start, and were not checked"
+        case Conforms.YES:
+            return f"conforms: all {found.events:,} events are steps of the spec{start}"
+        case Conforms.NO if found.fault is not None:
+            total = f" of {found.events:,}" if found.finished else ""
+            unchecked = found.assumed or (found.deviations and found.deviations[0].doubt)
+            first = f"the first {found.accepted:,}{total} events are accepted{' or skipped' * bool(unchecked)}{start}"
+            count = sum(each.count for each in found.deviations if not each.doubt)
+            more = f"; {count:,} events deviate in all" if count > 1 else ""
+            return f"does not conform: {first}, line {found.fault.line} of {found.fault.file} is not{more}"
+        case _:
+            return f"inconclusive: {found.reason}"
+
+
+def _answer(found: Conformance, look: Look) -> Iterator[str]:
+    head, colon, rest = sentence(found).partition(":")
+    lines = wrap(printable(head + colon + rest), look.width, indent=2)
+    yield look.paint(head, _TONES[found.answer]) + lines[0][len(head) :]
+    yield from lines[1:]
+
+
+# --- rejected events --------------------------------------------------------------------------------
+
+
+def _rejected(found: Conformance) -> int:
+    return sum(each.count for each in found.deviations)
+
+
+def headline(deviation: Deviation) -> str:
+    """The first event of a kind of deviations, on one line."""
+    first = deviation.first
+    code = f", logged at {first.code}" if first.code else ""
+    doubt = f" (undecided: {deviation.doubt})" if deviation.doubt else ""
+    return printable(f"{first.file}:{first.line}: {deviation.action}: {deviation.cause}{code}{doubt}")
+
+
+def _deviations(found: Conformance, look: Look) -> Iterator[str]:
+    """A block for each kind of rejected events, with the reason for the first one."""
+    title = f"  {_rejected(found):,} rejected events, by kind; a later one can be a result of an earlier one:"
+    yield "\n".join(look.paint(line, "soft") for line in wrap(title, look.width, indent=2))
+    for each in found.deviations:
+        head = printable(f"  {each.count:,} x {each.action}: {each.cause}")
+        lines = [look.paint(line, "warn" if each.doubt else "bad") for line in wrap(head, look.width, indent=4)]
+        places = [f"{file}:{line}" for file, line in each.lines] + [look.dots] * (each.count > len(each.lines))
+        details = {"in": ", ".join(places), "logged at": ", ".join(each.code), "undecided:": each.doubt}
+        for label, text in details.items():
+            lines += wrap(printable(f"    {label} {text}"), look.width, indent=6) if text else ()
+        if each.first != found.fault:
+            narrow = replace(look, width=look.width - 2)
+            lines += [f"  {line}" for line in obstacle_lines(each.first.obstacles[0], narrow)]
+        yield "\n".join(lines)
+
+
+def _fault(fault: EventAtFault, look: Look) -> Iterator[str]:
+    what = " ".join(part for part in (fault.node, fault.action) if part) or "an event"
+    code = f", logged at {fault.code}" if fault.code else ""
+    yield look.paint(printable(f"  line {fault.line}: {what}{code}"), "strong")
+    text = fault.text if len(fault.text) <= _LONGEST else fault.text[: _LONGEST - 1] + look.dots
+    for line in wrap(printable(text), look.width - 4):
+        yield "    " + look.paint(line, "soft")
+    for obstacle in fault.obstacles:
+        yield ""
+        yield from obstacle_lines(obstacle, look)
+
+
+def obstacle_lines(obstacle: Obstacle, look: Look) -> Iterator[str]:
+    """The reason why a step is impossible, with the values of the condition that is false."""
+    arguments = ", ".join(f"{name}: {_short(show(value))}" for name, value in obstacle.arguments)
+    who = f"{obstacle.action}({arguments})" if arguments else obstacle.action
+    head = {
+        "guard": "is blocked",
+        "message": "does not match",
+        "effect": "has other effects",
+        "undefined": "is undefined here",
+    }[obstacle.kind]
+    more = f" (and for {obstacle.others:,} other choice{'s' * (obstacle.others > 1)})" if obstacle.others else ""
+    for i, line in enumerate(wrap(printable(f"{who} {head}{more}"), look.width - 4, indent=2)):
+        yield "  " + (look.paint(line, "strong") if i == 0 else line)
+    for difference in obstacle.differences:
+        yield from (f"    {line}" for line in wrap(printable(difference), look.width - 4, indent=2))
+    if obstacle.clause is not None:
+        yield from (f"  {line}" for line in labelled("fails:", obstacle.clause.text, obstacle.clause.place, look))
+        yield from witnesses(obstacle.clause, look, 13)
+    elif obstacle.place is not None:
+        yield f"    at {obstacle.place.file}:{obstacle.place.line}"
+
+
+def _short(text: str) -> str:
+    return text if len(text) <= 60 else text[:57] + "..."
+
+
+# --- other formats ----------------------------------------------------------------------------------
+
+
+def to_json(found: Conformance) -> dict[str, Any]:
+    """The result as JSON."""
+    return {"format": "quorate-conformance", "version": 1, **encode(found)}
+
+
+def as_verdict(found: Conformance) -> Verdict:
+    """The result as a verdict with one property for the trace, and one for each further kind of deviations."""
+    status = {Conforms.YES: Status.HOLDS, Conforms.NO: Status.VIOLATED, Conforms.UNKNOWN: Status.UNKNOWN}[found.answer]
+    scope = {
+        Conforms.YES: Assurance.SAMPLED,
+        Conforms.NO: Assurance.VIOLATED,
+        Conforms.UNKNOWN: Assurance.INCONCLUSIVE,
+    }[found.answer]
+    obstacles = found.fault.obstacles if found.fault else ()
+    message = sentence(found)
+    if found.fault is not None:
+        said = [d for o in obstacles for d in o.differences]
+        message += f" ({found.fault.node or ''} {found.fault.action or ''}".rstrip() + (
+            f": {said[0]})" if said else ")"
+        )
+    result = PropertyResult(
+        "Conformance",
+        "step",
+        status,
+        obstacles[0].place if obstacles else None,
+        found.trace,
+        tuple(o.clause for o in obstacles if o.clause is not None),
+        message,
+    )
+    results = (result, *(_as_result(each) for each in found.deviations if each.first != found.fault))
+    census = Census(states=found.steps + 1, transitions=found.steps, depth=found.steps)
+    return Verdict(
+        found.spec, "trace", "interpreter", scope, results, found.sizes, census, reason=found.reason,
+        seconds=found.seconds, notes=_notes(found), cut=_cut(found.reason),
+    )  # fmt: skip
+
+
+def _as_result(deviation: Deviation) -> PropertyResult:
+    obstacle, status = deviation.first.obstacles[0], Status.UNKNOWN if deviation.doubt else Status.VIOLATED
+    message = "; ".join((f"{deviation.count:,} x, first at {headline(deviation)}", *obstacle.differences))
+    clauses = () if obstacle.clause is None else (obstacle.clause,)
+    name = f"Conformance at {deviation.first.file}:{deviation.first.line}"
+    return PropertyResult(name, "step", status, obstacle.place, None, clauses, message)
+
+
+def _cut(reason: str) -> Cut:
+    """The limit that stopped the search, according to its reason."""
+    return "interrupted" if reason.startswith("interrupted") else "time" if reason.startswith("out of time") else ""

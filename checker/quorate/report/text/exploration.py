@@ -1,0 +1,343 @@
+"""An exploration as text: counterexamples, the answer with its scope, a table of properties, and statistics.
+
+Every "holds" states its scope.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.report.text.state_changes import brief
+from quorate.report.text.style import TIED, Cell, Look, Tone, count, printable, seconds, sentence, table, wrap
+from quorate.report.text.trace import View, forever, render_trace, state_lines
+from quorate.verdict import Assurance, Clause, Expectation, Place, PropertyResult, Status, Verdict
+
+_ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
+_LIMITS = ("crashes", "timeouts", "partitions", "messages")
+
+
+def report(verdict: Verdict, look: Look, view: View | None = None, witness: frozenset[str] = frozenset()) -> str:
+    """The complete report: violations with their traces, the verdict line, tables, and statistics.
+
+    `witness` names the `reachable` properties whose witnesses are shown as traces too.
+    """
+    view = view or View()
+    traced = [p for p in verdict.properties if p in verdict.violations or (p.name in witness and p.trace)]
+    blocks = [render_result(p, verdict, look, view) for p in traced] or [_title(verdict, look)]
+    blocks.append(sentence(answer(verdict), look))
+    if any(p not in traced for p in verdict.properties):
+        blocks.append(_properties(verdict, look))
+    if verdict.census.actions and verdict.census.states and (view.full or verdict.assurance is not Assurance.VIOLATED):
+        blocks.append(_actions(verdict, look))
+    blocks.append("\n".join(_remarks(verdict, look)))
+    blocks.append(look.paint(_numbers(verdict), "soft"))
+    return "\n\n".join(block for block in blocks if block)
+
+
+def _title(verdict: Verdict, look: Look) -> str:
+    return "\n".join(look.paint(line, "strong") for line in wrap(instance(verdict), look.width, indent=2))
+
+
+def instance(verdict: Verdict) -> str:
+    """The spec, the instance and its sizes, as text for `wrap`."""
+    sizes = ", ".join(
+        TIED.join((name, "<=", size) if name in _LIMITS else (name, size)) for name, size in verdict.sizes
+    )
+    return f"{printable(verdict.spec)}, instance {printable(verdict.instance)}" + (f": {sizes}" if sizes else "")
+
+
+# --- the verdict line -------------------------------------------------------------------------------
+
+
+def answer(verdict: Verdict) -> Cell:
+    """The answer and its scope on one line, and its tone."""
+    if verdict.failures:
+        return f"violated: {_listed(verdict.failures)}", "bad"
+    if unmet := [e for e in verdict.expectations if e.met is False]:
+        return f"not as expected: {'; '.join(map(_expectation, unmet))}", "bad"
+    if not verdict.properties:
+        return f"nothing to check: the spec has no properties; {_states(verdict)}", "warn"
+    found = f"violated as expected: {_listed(verdict.violations)}"
+    expected, no_other = (f"{found}; ", "no other violation") if verdict.violations else ("", "no violation")
+    match verdict.assurance:
+        case Assurance.VIOLATED:
+            return found, "good"
+        case Assurance.INCONCLUSIVE:
+            return f"inconclusive: {verdict.reason or 'no reason given'}; {no_other} {_so_far(verdict)}", "warn"
+        case Assurance.SAMPLED:
+            states = count(verdict.census.states, "state")
+            return f"{expected}{no_other} in the sample: {states} seen on random walks", "warn"
+        case Assurance.BOUNDED:
+            return f"{expected}{no_other} to depth {verdict.depth_bound}: {_to_bound(verdict)}", "warn"
+        case Assurance.EXHAUSTIVE:
+            scope = f"all {_states(verdict)}, depth {verdict.census.depth:,}; exhaustive for this instance"
+            return f"{expected or 'holds: '}{scope}", "good"
+        case Assurance.INDUCTIVE:
+            return "holds: inductive for this instance", "good"
+        case Assurance.PROVED:
+            return "holds: proved for every size", "good"
+
+
+def _listed(results: tuple[PropertyResult, ...]) -> str:
+    return ", ".join(map(_outcome, results))
+
+
+def _outcome(result: PropertyResult) -> str:
+    if result.kind in _ERRORS:
+        return f"{_ERRORS[result.kind]} {_when(result)}"
+    if result.status is Status.UNREACHED:
+        return f"{result.name} is unreachable"
+    return f"{result.name} {_when(result) or 'is violated'}"
+
+
+def _states(verdict: Verdict, noun: str = "reachable state") -> str:
+    """The number of states, and the sorts of the symmetry reduction."""
+    *others, last = [printable(sort) for sort in verdict.census.symmetry] or [""]
+    sorts = f"{', '.join(others)} and {last}" if others else last
+    return count(verdict.census.states, noun) + (f" up to symmetry of {sorts}" if sorts else "")
+
+
+def _so_far(verdict: Verdict) -> str:
+    census = verdict.census
+    waiting = f", {count(census.frontier, 'state')} not yet explored" if census.frontier else ""
+    return f"among {_states(verdict, 'state')} to depth {census.depth:,}{waiting}"
+
+
+def _to_bound(verdict: Verdict) -> str:
+    census = verdict.census
+    beyond = f", {census.frontier:,} of them not explored further" if census.frontier else ""
+    open_ones = [p.name for p in verdict.properties if p.status is Status.UNKNOWN]
+    undecided = f"; not decided: {', '.join(open_ones)}" if open_ones else ""
+    return f"{_states(verdict, 'state')}{beyond}{undecided}"
+
+
+def _when(result: PropertyResult) -> str:
+    """`after 12 steps`, `in the initial state` or `if steps 3 to 5 repeat forever`. Empty if there is no trace."""
+    if result.trace is None:
+        return ""
+    if result.trace.loop_from is not None:
+        return f"if {forever(result.trace)}"
+    steps = len(result.trace.steps)
+    return f"after {count(steps, 'step')}" if steps else "in the initial state"
+
+
+# --- one property -----------------------------------------------------------------------------------
+
+
+def render_result(result: PropertyResult, verdict: Verdict, look: Look, view: View | None = None) -> str:
+    """The report for one property: a headline, its trace, and the clauses that fail."""
+    view = view or View()
+    expected = result in verdict.violations and result not in verdict.failures
+    opening = f"{headline(result, verdict)}{', as expected' if expected else ''} ({instance(verdict)})"
+    good = expected or result.status is Status.REACHED
+    parts = ["\n".join(look.paint(line, "good" if good else "bad") for line in wrap(opening, look.width, indent=2))]
+    if result.trace is not None:
+        mentioned = " ".join(texts(result.clauses))
+        parts.append(render_trace(result.trace, look, view, mentioned))
+        if not view.full and _needs_last_state(result):
+            last = state_lines(result.trace, len(result.trace.steps), look, view, indent=4)
+            which = "state before and after the loop" if result.trace.loop else "last state"
+            parts.append("\n".join([f"  The {which}:", *last]))
+    if why := "\n".join(_why(result, look)):
+        parts.append(why)
+    return "\n\n".join(parts)
+
+
+def _needs_last_state(result: PropertyResult) -> bool:
+    """Whether the complete last state is needed to explain the result, because no witness explains it."""
+    if result.kind == "deadlock" or result.kind in _ERRORS:
+        return True
+    explained = any(clause.witnesses or clause.because for clause in result.clauses)
+    return result.status is Status.VIOLATED and bool(result.clauses) and not explained
+
+
+def headline(result: PropertyResult, verdict: Verdict) -> str:
+    """The result for one property, as a sentence without a full stop."""
+    when = _when(result)
+    match result.status, result.kind:
+        case Status.REACHED, _:
+            return f"{result.name} is reached {when}"
+        case Status.UNREACHED, _:
+            return f"{result.name} is unreachable: none of the {_states(verdict)} is a witness"
+        case _, "deadlock":
+            return f"Deadlock {when}: no step is enabled"
+        case _, kind if kind in _ERRORS:
+            return f"{_ERRORS[kind].capitalize()} {when}"
+        case _, "step" if result.trace is not None:
+            return f"{result.name} is violated by step {len(result.trace.steps)}"
+        case _:
+            return f"{result.name} is violated {when}".rstrip()
+
+
+def texts(clauses: tuple[Clause, ...]) -> Iterator[str]:
+    """The texts of clauses and of their reasons."""
+    for clause in clauses:
+        yield clause.text
+        yield from texts(clause.because)
+
+
+def _why(result: PropertyResult, look: Look) -> Iterator[str]:
+    """The clauses that fail, with their witnesses; for an error in the spec, its message and place."""
+    if result.kind in _ERRORS:
+        code = f" [{result.code}]" if result.code else ""
+        yield from labelled("error:", result.message + code, result.place, look)
+        if result.place and result.place.text:
+            yield " " * 11 + look.paint(printable(result.place.text.strip()), "soft")
+    elif result.message:
+        yield from labelled("note:", result.message, None, look)
+    for clause in result.clauses:
+        yield from labelled(
+            "reached:" if result.status is Status.REACHED else "fails:", clause.text, clause.place, look
+        )
+        yield from witnesses(clause, look, indent=11)
+
+
+def labelled(label: str, text: str, place: Place | None, look: Look) -> Iterator[str]:
+    """A label and a text in columns, with the place at the end of the line or on its own line."""
+    pieces = wrap(printable(text), look.width - 11, indent=2)
+    lines = [f"  {label:<9}" + look.paint(pieces[0], "strong")]
+    lines += [" " * 11 + look.paint(piece, "strong") for piece in pieces[1:]]
+    where = location(place)
+    if where and len(pieces) == 1 and 11 + len(pieces[0]) + 4 + len(where) <= look.width:
+        lines[0] += " " * min(8, look.width - 11 - len(pieces[0]) - len(where)) + look.paint(where, "soft")
+    elif where:
+        lines.append(" " * 11 + look.paint(f"at {where}", "soft"))
+    yield from lines
+
+
+def location(place: Place | None) -> str:
+    """The file and line of a place, or an empty text."""
+    return printable(f"{place.file}:{place.line}") if place else ""
+
+
+def witnesses(clause: Clause, look: Look, indent: int) -> Iterator[str]:
+    def bound(part: Clause) -> str:
+        return ", ".join(f"{name} = {brief(value)}" for name, value in part.witnesses)
+
+    if clause.witnesses:
+        for line in wrap(f"with {bound(clause)}", look.width - indent, indent=5):
+            yield " " * indent + printable(line)
+    for part in clause.because:
+        text = f"{part.text}: {bound(part)}" if part.witnesses else part.text
+        for line in wrap(text, look.width - indent, indent=2):
+            yield " " * indent + printable(line)
+        yield from witnesses(Clause(part.text, (), None, part.because), look, indent + 2)
+
+
+# --- tables -----------------------------------------------------------------------------------------
+
+
+def _properties(verdict: Verdict, look: Look) -> str:
+    rows: list[list[Cell]] = []
+    for p in verdict.properties:
+        if p.kind in _ERRORS:
+            continue
+        text, tone = status_cell(p, verdict)
+        kind = "" if p.kind == "deadlock" else p.kind
+        rows.append([(printable(p.name), "plain"), (kind, "soft"), (text, tone)])
+    return table(rows, look)
+
+
+def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
+    expected = result in verdict.violations and result not in verdict.failures
+    tail = ", as expected" if expected else ""
+    bad: Tone = "good" if expected else "bad"
+    match result.status:
+        case Status.VIOLATED:
+            return f"violated {_when(result)}".rstrip() + tail, bad
+        case Status.UNREACHED:
+            return f"no witness in all {count(verdict.census.states, 'state')}{tail}", bad
+        case Status.REACHED:
+            return f"reached {_when(result)}".rstrip(), "good"
+        case Status.UNKNOWN:
+            return result.message or "not decided", "warn"
+        case Status.HOLDS if result.kind == "liveness" and result.message:
+            return result.message, "warn"
+        case Status.HOLDS:
+            return _extent(result, verdict), "plain"
+
+
+def _extent(result: PropertyResult, verdict: Verdict) -> str:
+    """The scope in which a property holds."""
+    census = verdict.census
+    match verdict.assurance:
+        case Assurance.PROVED:
+            return "proved for every size"
+        case Assurance.INDUCTIVE:
+            return "inductive for this instance"
+        case Assurance.BOUNDED:
+            return f"not violated to depth {verdict.depth_bound}"
+        case Assurance.SAMPLED:
+            return "not violated in the runs sampled"
+        case Assurance.VIOLATED | Assurance.EXHAUSTIVE | Assurance.INCONCLUSIVE if result.kind == "liveness":
+            return "holds on all fair runs"
+        case Assurance.INCONCLUSIVE:
+            return "not violated so far"
+        case Assurance.VIOLATED if census.frontier:
+            return "not violated so far"
+        case Assurance.VIOLATED | Assurance.EXHAUSTIVE if result.kind == "step":
+            return f"holds on all {count(census.transitions, 'step')}"
+        case Assurance.VIOLATED | Assurance.EXHAUSTIVE if result.kind == "deadlock":
+            return f"none in all {count(census.states, 'state')}"
+        case _:
+            return f"holds in all {count(census.states, 'state')}"
+
+
+def _actions(verdict: Verdict, look: Look) -> str:
+    rows: list[list[Cell]] = [[("action", "soft"), ("taken", "soft"), ("new states", "soft"), ("", "plain")]]
+    for a in verdict.census.actions:
+        never = "never taken" if verdict.assurance is Assurance.EXHAUSTIVE else "not taken"
+        dead: Cell = (never, "warn") if a.taken == 0 else ("", "plain")
+        rows.append([(printable(a.name), "plain"), (f"{a.taken:,}", "plain"), (f"{a.discovered:,}", "plain"), dead])
+    return table(rows, look, right=frozenset({1, 2}))
+
+
+def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
+    """Remarks that qualify the verdict: bounds that were reached, vacuous implications, and expectations."""
+    stopped = verdict.assurance is Assurance.VIOLATED  # bounds do not invalidate a counterexample
+    for name, states in verdict.census.bounds:
+        if states and not stopped:
+            yield from _remark(_bound(name, states, verdict), look, "warn")
+    for clause in verdict.census.vacuous:
+        at = f" ({location(clause.place)})" if clause.place else ""
+        yield from _remark(f"vacuous: the left side of `{clause.text}` was never true{at}", look, "warn")
+    violated = {p.name for p in verdict.violations}
+    for expectation in verdict.expectations:
+        if expectation.met and expectation.about in violated:  # its headline says "as expected"
+            continue
+        tone: Tone = "plain" if expectation.met else "warn" if expectation.met is None else "bad"
+        yield from _remark(_expectation(expectation), look, tone)
+    for note in verdict.notes:
+        yield from _remark(note, look, "plain")
+
+
+def _remark(text: str, look: Look, tone: Tone) -> Iterator[str]:
+    for line in wrap(printable(text), look.width - 2, indent=2):
+        yield "  " + look.paint(line, tone)
+
+
+def _bound(name: str, states: int, verdict: Verdict) -> str:
+    where = f"disabled steps in {count(states, 'state')}"
+    order = name.removeprefix("end of ")
+    if order == name:
+        return f"the limit {name} {where}; runs with more are not covered"
+    size = dict(verdict.sizes).get(order)
+    reach = f"; runs that need more than {size} are not covered" if size else ""
+    return f"the bound of {order} {where}{reach}"
+
+
+def _expectation(expectation: Expectation) -> str:
+    what = "met" if expectation.met else "not decided" if expectation.met is None else "not met"
+    found = f" (found: {expectation.found})" if expectation.found and not expectation.met else ""
+    return f"expect {expectation.text.removeprefix('expect ')}: {what}{found}"
+
+
+def _numbers(verdict: Verdict) -> str:
+    census, parts = verdict.census, [f"engine {verdict.engine}"]
+    if census.states:
+        parts.append(count(census.states, "state"))
+        parts.append(count(census.transitions, "step"))
+    if verdict.seed is not None:
+        parts.append(f"seed {verdict.seed}")
+    parts.append(seconds(verdict.seconds))
+    return "  " + printable(", ".join(parts))

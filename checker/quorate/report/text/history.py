@@ -1,0 +1,116 @@
+"""The result of a history check as text; an inconsistent part is drawn as a timeline."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from quorate.report.text.style import Look, Tone, printable, seconds, wrap
+from quorate.verdict import Anomaly, Answered, Consistency
+
+_TONES: dict[str, Tone] = {"consistent": "good", "inconsistent": "bad", "inconclusive": "warn"}
+
+_WIDEST = 6
+"""The most columns for one event of a timeline."""
+
+_LEAST = 16
+"""The fewest columns for all events together; long values are truncated to make room for them."""
+
+_MOST = 24
+"""The most operations that are shown."""
+
+
+def report(found: Consistency, look: Look) -> str:
+    """The complete report: one sentence, and the timeline of the inconsistent part or the anomalies."""
+    head, rest = sentence(found)
+    lines = wrap(printable(f"{head}: {rest}"), look.width, indent=2)
+    blocks = ["\n".join([look.paint(head, _TONES[found.answer]) + lines[0][len(head) :], *lines[1:]])]
+    if found.part:
+        blocks.append("\n".join(timeline(found.part, look)))
+    blocks += ["\n".join(_anomaly(anomaly, look)) for anomaly in found.anomalies]
+    notes = [line for note in found.notes for line in _indented(f"note: {note}", 2, look)]
+    blocks.append("\n".join([*notes, look.paint(f"  {_size(found)}, {seconds(found.seconds)}", "soft")]))
+    return "\n\n".join(blocks)
+
+
+def _has_transactions(found: Consistency) -> bool:
+    return found.level.endswith(("serializable", "isolation"))
+
+
+def _size(found: Consistency) -> str:
+    noun = "transaction" if _has_transactions(found) else "operation"
+    keyed = _has_transactions(found) or found.model.startswith("kv")
+    keys = f" on {found.keys:,} key{'s' * (found.keys != 1)}" if keyed else ""
+    return f"{found.operations:,} {noun}{'s' * (found.operations != 1)}{keys}"
+
+
+def _anomaly(anomaly: Anomaly, look: Look) -> Iterator[str]:
+    more = f" (one of {anomaly.count:,} found)" if anomaly.count > 1 else ""
+    yield f"  {look.paint(anomaly.name, 'bad')}: {anomaly.meaning}{more}"
+    for number, text in enumerate(anomaly.transactions, start=1):
+        yield from _indented(f"T{number}: {text}", 4, look)
+    for reason in anomaly.reasons:
+        yield from _indented(reason, 4, look)
+
+
+def _indented(text: str, by: int, look: Look) -> list[str]:
+    return [" " * by + line for line in wrap(printable(text), look.width - by, indent=4)]
+
+
+def sentence(found: Consistency) -> tuple[str, str]:
+    """The outcome, and a sentence that explains it."""
+    level = found.level if found.level in ("linearizable", "sequential") else found.level.replace("-", " ")
+    match found.answer:
+        case "consistent":
+            model = f"{found.model} transactions" if _has_transactions(found) else f"a {found.model}"
+            return "holds", f"{found.file} is {_adjective(level)} (as {model})"
+        case "inconsistent":
+            where = f" of key {found.key}" if found.key is not None else ""
+            return "violated", f"{found.file} is not {_adjective(level)}: {found.message}{where}"
+        case _:
+            return "inconclusive", f"{found.reason}; {found.file} may or may not be {_adjective(level)}"
+
+
+def _adjective(level: str) -> str:
+    match level:
+        case _ if level.endswith(("linearizable", "serializable")):
+            return level
+        case "sequential":
+            return "sequentially consistent"
+        case "eventual":
+            return "eventually convergent"
+        case _:
+            return f"consistent with {level}"
+
+
+def timeline(part: tuple[Answered, ...], look: Look) -> Iterator[str]:
+    """One line for each operation: its process, its text and its interval. Time runs from left to right.
+
+    If there are too many operations, only the last ones are shown.
+    """
+    if len(part) > _MOST:
+        yield look.paint(f"  ({len(part) - _MOST:,} operations that began before these are not shown)", "soft")
+        part = part[-_MOST:]
+    moments = sorted({m for o in part for m in (o.begin, o.end) if m is not None})
+    names = [f"process {o.process}" for o in part]
+    width = max(map(len, names))
+    widths = width, min(60, max(len(o.text) for o in part), max(_LEAST, look.width - width - _LEAST - 12))
+    room = max(_LEAST, look.width - sum(widths) - 12)
+    each = max(1, min(_WIDEST, room // (len(moments) + 1)))
+    scale = min(1.0, room / (len(moments) * each))
+    place = {moment: int(i * each * scale) for i, moment in enumerate(moments)}
+    over = int(len(moments) * each * scale)
+    line = "─" if look.unicode else "-"
+    for name, o in zip(names, part, strict=True):
+        begin, end = place[o.begin], place[o.end] if o.end is not None else over
+        bar = " " * begin + "|" + line * max(0, end - begin - 1) + ("|" if o.end is not None else line * 2 + "?")
+        text = o.text if len(o.text) <= widths[1] else o.text[: widths[1] - 1] + look.dots[:1]
+        label = printable(f"  {name:<{widths[0]}}  {text:<{widths[1]}}  ")
+        yield (look.paint(label, "bad" if o.at_fault else "plain") + bar + ("  <" if o.at_fault else "")).rstrip()
+
+
+def to_json(found: Sequence[Consistency]) -> dict[str, Any]:
+    """The results as one JSON document."""
+    from quorate.report.formats.json import encode
+
+    return {"format": "quorate-history", "version": 1, "answers": [encode(answer) for answer in found]}

@@ -1,0 +1,249 @@
+"""A proof as text: what is proved and its scope, the dependencies between properties, and counterexamples to
+induction."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+
+from quorate.report.text.exploration import render_result
+from quorate.report.text.state_changes import brief
+from quorate.report.text.style import Cell, Look, printable, seconds, sentence, table, wrap
+from quorate.report.text.trace import View, render_trace
+from quorate.verdict import (
+    Assurance,
+    InductionFailure,
+    ObligationResult,
+    Place,
+    ProofGraph,
+    PropertyResult,
+    Status,
+    Verdict,
+)
+
+_SLOW = 0.5  # seconds; a slower obligation is named
+_MOST_SHOWN = 3  # counterexamples shown in full
+_OF_RANKINGS = ("start", "pending", "ranking", "helpful", "stays")  # kinds of obligations
+
+
+def report(verdict: Verdict, look: Look, view: View | None = None) -> str:
+    """The complete report: counterexamples to induction, the verdict line, properties, dependencies, and statistics."""
+    view = view or View()
+    broken = [o for o in verdict.obligations if o.failure is not None]
+    shown = broken if view.full else broken[:_MOST_SHOWN]
+    blocks = [render_failure(o, look, view) for o in shown]
+    if not broken and not verdict.violations:
+        blocks.append(look.paint(printable(f"{verdict.spec}, {verdict.instance}"), "strong"))
+    if len(shown) < len(broken):
+        blocks.append("  " + look.paint(f"and {len(broken) - len(shown)} more; --full shows all of them", "warn"))
+    blocks += [render_result(p, verdict, look, view) for p in verdict.violations if not verdict.obligations]
+    blocks.append("\n".join(_undecided(verdict, look)))
+    blocks.append(sentence(answer(verdict), look))
+    blocks.append(_properties(verdict, look))
+    blocks.append(_graph(verdict, look))
+    blocks.append("\n".join(_remarks(verdict, look)))
+    blocks.append(look.paint(_numbers(verdict), "soft"))
+    return "\n\n".join(block for block in blocks if block)
+
+
+def answer(verdict: Verdict) -> Cell:
+    """The answer and its scope on one line, and its tone."""
+    match verdict.assurance:
+        case Assurance.PROVED:
+            return "holds: proved for every size", "good"
+        case Assurance.INDUCTIVE:
+            return "holds: inductive for this instance", "good"
+        case Assurance.VIOLATED:
+            names = ", ".join(p.name for p in verdict.violations)
+            return printable(f"violated: {names}, in a run from an initial state"), "bad"
+        case _:
+            return printable(f"not proved: {verdict.reason}"), "warn"
+
+
+# --- obligations that fail or are undecided ---------------------------------------------------------
+
+
+def render_failure(o: ObligationResult, look: Look, view: View | None = None) -> str:
+    """A counterexample to induction: the state, the step, the clause that fails, and whether the state is reachable."""
+    failure, view = o.failure, view or View()
+    assert failure is not None
+    sizes = ", ".join(f"{name} {size}" for name, size in failure.sizes)
+    opening = headline(o) + (f" ({sizes})" if sizes else "")
+    parts = ["\n".join(look.paint(line, "bad") for line in wrap(printable(opening), look.width, indent=2))]
+    if failure.relevant:
+        parts.append("\n".join(["  In a state that satisfies all assumptions, and", *_facts(failure, look)]))
+    if failure.trace.steps:
+        parts.append(render_trace(failure.trace, look, View(view.full, view.only, view.hide)))
+    parts.append("\n".join(_why(o, failure, look)))
+    if failure.run is not None and failure.run.steps:
+        parts.append("  A run from an initial state that violates it:\n\n" + render_trace(failure.run, look, view))
+    return "\n\n".join(parts)
+
+
+def headline(o: ObligationResult) -> str:
+    """The failure of an obligation, as a sentence without a full stop."""
+    match o.kind:
+        case "kept":
+            return f"{o.property} is not preserved by {o.action}"
+        case "invariant" | "lemma":
+            return f"{o.property} is not inductive for this instance"
+        case "step":
+            return f"{o.property} does not hold for {o.action or 'every step'}"
+        case "initially":
+            return f"{o.property} does not hold initially"
+        case "derived":
+            return f"{o.property} does not follow: {o.name}"
+        case "pending":
+            return f"{o.property}: {o.action} can end the wait before the goal is reached"
+        case "ranking":
+            return f"{o.property}: {o.action} makes the ranking larger"
+        case "stays":
+            return f"{o.property}: {o.action} interferes with a helpful step"
+        case "helpful":
+            return f"{o.property}: no fair step makes the ranking smaller"
+        case _:
+            return f"{o.name} is false"
+
+
+def _facts(failure: InductionFailure, look: Look) -> Iterator[str]:
+    for fact in failure.relevant:
+        for line in wrap(printable(fact), look.width - 7, indent=2):
+            yield "       " + look.paint(line, "strong")
+
+
+def _why(o: ObligationResult, failure: InductionFailure, look: Look) -> Iterator[str]:
+    clause = failure.clause
+    if clause is not None:
+        yield from _labelled("fails:", clause.text, clause.place, look)
+        if clause.witnesses:
+            names = ", ".join(f"{name} = {brief(value)}" for name, value in clause.witnesses)
+            yield from (" " * 11 + line for line in wrap(printable(f"with {names}"), look.width - 11, indent=5))
+    if o.action_place is not None:
+        yield from _labelled("step:", o.action, o.action_place, look)
+    yield from _labelled("means:", meaning(o, failure), None, look)
+    for suggestion in failure.suggestions:
+        yield from _labelled("try:", suggestion, None, look)
+
+
+def meaning(o: ObligationResult, failure: InductionFailure) -> str:
+    if failure.reachable:
+        return "this state is reachable: the protocol or the property is wrong"
+    if failure.excluded_by:
+        itself = " itself" if failure.excluded_by == o.property else ""
+        return f"`{failure.excluded_by}`{itself} excludes this state, but `from` does not name it"
+    if o.kind == "derived":
+        return "the named properties do not imply it: name more of them, or add a lemma"
+    if o.kind in _OF_RANKINGS:
+        return "a lemma must exclude this state, the ranking is wrong, or a step must be `fair`"
+    if failure.reachable is False:
+        return "no run of this size violates the property: the lemmas are too weak to exclude the state above"
+    return "it is unknown whether this state is reachable: the lemmas are too weak, or the protocol is wrong"
+
+
+def _undecided(verdict: Verdict, look: Look) -> Iterator[str]:
+    for o in verdict.obligations:
+        if o.status is Status.UNKNOWN and (o.tried or not verdict.cut):  # obligations not tried are only counted
+            yield from _labelled("unknown:", o.name, o.place, look)
+            yield from (" " * 11 + line for line in wrap(printable(o.message), look.width - 11))
+            if o.tried:
+                tried = f"tried: {'; '.join(o.tried)}"
+                yield from (" " * 11 + look.paint(line, "soft") for line in wrap(tried, look.width - 11, indent=2))
+
+
+def _labelled(label: str, text: str, place: Place | None, look: Look) -> Iterator[str]:
+    pieces = wrap(printable(text), look.width - 11, indent=2)
+    yield f"  {label:<9}" + look.paint(pieces[0], "strong")
+    yield from (" " * 11 + look.paint(piece, "strong") for piece in pieces[1:])
+    if place is not None:
+        yield " " * 11 + look.paint(f"at {printable(place.file)}:{place.line}", "soft")
+
+
+# --- properties -------------------------------------------------------------------------------------
+
+
+def _properties(verdict: Verdict, look: Look) -> str:
+    rows: list[list[Cell]] = []
+    for p in verdict.properties:
+        text, tone = status_cell(p, verdict)
+        rows.append([(printable(p.name), "plain"), (p.kind, "soft"), (printable(text), tone)])
+    return table(rows, look)
+
+
+def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
+    match p.status:
+        case Status.HOLDS if verdict.engine == "prover":
+            return "proved for every size", "good"
+        case Status.HOLDS:
+            return "inductive for this instance", "good"
+        case Status.VIOLATED:
+            return "violated", "bad"
+        case _:
+            return f"not proved: {p.message}" if p.message else "not proved", "warn"
+
+
+def _graph(verdict: Verdict, look: Look) -> str:
+    """A tree of dependencies for each property, except lemmas, that is not part of another tree."""
+    if verdict.graph is None or not any(below for _, below in verdict.graph.needs):
+        return ""
+    kinds = {p.name: p.kind for p in verdict.properties}
+    lines = ["  Proof dependencies:"]
+    shown: set[str] = set()
+    for name, _ in verdict.graph.needs:
+        if kinds.get(name) in ("invariant", "step", "liveness") and name not in shown:
+            lines += ["    " + line for line in tree(verdict.graph, name, shown)]
+    return "\n".join(lines)
+
+
+def tree(graph: ProofGraph, root: str, seen: set[str]) -> list[str]:
+    """The dependencies of one property, one on each line. Properties in `seen` are not expanded again."""
+    edges = dict(graph.needs)
+    lines: list[str] = []
+
+    def walk(name: str, first: str, rest: str) -> None:
+        again = name in seen and bool(edges.get(name))
+        lines.append(printable(f"{first}{name}{' (see above)' if again else ''}"))
+        if again:
+            return
+        seen.add(name)
+        below = edges.get(name, ())
+        for i, child in enumerate(below):
+            last = i == len(below) - 1
+            walk(child, rest + ("`- " if last else "|- "), rest + ("   " if last else "|  "))
+
+    walk(root, "", "")
+    return lines
+
+
+def dot(graph: ProofGraph, name: str) -> str:
+    """The graph in DOT. An arrow points from a property to those that its proof uses."""
+    lines = [f'digraph "{name}" {{', "  rankdir=TB; node [shape=box, fontname=Helvetica];"]
+    lines += [f'  "{n}"{" [style=dashed]" if n in graph.unused else ""};' for n, _ in graph.needs]
+    lines += [f'  "{a}" -> "{b}";' for a, below in graph.needs for b in below]
+    return "\n".join([*lines, "}", ""])
+
+
+def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
+    for name in verdict.graph.unused if verdict.graph else ():
+        yield "  " + look.paint(printable(f"unused lemma: no proof depends on {name}"), "warn")
+    for note in verdict.notes:
+        yield from ("  " + look.paint(line, "warn") for line in wrap(printable(note), look.width - 2, indent=2))
+
+
+def _numbers(verdict: Verdict) -> str:
+    if not verdict.obligations:
+        return "  " + seconds(verdict.seconds)
+    if verdict.graph is None:
+        return f"  {verdict.engine}, {seconds(verdict.seconds)}"
+    how = Counter("solver" if o.how not in ("frame", "form") else o.how for o in verdict.obligations)
+    parts = [
+        f"{len(verdict.obligations)} obligations: {how['frame']} unaffected by the step, "
+        f"{how['form']} trivially true, {how['solver']} checked by the solver",
+    ]
+    slow = max(verdict.obligations, key=lambda o: o.seconds, default=None)
+    if slow is not None and slow.seconds >= _SLOW:
+        parts.append(f"slowest {slow.name} ({seconds(slow.seconds)})")
+    if verdict.seed is not None:
+        parts.append(f"seed {verdict.seed}")
+    parts.append(seconds(verdict.seconds))
+    trusted = "\n  what the proof relies on: `quorate explain trust`" if verdict.assurance is Assurance.PROVED else ""
+    return "  " + printable(", ".join(parts)) + trusted

@@ -1,0 +1,129 @@
+"""The difference of two values as short text: only the parts of a value that changed, if that is shorter."""
+
+from __future__ import annotations
+
+from quorate.support.frozen import frozen
+from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, show
+
+SHORT = 28
+"""A value of at most this number of characters is shown in full instead of as a difference."""
+
+
+@frozen
+class Change:
+    """One change: its path within the variable (`[n2]`, `.term`), and its text (`[] → [(1, x)]`)."""
+
+    path: str
+    text: str
+
+
+def changes(before: ShownValue, after: ShownValue, arrow: str = "→") -> list[Change]:
+    """The differences between two values; empty if they are equal."""
+    if before == after and type(before) is type(after):
+        return []
+    match before, after:
+        case MapValue(old), MapValue(new) if [k for k, _ in old] == [k for k, _ in new]:
+            return _entries(old, new, arrow)
+        case RecordValue(), RecordValue() if _is_long(before, after) and before.name == after.name:
+            pairs = zip(before.fields, after.fields, strict=True)
+            return [
+                Change(f".{name}{change.path}", change.text)
+                for (name, old_field), (_, new_field) in pairs
+                for change in changes(old_field, new_field, arrow)
+            ]
+        case SetValue(old_items), SetValue(new_items) if _is_long(before, after):
+            return _members([(x, 1) for x in old_items], [(x, 1) for x in new_items])
+        case BagValue(old_counts), BagValue(new_counts):
+            return _members(old_counts, new_counts)
+        case SeqValue(), SeqValue() if _is_long(before, after):
+            return _elements(before, after, arrow)
+        case _:
+            return [Change("", f"{brief(before)} {arrow} {brief(after)}")]
+
+
+def brief(value: ShownValue) -> str:
+    """A value on one line. Records and messages with more than two fields show the names of the fields."""
+    match value:
+        case RecordValue(name, fields) if len(fields) > 2:
+            return f"{name}({', '.join(f'{k}: {brief(v)}' for k, v in fields)})"
+        case RecordValue(name, fields):
+            return f"{name}({', '.join(brief(v) for _, v in fields)})" if fields else name
+        case SetValue(items):
+            return "{" + ", ".join(map(brief, items)) + "}"
+        case BagValue(items):
+            return "{" + ", ".join(brief(v) + (f" x{n}" if n > 1 else "") for v, n in items) + "}"
+        case SeqValue(items):
+            return "[" + ", ".join(map(brief, items)) + "]"
+        case MapValue(entries):
+            return _brief_map(entries)
+        case _:
+            return show(value)
+
+
+def _brief_map(entries: tuple[tuple[ShownValue, ShownValue], ...]) -> str:
+    """A map in which keys with equal values are grouped: `[a0, a1: none; a2: 3]`, `[all: none]`, `[9: 3; others:
+    none]`."""
+    groups: dict[str, list[str]] = {}
+    for key, value in entries:
+        groups.setdefault(brief(value), []).append(brief(key))
+    if len(groups) == 1 and len(entries) > 2:
+        return f"[all: {next(iter(groups))}]"
+    most = max(groups, key=lambda text: len(groups[text]), default="")
+    if len(groups.get(most, ())) > _MOST_KEYS:
+        del groups[most]
+        return "[" + "".join(f"{', '.join(keys)}: {text}; " for text, keys in groups.items()) + f"others: {most}]"
+    separator = "; " if any(len(keys) > 1 for keys in groups.values()) else ", "
+    return "[" + separator.join(f"{', '.join(keys)}: {text}" for text, keys in groups.items()) + "]"
+
+
+_MOST_KEYS = 8
+"""The most keys with the same value that are listed one by one."""
+
+
+def _is_long(before: ShownValue, after: ShownValue) -> bool:
+    return max(len(brief(before)), len(brief(after))) > SHORT
+
+
+def _entries(
+    old: tuple[tuple[ShownValue, ShownValue], ...], new: tuple[tuple[ShownValue, ShownValue], ...], arrow: str
+) -> list[Change]:
+    """Changes of a map's values. Keys with equal changes share one line."""
+    alike: dict[tuple[Change, ...], list[str]] = {}
+    for (key, before), (_, after) in zip(old, new, strict=True):
+        if found := tuple(changes(before, after, arrow)):
+            alike.setdefault(found, []).append(brief(key))
+    return [
+        Change(f"[{', '.join(keys)}]{change.path}", change.text) for found, keys in alike.items() for change in found
+    ]
+
+
+def _members(
+    old: tuple[tuple[ShownValue, int], ...] | list[tuple[ShownValue, int]],
+    new: tuple[tuple[ShownValue, int], ...] | list[tuple[ShownValue, int]],
+) -> list[Change]:
+    """Elements added and removed, with their numbers if greater than one."""
+    before, after = dict(old), dict(new)
+    marks = []
+    for item in [*after, *(x for x in before if x not in after)]:
+        more = after.get(item, 0) - before.get(item, 0)
+        if more:
+            times = f" x{abs(more)}" if abs(more) > 1 else ""
+            marks.append(f"{'+' if more > 0 else '-'} {brief(item)}{times}")
+    return [Change("", ", ".join(marks))]
+
+
+def _elements(before: SeqValue, after: SeqValue, arrow: str) -> list[Change]:
+    """Changes of a sequence that was extended, truncated, or changed at some positions."""
+    old, new, first = before.items, after.items, after.first
+    common = min(len(old), len(new))
+    if old[:common] != new[:common] and len(old) != len(new):
+        return [Change("", f"{brief(before)} {arrow} {brief(after)}")]
+    if len(new) > len(old):
+        return [Change(f"[{first + i}]", f"+ {brief(new[i])}") for i in range(common, len(new))]
+    if len(new) < len(old):
+        return [Change(f"[{first + i}]", f"- {brief(old[i])}") for i in range(common, len(old))]
+    return [
+        Change(f"[{first + i}]{change.path}", change.text)
+        for i in range(common)
+        for change in changes(old[i], new[i], arrow)
+    ]

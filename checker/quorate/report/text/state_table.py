@@ -1,0 +1,114 @@
+"""The states of a trace as tables. Maps with the same keys, such as the fields of a role, share a table.
+
+A table has a column for each node and a row for each variable, or the reverse if there are many nodes.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+
+from quorate.report.html.diagram import messages
+from quorate.report.text.state_changes import brief
+from quorate.report.text.style import printable
+from quorate.report.text.trace import message
+from quorate.support.frozen import frozen
+from quorate.verdict import MapValue, ShownValue, Trace, Variable, show
+
+_MANY = 6  # if there are more nodes than this and than variables, each node has a row
+
+
+@frozen
+class Head:
+    """The heading of a row or column, and the number of its variable if it has one."""
+
+    text: str
+    variable: int | None = None
+
+
+@frozen
+class TableCell:
+    """One cell of a table: a variable, by its number, or one entry of it."""
+
+    variable: int
+    key: int | None
+    network: bool
+    last: str = ""
+    before: str | None = None
+    """The text in the last state; and in the state before it, if that was different."""
+
+    def text(self, state: Sequence[ShownValue]) -> str:
+        """The text of the cell in a state. Networks have one message on each line."""
+        value = state[self.variable]
+        if self.key is not None and isinstance(value, MapValue):
+            value = value.entries[self.key][1]
+        if self.network:
+            return _network(value)
+        return printable(brief(value))
+
+
+@frozen
+class TableRow:
+    head: Head
+    cells: tuple[TableCell, ...]
+
+
+@frozen
+class Table:
+    """Rows and columns of cells. A table of plain variables has no column heads."""
+
+    title: str
+    columns: tuple[Head, ...]
+    rows: tuple[TableRow, ...]
+
+
+def tables(trace: Trace) -> tuple[Table, ...]:
+    """The tables of a trace: each role's fields, maps by their keys, other variables, networks."""
+    groups: dict[tuple[str, ...], list[int]] = {}
+    titles: dict[tuple[str, ...], str] = {}
+    plain, networks = [], []
+    for i, variable in enumerate(trace.variables):
+        value = trace.states[0][i]
+        if variable.network:
+            networks.append(i)
+        elif isinstance(value, MapValue) and value.entries:
+            keys = tuple(show(key) for key, _ in value.entries)
+            groups.setdefault((variable.role or "", *keys), []).append(i)
+            titles[(variable.role or "", *keys)] = variable.role or ""
+        else:
+            plain.append(i)
+    found = [_grid(trace, printable(titles[name]), name[1:], members) for name, members in groups.items()]
+    found += [_list(trace, title, members) for title, members in (("", plain), ("Network", networks)) if members]
+    return tuple(found)
+
+
+def _grid(trace: Trace, title: str, keys: tuple[str, ...], members: list[int]) -> Table:
+    nodes = [Head(printable(key)) for key in keys]
+    fields = [Head(printable(_name(trace.variables[i], title)), i) for i in members]
+    grid = [[_cell(trace, i, k) for k in range(len(keys))] for i in members]
+    if len(nodes) > max(_MANY, len(fields)):
+        turned = zip(*grid, strict=True)
+        return Table(title, tuple(fields), tuple(map(TableRow, nodes, map(tuple, turned))))
+    return Table(title, tuple(nodes), tuple(map(TableRow, fields, map(tuple, grid))))
+
+
+def _name(variable: Variable, title: str) -> str:
+    return variable.short_name if title else variable.full_name
+
+
+def _list(trace: Trace, title: str, members: list[int]) -> Table:
+    heads = [Head(printable(trace.variables[i].full_name), i) for i in members]
+    cells = [(_cell(trace, i, None),) for i in members]
+    return Table(title, (), tuple(map(TableRow, heads, cells)))
+
+
+def _cell(trace: Trace, variable: int, key: int | None) -> TableCell:
+    cell = TableCell(variable, key, trace.variables[variable].network)
+    last = cell.text(trace.states[-1])
+    before = cell.text(trace.states[-2]) if trace.steps else last
+    return TableCell(variable, key, cell.network, last, before if before != last else None)
+
+
+def _network(value: ShownValue) -> str:
+    counts = Counter(messages(value))
+    return "\n".join(printable(message(m) + (f" x{n}" if n > 1 else "")) for m, n in counts.items()) or "empty"

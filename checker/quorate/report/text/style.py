@@ -1,0 +1,143 @@
+"""Layout of text for terminals and files: colours, wrapping and aligned columns.
+
+The caller describes the terminal with a `Look`.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from typing import Literal, TypeAlias
+
+from quorate.source import printable as printable
+from quorate.support.frozen import frozen
+
+Tone: TypeAlias = Literal["plain", "strong", "good", "bad", "warn", "soft", "name"]
+
+Cell: TypeAlias = tuple[str, Tone]
+
+_ESCAPES: dict[Tone, str] = {"strong": "1", "good": "32;1", "bad": "31;1", "warn": "33", "soft": "2", "name": "36"}
+
+
+@frozen
+class Look:
+    """The capabilities of the output: `width` in characters, colours, and characters beyond ASCII."""
+
+    width: int = 100
+    color: bool = False
+    unicode: bool = True
+
+    @property
+    def arrow(self) -> str:
+        return "→" if self.unicode else "->"
+
+    @property
+    def dots(self) -> str:
+        return "…" if self.unicode else "..."
+
+    def paint(self, text: str, tone: Tone) -> str:
+        """The text with the escape sequences of a tone, or unchanged if colours are off."""
+        escape = _ESCAPES.get(tone)
+        return f"\x1b[{escape}m{text}\x1b[0m" if self.color and escape and text else text
+
+
+_COLOR = rf"\x1b\[(?:0|{'|'.join(_ESCAPES.values())})m"
+_CONTROL = re.compile(rf"({_COLOR})|[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
+_COMMAND = re.compile(r"^([^\S\n]*):(?=:[^\n]*::)|(#)#(?=\w*\[)", re.MULTILINE)
+"""Commands that CI runners execute in the output of a step: `::error::` at the start of a line, `##[error]`
+anywhere."""
+
+
+def clean(text: str, *, color: bool = False) -> str:
+    """The text without control characters and commands for CI runners, which names, comments and logs may contain.
+
+    `color`: keep the escape sequences of `Look.paint`.
+    """
+    return inert(_CONTROL.sub(lambda found: (color and found[1]) or "?", text), "?")
+
+
+def inert(text: str, escape: str) -> str:
+    """The text without commands for CI runners. `escape`, formatted with its code, replaces one character of each."""
+    return _COMMAND.sub(lambda found: (found[1] or found[2] or "") + escape.format(ord(found[0][-1])), text)
+
+
+def flow(items: Sequence[str], width: int) -> list[str]:
+    """The items, separated by `; `, in lines of at most `width`.
+
+    An item is wrapped only if it does not fit on a line of its own. Its continuation lines are indented by two.
+    """
+    lines: list[str] = []
+    for i, item in enumerate(items):
+        piece = item if i == len(items) - 1 else f"{item};"
+        if lines and len(lines[-1]) + 1 + len(piece) <= width:
+            lines[-1] += f" {piece}"
+        else:
+            lines.extend(wrap(piece, width, indent=2))
+    return lines
+
+
+TIED = "\u00a0"
+"""A non-breaking space, which `wrap` replaces by a space."""
+
+
+def wrap(text: str, width: int, indent: int = 0) -> list[str]:
+    """The text in lines of at most `width`, wrapped at spaces, or anywhere if there are none."""
+    width = max(width, indent + 8)
+    lines: list[str] = []
+    while len(text) > (room := width - (indent if lines else 0)):
+        cut = text.rfind(" ", 1, room + 1)
+        cut = cut if cut > room // 3 else room
+        lines.append(text[:cut].rstrip())
+        text = text[cut:].lstrip()
+    lines.append(text)
+    return [(line if i == 0 else " " * indent + line).replace(TIED, " ") for i, line in enumerate(lines)]
+
+
+def table(rows: Iterable[Sequence[Cell]], look: Look, *, indent: int = 2, right: frozenset[int] = frozenset()) -> str:
+    """Rows of cells in aligned columns. Columns whose number is in `right` are right-aligned.
+
+    The last cell of a row is wrapped within its column.
+    """
+    cells = [list(row) for row in rows]
+    count = max((len(row) for row in cells), default=0)
+    widths = [max((len(row[i][0]) for row in cells if i < len(row) - 1), default=0) for i in range(count)]
+    lines = []
+    for row in cells:
+        lead, plain = [" " * indent], indent
+        for i, (text, tone) in enumerate(row[:-1]):
+            pad = " " * (widths[i] - len(text))
+            lead.append((pad + look.paint(text, tone) if i in right else look.paint(text, tone) + pad) + "  ")
+            plain += widths[i] + 2
+        text, tone = row[-1]
+        if len(row) - 1 in right:
+            text = text.rjust(max(len(r[-1][0]) for r in cells if len(r) == len(row)))
+        pieces = wrap(text, max(20, look.width - plain))
+        lines.append("".join(lead) + look.paint(pieces[0], tone))
+        lines.extend(" " * plain + look.paint(piece, tone) for piece in pieces[1:])
+    return "\n".join(line.rstrip() for line in lines)
+
+
+def sentence(cell: Cell, look: Look) -> str:
+    """A sentence of the form `answer: details` in lines that fit, with the answer in its tone."""
+    text, tone = cell
+    head, _, rest = text.partition(":")
+    pieces = wrap(f"{head}:{rest}", look.width, indent=2)
+    pieces[0] = look.paint(f"{head}:", tone) + pieces[0][len(head) + 1 :]
+    return "\n".join(pieces)
+
+
+def count(number: int, noun: str) -> str:
+    """`1 state`, `1,200 states`."""
+    return f"{number:,} {noun}{'' if number == 1 else 's'}"
+
+
+def seconds(duration: float) -> str:
+    """A duration with suitable precision: `0.04 s`, `1.2 s`, `12 s`, `3 min 20 s`, `2 h 5 min`."""
+    if duration < 0.005:
+        return "<0.01 s"
+    if duration < 9.95:
+        return f"{duration:.2f} s" if duration < 0.995 else f"{duration:.1f} s"
+    minutes, rest = divmod(round(duration), 60)
+    if minutes == 0:
+        return f"{rest} s"
+    return f"{minutes} min {rest} s" if minutes < 60 else f"{minutes // 60} h {minutes % 60} min"

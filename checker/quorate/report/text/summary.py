@@ -1,0 +1,105 @@
+"""Several results as text: reports of the failures, a table of all results, and a line of totals."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from quorate.report.results import Report, Result
+from quorate.report.text import exploration, proof
+from quorate.report.text.style import Cell, Look, Tone, printable, seconds, table
+from quorate.report.text.verdicts import answer
+from quorate.verdict import Outcome
+
+_TONES: dict[Outcome, Tone] = {
+    Outcome.PASSED: "good",
+    Outcome.KNOWN: "warn",
+    Outcome.SKIPPED: "soft",
+    Outcome.NOT_RUN: "soft",
+    Outcome.VIOLATED: "bad",
+    Outcome.INVALID: "bad",
+    Outcome.INTERNAL: "bad",
+}
+
+
+def failures(report: Report, look: Look) -> list[str]:
+    """The report of each result that fails."""
+    return [text for result in report.results if (text := _failure(result, look))]
+
+
+def _failure(result: Result, look: Look) -> str:
+    verdict = result.verdict
+    if verdict is None or result.outcome in (Outcome.PASSED, Outcome.KNOWN):
+        return ""
+    blocks = [exploration.render_result(p, verdict, look) for p in verdict.failures if result.is_new(p)]
+    blocks += [proof.render_failure(o, look) for o in verdict.obligations if o.failure is not None]
+    return "\n\n".join(blocks)
+
+
+def overview(report: Report, look: Look) -> str:
+    """A table with one line for each result."""
+    rows: list[list[Cell]] = []
+    for result in report.results:
+        what, tone = _answer(result)
+        rows.append(
+            [
+                (printable(result.file), "plain"),
+                (printable(result.name), "strong"),
+                (_time(result), "soft"),
+                (what, tone),
+            ]
+        )
+    return table(rows, look, indent=0) if rows else ""
+
+
+def result_line(result: Result, look: Look) -> str:
+    """A result on one line, for progress reports."""
+    what, _ = _answer(result)
+    return f"{printable(result.title)}: {what} ({seconds(result.seconds)})"
+
+
+def _answer(result: Result) -> Cell:
+    """The answer; if it is missing or too weak, also the reason."""
+    outcome, verdict = result.outcome, result.verdict
+    if verdict is not None and outcome is not Outcome.KNOWN and not result.message:
+        what, tone = answer(verdict)
+        return what, _TONES.get(outcome, tone)
+    found = answer(verdict)[0] if verdict is not None else ""
+    parts = [outcome.value, *(part for part in (result.message, found) if part)]
+    return printable(": ".join(parts)), _TONES.get(outcome, "warn")
+
+
+def _time(result: Result) -> str:
+    if result.cached:
+        return "cached"
+    return seconds(result.seconds) if result.verdict is not None else ""
+
+
+def tally(report: Report, look: Look) -> str:
+    """One line of totals: what was checked, the outcomes, and how many results came from the cache."""
+    results = report.results
+    files = len({r.file for r in results})
+    instances = sum(r.kind == "instance" for r in results)
+    proofs = sum(r.kind == "proof" for r in results)
+    looked = f"{_count(files, 'spec')}, {_count(instances, 'instance')}, {_count(proofs, 'proof')}"
+    outcomes = _by_outcome(results)
+    if not results:
+        text, tone = "nothing to check", "warn"
+    elif set(outcomes) == {Outcome.PASSED}:
+        text, tone = "all as expected", "good"
+    else:
+        text = ", ".join(f"{number} {outcome.value}" for outcome, number in outcomes.items())
+        tone = "good" if set(outcomes) <= {Outcome.PASSED, Outcome.KNOWN, Outcome.SKIPPED} else "bad"
+    cached = sum(r.cached for r in results)
+    known = f"; {cached} from the cache" if cached else ""
+    return f"{looked}: {look.paint(text, tone)}{known}"  # type: ignore[arg-type]
+
+
+def _by_outcome(results: Iterable[Result]) -> dict[Outcome, int]:
+    found: dict[Outcome, int] = {}
+    for result in results:
+        found[result.outcome] = found.get(result.outcome, 0) + 1
+    return dict(sorted(found.items(), key=lambda item: list(Outcome).index(item[0])))
+
+
+def _count(number: int, noun: str) -> str:
+    return f"{number or 'no'} {noun}{'' if number == 1 else 's'}"

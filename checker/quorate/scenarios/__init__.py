@@ -1,0 +1,1 @@
+"""Test scenarios for implementations, for `quorate generate`. The entry point is `generation`."""

@@ -1,0 +1,178 @@
+"""Scenarios as JSON: steps have the form of trace events, with all fields of the node after the step."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import assert_never
+
+from quorate.conform.match.candidate_steps import message_parameter
+from quorate.conform.read.events import Json
+from quorate.conform.stepping.single_step import Done, Driver
+from quorate.conform.stepping.trace_values import InvalidValue, blank
+from quorate.interpret.display import element
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.interpreter import State
+from quorate.interpret.replay import TraceWriter
+from quorate.language import types as ty
+from quorate.scenarios.generation import Labels, Scenario, Scenarios, Suite
+
+
+def to_json(found: Scenarios) -> Json:
+    """The scenarios of a spec as one JSON value; `docs/conformance.md` describes it."""
+    return {
+        "format": "quorate-scenarios",
+        "version": 1,
+        "spec": found.spec.name,
+        "missed": [str(goal) for goal in found.missed],
+        "impossible": [str(goal) for goal in found.impossible],
+        "unreachable": [str(goal) for goal in found.excluded] if found.proved else [],
+        "instances": [_suite_to_json(suite) for suite in found.suites],
+    }
+
+
+def _suite_to_json(suite: Suite) -> Json:
+    writer = _Writer(suite.driver, suite.labels)
+    return {
+        "instance": suite.instance,
+        "sizes": dict(suite.driver.instance.sizes),
+        "nodes": writer.nodes(),
+        "states": suite.states,
+        "exhausted": suite.exhausted,
+        "scenarios": [writer.scenario(i, scenario) for i, scenario in enumerate(suite.scenarios, start=1)],
+    }
+
+
+class _Writer:
+    """Converts the scenarios of one instance."""
+
+    def __init__(self, driver: Driver, labels: Labels) -> None:
+        self.driver, self.spec, self.labels = driver, driver.spec, labels
+
+    def nodes(self) -> Json:
+        """The elements of each sort and order, as the header of a trace lists them."""
+        domains = self.driver.instance.worlds[0].domains
+        types: list[ty.Sort | ty.Order] = [ty.Sort(s.name) for s in self.spec.sorts]
+        types += [ty.Order(o.name) for o in self.spec.orders]
+        return {t.name: [trace_value(domains, t, x) for x in domains.values(t, self.spec.span)] for t in types}
+
+    def scenario(self, number: int, scenario: Scenario) -> Json:
+        first = scenario.states[0]
+        domains = self.driver.domains(first)
+        constants = self.driver.instance.worlds[self.driver.world(first)].constants
+        return {
+            "name": f"scenario {number}",
+            "covers": [str(goal) for goal in scenario.covers],
+            "constants": {c.name: trace_value(domains, c.type, constants[c.name]) for c in self.spec.constants},
+            "initial": self._state(first),
+            "steps": [
+                self._step(before, done) for before, done in zip(scenario.states[:-1], scenario.steps, strict=True)
+            ],
+        }
+
+    def _state(self, state: State) -> Json:
+        """The variables by name. Fields of a role are maps from nodes to values."""
+        domains, found = self.driver.domains(state), {}
+        for i, variable in enumerate(self.spec.variables):
+            if variable.kind in ("state", "durable", "volatile"):
+                found[variable.name] = trace_value(domains, variable.type, state[i])
+        return found
+
+    def _step(self, before: State, done: Done) -> Json:
+        domains, action = self.driver.domains(before), self.spec.actions[done.taken.action]
+        choices = list(done.taken.choices)
+        step: dict[str, Json] = {"action": action.label}
+        node: int | None = None
+        if action.role is not None:
+            binder, node = choices.pop(0)
+            step = {"node": trace_value(domains, binder.type, node), **step}
+        message = message_parameter(action)
+        if message is not None and isinstance(message.type, ty.Message):
+            binder, value = choices.pop(next(i for i, (binder, _) in enumerate(choices) if binder is message))
+            step["received"] = self._message(domains, message.type.name, value)
+        if choices:
+            step["args"] = {binder.name: trace_value(domains, binder.type, value) for binder, value in choices}
+        if path := self.labels.label(action.qualified, done.branches):
+            step["path"] = path
+        step["sent"] = [self._message(domains, kind, m) for kind, m in self._sent(before, done)]
+        step["after"] = self._after(before, done.taken.state, action.role, node)
+        return step
+
+    def _sent(self, before: State, done: Done) -> Iterator[tuple[str, Value]]:
+        """The messages that a step sends, in the order of its statements."""
+        network = self.spec.network
+        # With other networks, variables of the kind "sent" only support the `sent` operator.
+        kind = "sent" if network is not None and network.kind == "set" else "flying"
+        for i, message in done.sent:
+            variable = self.spec.variables[i]
+            if variable.kind == kind and variable.message is not None:
+                yield variable.message, message
+        writer = TraceWriter(self.driver, before)
+        for i, old, new in done.transit_changes:
+            yield from writer.sent((*before[:i], old, *before[i + 1 :]), (*before[:i], new, *before[i + 1 :]), None)
+
+    def _after(self, before: State, after: State, role: str | None, node: int | None) -> Json:
+        """All fields of the node, and all other changes."""
+        domains, found = self.driver.domains(after), {}
+        for i, variable in enumerate(self.spec.variables):
+            if variable.kind not in ("state", "durable", "volatile"):
+                continue
+            if variable.role is None or not isinstance(variable.type, ty.Map):
+                if before[i] != after[i]:
+                    found[variable.name] = trace_value(domains, variable.type, after[i])
+                continue
+            for key, (old, new) in enumerate(zip(before[i], after[i], strict=True)):
+                if variable.role == role and key == node:
+                    found[variable.short_name] = trace_value(domains, variable.type.value, new)
+                elif old != new:
+                    found[f"{trace_value(domains, variable.type.key, key)}.{variable.short_name}"] = trace_value(
+                        domains, variable.type.value, new
+                    )
+        return found
+
+    def _message(self, domains: Domains, kind: str, message: Value) -> Json:
+        layout = domains.fields(ty.Message(kind))
+        values = {name: trace_value(domains, type_, v) for (name, type_), v in zip(layout, message, strict=True)}
+        ends = {end: values.pop(end) for end in ("from", "to") if end in values}
+        return {"type": kind, **ends, "fields": values}
+
+
+def trace_value(domains: Domains, type_: ty.Type, value: Value) -> Json:
+    """A value in the format of traces. Keys of maps are omitted if they have the value that an omitted key has."""
+    match type_:
+        case ty.Bool() | ty.Int() | ty.Range() | ty.Order():
+            return value
+        case ty.Sort():
+            return element(domains.spec, type_, value)
+        case ty.Enum(name):
+            return domains.enumerators(name)[value]
+        case ty.Option(item):
+            return None if value is None else trace_value(domains, item, value)
+        case ty.Quorum(name):
+            of = next(q.of for q in domains.spec.quorums if q.name == name)
+            return [trace_value(domains, of, x) for x in domains.members(name)[value]]
+        case ty.Record() | ty.Message():
+            fields = zip(domains.fields(type_), value, strict=True)
+            return {name: trace_value(domains, t, x) for (name, t), x in fields}
+        case ty.Set(item):
+            return [trace_value(domains, item, x) for x in sorted(value, key=domains.key(item))]
+        case ty.Seq(_, item):
+            return [trace_value(domains, item, x) for x in value]
+        case ty.Map(key, item):
+            keys = domains.values(key, domains.spec.span)
+            entries = [(k, x) for k, x in zip(keys, value, strict=True) if not _is_blank(domains, item, x)]
+            return {_key(trace_value(domains, key, k)): trace_value(domains, item, x) for k, x in entries}
+        case ty.Bag() | ty.Queue():
+            raise ValueError(f"a trace cannot contain values of type {ty.show(type_)}")
+        case _:
+            assert_never(type_)
+
+
+def _is_blank(domains: Domains, type_: ty.Type, value: Value) -> bool:
+    try:
+        return bool(value == blank(domains, type_))
+    except InvalidValue:
+        return False
+
+
+def _key(value: Json) -> str:
+    return str(value).lower() if isinstance(value, bool) else str(value)

@@ -1,0 +1,362 @@
+"""Scenario generation: short runs of a spec that together cover it, to test an implementation step by step.
+
+The goals are each action, each control path of an action, each `reachable`, and each limit of the instance. The search
+is breadth-first, so it finds shortest runs.
+"""
+
+from __future__ import annotations
+
+import random
+import time
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from quorate.conform.match.trace_instance import without_properties
+from quorate.conform.stepping.action_bodies import statements
+from quorate.conform.stepping.single_step import Blocked, Done, Driver
+from quorate.interpret.evaluation_errors import CutOff
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import State
+from quorate.language import ir
+from quorate.language.control_paths import Branch, paths
+from quorate.language.specialise import for_instance
+from quorate.source import Span, SpecError
+from quorate.support.frozen import frozen
+
+
+@frozen
+class CoverageGoal:
+    """A goal: its kind, and a name that is unique for this kind."""
+
+    kind: str
+    name: str
+
+    def __str__(self) -> str:
+        return f"{self.kind} {self.name}"
+
+
+@frozen
+class Scenario:
+    """A run, and the goals that it covers. `steps` has the step from each state to the next one."""
+
+    states: tuple[State, ...]
+    steps: tuple[Done, ...]
+    covers: tuple[CoverageGoal, ...]
+
+
+@frozen
+class Suite:
+    """All scenarios of one instance.
+
+    `missed`: the goals that no run reached; `exhausted`: all states were visited, so no run can reach them;
+    `interrupted`: the user interrupted the search, so there may be more scenarios.
+    """
+
+    driver: Driver
+    labels: Labels
+    instance: str
+    scenarios: tuple[Scenario, ...]
+    missed: tuple[CoverageGoal, ...]
+    states: int
+    exhausted: bool
+    interrupted: bool = False
+
+
+def generate(
+    spec: ir.Spec,
+    decl: ir.InstanceDecl,
+    most_states: int,
+    deadline: float | None = None,
+    progress: Callable[[int, int], None] | None = None,
+    covered: frozenset[CoverageGoal] = frozenset(),
+) -> Suite:
+    """Generate scenarios for all goals that are not `covered` yet.
+
+    The search visits at most `most_states` states and ends at the deadline (of `time.monotonic`). If there are more
+    states, some runs are then extended at random. Shorter runs may exist for the goals that these reach.
+
+    Raises SpecError if the instance cannot be explored.
+    """
+    driver = Driver(instantiate(for_instance(spec, decl), decl))
+    search = _Search(driver, Labels(spec), most_states, deadline, progress, covered)
+    exhausted = interrupted = False
+    try:
+        exhausted = search.run()
+        if not exhausted:
+            search.dive(most_states // _DIVING)
+    except KeyboardInterrupt:
+        interrupted = True
+    missed = tuple(goal for goal in search.wanted if goal not in search.found)
+    scenarios = tuple(search.scenarios())
+    return Suite(driver, search.labels, decl.name, scenarios, missed, len(search.links), exhausted, interrupted)
+
+
+@frozen
+class _Link:
+    """The first step found that leads to a state, with the state before it."""
+
+    before: State
+    done: Done
+
+
+_DIVING = 4  # dives visit at most a quarter of the number of states of the breadth-first search
+_DEEP = 40  # the maximal number of steps of a dive
+
+
+class _Search:
+    """Breadth-first search that records where each goal was first reached: in a state, or by a step from it."""
+
+    def __init__(
+        self,
+        driver: Driver,
+        labels: Labels,
+        most: int,
+        deadline: float | None,
+        progress: Callable[[int, int], None] | None,
+        covered: frozenset[CoverageGoal],
+    ) -> None:
+        self.driver, self.labels = driver, labels
+        self.most, self.deadline, self.progress = most, deadline, progress
+        self.covered = covered
+        self.links: dict[State, _Link | None] = {}
+        self.found: dict[CoverageGoal, tuple[State, Done | None]] = {}
+        self.frontier: list[State] = []  # the states that were found but not expanded
+        self.wanted = [goal for goal in _goals(driver.spec, labels) if goal not in covered]
+        self.reachables = {p.name: driver.predicate(p.clauses) for p in driver.spec.properties if p.kind == "reachable"}
+
+    def run(self) -> bool:
+        """Search until all goals are reached. Returns whether all states were visited."""
+        frontier = list(dict.fromkeys(self.driver.initial()))
+        self.links.update(dict.fromkeys(frontier))
+        for state in frontier:
+            self._check_reachables(state)
+        while frontier:
+            following: list[State] = []
+            for state in frontier:
+                if self._is_over():
+                    self.frontier = [*following, *frontier]
+                    return False
+                following.extend(self._expand(state))
+            frontier = following
+        return True
+
+    def dive(self, states: int) -> None:
+        """Take random steps from states of the frontier, always to a new state, until all goals are reached."""
+        chance, self.most = random.Random(0), len(self.links) + states
+        stalled = 0
+        while self.frontier and stalled < _DEEP:
+            known, state = len(self.links), chance.choice(self.frontier)
+            for _ in range(_DEEP):
+                if self._is_over():
+                    return
+                following = list(self._expand(state))
+                if not following:
+                    break
+                state = chance.choice(following)
+            stalled = 0 if len(self.links) > known else stalled + 1
+
+    def _is_over(self) -> bool:
+        if self.progress is not None and len(self.links) % 100 == 0:
+            self.progress(len(self.links), self.most)
+        late = self.deadline is not None and time.monotonic() > self.deadline
+        return late or len(self.links) >= self.most or all(goal in self.found for goal in self.wanted)
+
+    def _expand(self, state: State) -> Iterator[State]:
+        deadlock = True
+        for number, action in enumerate(self.driver.spec.actions):
+            for result in self.driver.attempt(state, number, {}):
+                if isinstance(result, Blocked):
+                    if isinstance(result.stop, CutOff):
+                        self._reach(CoverageGoal("border", result.stop.bound), state, None)
+                    continue
+                deadlock = False
+                self._reach(CoverageGoal("action", action.qualified), state, result)
+                self._reach(CoverageGoal("path", self.labels.path(action.qualified, result.branches)), state, result)
+                new = result.taken.state
+                if new not in self.links:
+                    self.links[new] = _Link(state, result)
+                    self._check_reachables(new)
+                    yield new
+        if deadlock:
+            self._reach(CoverageGoal("border", "no enabled step"), state, None)
+
+    def _check_reachables(self, state: State) -> None:
+        for name, holds in self.reachables.items():
+            if CoverageGoal("reachable", name) not in self.found and holds(state):
+                self._reach(CoverageGoal("reachable", name), state, None)
+
+    def _reach(self, goal: CoverageGoal, state: State, done: Done | None) -> None:
+        if goal not in self.covered:
+            self.found.setdefault(goal, (state, done))
+
+    # --- runs ---------------------------------------------------------------------------------------
+
+    def scenarios(self) -> Iterator[Scenario]:
+        """A run for each goal, without runs that are a prefix of another one."""
+        runs: dict[tuple[State, ...], tuple[tuple[Done, ...], list[CoverageGoal]]] = {}
+        for goal, (state, done) in self.found.items():
+            states, steps = self._run(state)
+            if done is not None:
+                states, steps = (*states, done.taken.state), (*steps, done)
+            # Steps with different labels can lead to the same state, so the states alone do not identify a run.
+            key = (*states, *(((d.taken.action, d.branches),) for d in steps))
+            runs.setdefault(key, (steps, []))[1].append(goal)
+        every = [(tuple(key[: len(steps) + 1]), steps, goals) for key, (steps, goals) in runs.items()]
+        every.sort(key=lambda run: -len(run[1]))
+        kept: list[tuple[tuple[State, ...], tuple[Done, ...], list[CoverageGoal]]] = []
+        for states, steps, goals in every:
+            longer = next(
+                (run for run in kept if run[1][: len(steps)] == steps and run[0][: len(states)] == states), None
+            )
+            if longer is not None:
+                longer[2].extend(goals)
+            else:
+                kept.append((states, steps, list(goals)))
+        for states, steps, goals in reversed(kept):
+            yield Scenario(states, steps, tuple(sorted(goals, key=str)))
+
+    def _run(self, state: State) -> tuple[tuple[State, ...], tuple[Done, ...]]:
+        states, steps = [state], []
+        while (link := self.links[states[-1]]) is not None:
+            states.append(link.before)
+            steps.append(link.done)
+        return tuple(reversed(states)), tuple(reversed(steps))
+
+
+class Labels:
+    """Names of control paths. They consist of the branches taken, without those that only update ghost variables."""
+
+    def __init__(self, spec: ir.Spec) -> None:
+        self.spec = without_properties(spec)
+        self.actions = {action.qualified: action for action in self.spec.actions}
+        self._known = {name: frozenset(_conditions(self.spec, a)) for name, a in self.actions.items()}
+
+    def path(self, action: str, branches: Iterable[Branch]) -> str:
+        """The name of the path that takes these branches."""
+        label = self.label(action, branches)
+        return f"{action}: {label}" if label else action
+
+    def label(self, action: str, branches: Iterable[Branch]) -> str:
+        return "; ".join(text for text, condition in branches if condition in self._known[action])
+
+    def all(self) -> Iterator[str]:
+        for name, action in self.actions.items():
+            yield from (self.path(name, path.branches) for path in paths(self.spec, action))
+
+
+def _conditions(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[Span]:
+    """The positions of all conditions of branches. Their text is not enough: ghost updates can have the same text."""
+    for statement in statements(spec, action.body):
+        if isinstance(statement, ir.Choice):
+            yield from (condition.span for condition, _ in statement.branches)
+
+
+def _goals(spec: ir.Spec, labels: Labels) -> Iterator[CoverageGoal]:
+    """The goals that are known before a search. Only the search finds the limits of the instance."""
+    yield from (CoverageGoal("action", name) for name in labels.actions)
+    yield from (CoverageGoal("path", name) for name in dict.fromkeys(labels.all()))
+    yield from (CoverageGoal("reachable", p.name) for p in spec.properties if p.kind == "reachable")
+
+
+# --- all instances ---------------------------------------------------------------------------------
+
+
+@frozen
+class Scenarios:
+    """The suites of a spec, one for each instance, and the reasons why some goals are not covered.
+
+    `impossible`: paths whose conditions contradict each other; `excluded`: paths that are disabled in all states that
+    satisfy the invariants; `proved`: whether these invariants are proved; `missed`: all other goals.
+    """
+
+    spec: ir.Spec
+    suites: tuple[Suite, ...]
+    impossible: tuple[CoverageGoal, ...] = ()
+    excluded: tuple[CoverageGoal, ...] = ()
+    proved: bool = False
+
+    @property
+    def missed(self) -> tuple[CoverageGoal, ...]:
+        """The goals that no instance reached and that are not proved to be unreachable."""
+        known = {*self.impossible, *(self.excluded if self.proved else ())}
+        return tuple(goal for goal in _unreached(self.suites) if goal not in known)
+
+    @property
+    def exhausted(self) -> bool:
+        """Whether all states of these instances were visited, so that no run of them reaches the missed goals."""
+        return all(suite.exhausted for suite in self.suites)
+
+    @property
+    def interrupted(self) -> bool:
+        """Whether the user interrupted the search, so that there may be more scenarios."""
+        return any(suite.interrupted for suite in self.suites)
+
+
+def generate_all(
+    spec: ir.Spec,
+    decls: Sequence[ir.InstanceDecl],
+    most_states: int,
+    timeout: float | None = None,
+    progress: Callable[[int, int], None] | None = None,
+) -> Scenarios:
+    """Generate a suite for each instance, for the goals that earlier instances do not cover.
+
+    Half of the time is for the search. One quarter is for the proof before it that paths are impossible, and one
+    quarter for the proof after it that paths are unreachable.
+    """
+    suites: list[Suite] = []
+    began = time.monotonic()
+
+    def after(share: float) -> float | None:
+        return None if timeout is None else began + share * timeout
+
+    impossible = _impossible(spec, after(0.25))
+    covered = frozenset(impossible)
+    for decl in decls:
+        suite = generate(spec, decl, most_states, after(0.75), progress, covered)
+        covered |= {goal for scenario in suite.scenarios for goal in scenario.covers}
+        suites.append(suite)
+        if suite.interrupted:
+            return Scenarios(spec, tuple(suites), impossible)
+    return _explained(Scenarios(spec, tuple(suites), impossible), after(1.0))
+
+
+def _unreached(suites: Sequence[Suite]) -> tuple[CoverageGoal, ...]:
+    return tuple(g for g in suites[-1].missed if all(g in suite.missed for suite in suites)) if suites else ()
+
+
+def _ways(spec: ir.Spec) -> dict[CoverageGoal, set[tuple[str, str]]]:
+    """The names that the prover uses for each path. It also distinguishes branches that only update ghost variables."""
+    labels, found = Labels(spec), dict[CoverageGoal, set[tuple[str, str]]]()
+    for action in spec.actions:
+        for path in paths(spec, action):
+            goal = CoverageGoal("path", labels.path(action.qualified, path.branches))
+            found.setdefault(goal, set()).add((action.qualified, path.label))
+    return found
+
+
+def _impossible(spec: ir.Spec, deadline: float | None) -> tuple[CoverageGoal, ...]:
+    """The paths whose conditions contradict each other; none if the prover does not support the spec."""
+    from quorate.prove.infeasible_paths import contradictory
+
+    try:
+        never = contradictory(spec, deadline)
+    except SpecError:
+        return ()
+    return tuple(goal for goal, ways in sorted(_ways(spec).items(), key=str) if ways <= never)
+
+
+def _explained(found: Scenarios, deadline: float | None) -> Scenarios:
+    """Add the paths that the invariants exclude."""
+    from quorate.prove.infeasible_paths import excluded
+
+    unreached = set(_unreached(found.suites))
+    wanted = {goal: ways for goal, ways in _ways(found.spec).items() if goal in unreached}
+    try:
+        answer = excluded(found.spec, set().union(*wanted.values()), deadline) if wanted else None
+    except SpecError:
+        return found
+    if answer is None:
+        return found
+    never = tuple(goal for goal, ways in wanted.items() if ways <= answer.ways)
+    return replace(found, excluded=never, proved=answer.proved)

@@ -1,0 +1,136 @@
+"""Starting and ending child processes.
+
+The working directory may be a checkout of untrusted changes. Python adds it to the module path for `-c` and `-m`, and
+some tools read files from it. So child processes are started in a way that does not load code from there.
+"""
+
+from __future__ import annotations
+
+import gc
+import os
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
+from importlib import import_module
+from pathlib import Path
+from typing import TypeAlias
+
+from quorate.support.forks import ForkedProcess, can_fork
+
+Process: TypeAlias = "subprocess.Popen[str] | ForkedProcess"
+
+PIPE, NOWHERE = subprocess.PIPE, subprocess.DEVNULL
+
+READY = "ready\n"
+"""The line that a child process writes when it accepts requests."""
+
+_HOME = Path(__file__).resolve().parents[2]
+"""The directory from which this package is imported."""
+
+_INSTALLED = ("site-packages", "dist-packages")
+
+_may_fork = False
+
+
+def module(name: str, *arguments: str) -> list[str]:
+    """The command line that runs a Python module."""
+    return [sys.executable, "-m", name, *arguments]
+
+
+def start(
+    command: Sequence[str],
+    *,
+    stdin: int = NOWHERE,
+    stdout: int = NOWHERE,
+    stderr: int = NOWHERE,
+    directory: Path | None = None,
+) -> subprocess.Popen[str]:
+    """Start a program in its own process group, which `end` kills. Raises OSError."""
+    return subprocess.Popen(
+        command, stdin=stdin, stdout=stdout, stderr=stderr, encoding="utf-8", errors="surrogateescape", cwd=directory,
+        env={**os.environ, **_variables()}, process_group=0,
+    )  # fmt: skip
+
+
+def allow_forks() -> None:
+    """Let `start_module` copy this process. Only the command does this; a program that uses the API may be large."""
+    global _may_fork
+    _may_fork = True
+
+
+def start_module(name: str) -> Process:
+    """Like `start` with three pipes, for a module that runs its function `main`."""
+    if _may_fork and can_fork():
+        return ForkedProcess(lambda: import_module(name).main())
+    return start(module(name), stdin=PIPE, stdout=PIPE, stderr=PIPE)
+
+
+def end(process: Process) -> None:
+    """Kill a program and all processes that it has started, if it is still running."""
+    if process.poll() is None:
+        with suppress(OSError):
+            os.killpg(process.pid, signal.SIGKILL)
+        process.wait()
+
+
+def run(
+    command: Sequence[str], *, directory: Path | None = None, seconds: float | None = None
+) -> subprocess.CompletedProcess[str]:
+    """Run a program and wait for it. If the call fails, all its processes are killed.
+
+    Raises OSError, or TimeoutError if it takes longer than `seconds`.
+    """
+    process = start(command, stdout=PIPE, stderr=PIPE, directory=directory)
+    try:
+        out, err = process.communicate(timeout=seconds)
+    except subprocess.TimeoutExpired:
+        end(process)
+        raise TimeoutError(f"{command[0]} took more than {seconds:g} s") from None
+    except BaseException:
+        end(process)
+        raise
+    return subprocess.CompletedProcess(command, process.returncode, out, err)
+
+
+@contextmanager
+def safe_paths() -> Iterator[None]:
+    """Apply the same module path to processes that `multiprocessing` starts in this context."""
+    before = {name: os.environ.get(name) for name in _variables()}
+    os.environ.update(_variables())
+    try:
+        yield
+    finally:
+        for name, value in before.items():
+            if value is None:
+                del os.environ[name]
+            else:
+                os.environ[name] = value
+
+
+def collect_garbage_rarely() -> None:
+    """Call this when a process starts. Terms and states have no cycles, so frequent collections find nothing."""
+    gc.freeze()
+    gc.set_threshold(200_000)
+
+
+def ignore_working_directory() -> None:
+    """Remove the working directory from the module path, unless this package is in it."""
+    sys.path[:] = [place for place in sys.path if not _is_here(place)]
+
+
+def _variables() -> dict[str, str]:
+    """Environment variables that set Python's module path: it includes this package, but not the working directory."""
+    places = [place for place in os.environ.get("PYTHONPATH", "").split(os.pathsep) if place and not _is_here(place)]
+    if _HOME.name not in _INSTALLED:  # such a directory may contain modules that shadow the standard library
+        places.insert(0, str(_HOME))
+    return {"PYTHONSAFEPATH": "1", "PYTHONPATH": os.pathsep.join(places)}
+
+
+def _is_here(place: str) -> bool:
+    """Whether an entry of the module path is the working directory, and does not contain this package."""
+    try:
+        return os.path.samefile(place or ".", ".") and not os.path.samefile(_HOME, ".")
+    except OSError:
+        return not place

@@ -1,0 +1,62 @@
+"""Verdicts: the results of all engines, with their scope, traces and statistics. Start at `Verdict`.
+
+These are plain data that can be converted to JSON. Values of the language are represented as `ShownValue`, so that
+reports can display and compare them without the spec.
+"""
+
+from quorate.verdict.check import ActionCount, Census, Expectation, PropertyResult, Verdict
+from quorate.verdict.conformance import Conformance, Conforms, Deviation, EventAtFault, Obstacle
+from quorate.verdict.history import Anomaly, Answered, Consistency
+from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
+from quorate.verdict.proof import InductionFailure, ObligationResult, ProofGraph
+from quorate.verdict.trace import Clause, Edge, Place, StateGraph, Step, Trace, Variable
+from quorate.verdict.values import (
+    BagValue,
+    MapValue,
+    RecordValue,
+    SeqValue,
+    SetValue,
+    ShownValue,
+    show,
+    value_from_json,
+    value_to_json,
+)
+
+__all__ = [
+    "ActionCount",
+    "Anomaly",
+    "Answered",
+    "Assurance",
+    "BagValue",
+    "Census",
+    "Clause",
+    "Conformance",
+    "Conforms",
+    "Consistency",
+    "Cut",
+    "Deviation",
+    "Edge",
+    "EventAtFault",
+    "Expectation",
+    "InductionFailure",
+    "MapValue",
+    "ObligationResult",
+    "Obstacle",
+    "Outcome",
+    "Place",
+    "ProofGraph",
+    "PropertyResult",
+    "RecordValue",
+    "SeqValue",
+    "SetValue",
+    "ShownValue",
+    "StateGraph",
+    "Status",
+    "Step",
+    "Trace",
+    "Variable",
+    "Verdict",
+    "show",
+    "value_from_json",
+    "value_to_json",
+]

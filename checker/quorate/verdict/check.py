@@ -1,0 +1,128 @@
+"""The verdict about a spec, from a search or a proof."""
+
+from __future__ import annotations
+
+from dataclasses import field
+
+from quorate.support.frozen import frozen
+from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
+from quorate.verdict.proof import ObligationResult, ProofGraph
+from quorate.verdict.trace import Clause, Place, Trace
+
+
+@frozen
+class PropertyResult:
+    """The result for one property: its status, and a trace (a counterexample or a witness).
+
+    `kind` is the kind of declaration, or `deadlock`, or `undefined` for an undefined operation, or `range` for a value
+    outside its declared range. `message` is one sentence, and `code` names the page that explains it, if there is
+    one.
+    """
+
+    name: str
+    kind: str
+    status: Status
+    place: Place | None = None
+    trace: Trace | None = None
+    clauses: tuple[Clause, ...] = ()
+    message: str = ""
+    code: str = ""
+
+
+@frozen
+class ActionCount:
+    """How often an action was taken, and how often that led to a new state."""
+
+    name: str
+    taken: int
+    discovered: int
+    place: Place | None = None
+
+
+@frozen
+class Census:
+    """Statistics of a search: distinct states, steps, depth, and states not yet expanded (`frontier`).
+
+    The depth is the greatest distance of a state from an initial state. `bounds` has, for the end of each order and
+    each limit of the instance, the number of states in which it disabled a step. `vacuous` has implications whose
+    premise was never true. `symmetry` has the sorts for which symmetry reduction was used: states that differ only by a
+    permutation of their elements count as one.
+    """
+
+    states: int = 0
+    transitions: int = 0
+    depth: int = 0
+    frontier: int = 0
+    actions: tuple[ActionCount, ...] = ()
+    bounds: tuple[tuple[str, int], ...] = ()
+    vacuous: tuple[Clause, ...] = ()
+    symmetry: tuple[str, ...] = ()
+
+
+@frozen
+class Expectation:
+    """An `expect` line of an instance, and whether it was met (None if unknown).
+
+    `about` is the property whose violation is expected. That violation is not a failure if the expectation is met.
+    """
+
+    text: str
+    met: bool | None
+    found: str = ""
+    place: Place | None = None
+    about: str | None = None
+
+
+@frozen
+class Verdict:
+    """The result of one engine for one instance of a spec.
+
+    `assurance` is the scope. `reason` explains an inconclusive verdict, and `depth_bound` is the depth of a bounded
+    one. `sizes` are the sizes and limits of the instance, as pairs of texts in order of declaration. Proofs have
+    `obligations` and a `graph`. `notes` are additional sentences. `cut` is the reason if the engine was stopped
+    early.
+    """
+
+    spec: str
+    instance: str
+    engine: str
+    assurance: Assurance
+    properties: tuple[PropertyResult, ...]
+    sizes: tuple[tuple[str, str], ...] = ()
+    census: Census = field(default_factory=Census)
+    expectations: tuple[Expectation, ...] = ()
+    reason: str = ""
+    depth_bound: int | None = None
+    seconds: float = 0.0
+    seed: int | None = None
+    obligations: tuple[ObligationResult, ...] = ()
+    graph: ProofGraph | None = None
+    notes: tuple[str, ...] = ()
+    cut: Cut = ""
+
+    @property
+    def violations(self) -> tuple[PropertyResult, ...]:
+        """Violated properties, and `reachable` properties without a witness."""
+        return tuple(p for p in self.properties if p.status in (Status.VIOLATED, Status.UNREACHED))
+
+    @property
+    def failures(self) -> tuple[PropertyResult, ...]:
+        """The violations that the instance does not expect."""
+        expected = {e.about for e in self.expectations if e.met}
+        return tuple(p for p in self.violations if p.name not in expected)
+
+    @property
+    def outcome(self) -> Outcome:
+        """The outcome. Bounded and sampled verdicts pass, because the user requested the bound or sample."""
+        if self.failures or any(e.met is False for e in self.expectations):
+            return Outcome.VIOLATED
+        if self.cut == "interrupted":
+            return Outcome.INTERRUPTED
+        if not self.properties:
+            return Outcome.NOTHING
+        undecided = any(p.status is Status.UNKNOWN for p in self.properties)
+        # Random walks leave properties that hold undecided.
+        open_ = self.assurance is Assurance.INCONCLUSIVE or (undecided and self.assurance is not Assurance.SAMPLED)
+        if open_ or any(e.met is None for e in self.expectations):
+            return Outcome.BUDGET if self.cut else Outcome.UNKNOWN
+        return Outcome.PASSED

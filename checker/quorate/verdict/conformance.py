@@ -1,0 +1,102 @@
+"""The verdict about a recorded run."""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import Literal
+
+from quorate.support.frozen import frozen
+from quorate.verdict.trace import Clause, Place, Trace
+from quorate.verdict.values import (
+    ShownValue,
+)
+
+
+@frozen
+class Obstacle:
+    """The reason why a step of the spec does not match a recorded event.
+
+    `guard`: the `clause` of the action was false. `message`: the message was not available. `effect`: the step was
+    enabled, but its result has `differences` from the recorded one. `undefined`: the step contains an undefined
+    operation. `others` is the number of other choices of the action that failed for the same reason. `fields` has
+    the names of the fields and messages that differ.
+    """
+
+    action: str
+    kind: Literal["guard", "message", "effect", "undefined"]
+    arguments: tuple[tuple[str, ShownValue], ...] = ()
+    clause: Clause | None = None
+    differences: tuple[str, ...] = ()
+    others: int = 0
+    place: Place | None = None
+    fields: tuple[str, ...] = ()
+
+
+@frozen
+class EventAtFault:
+    """A recorded event that the spec does not allow after the events before it. `code` is its place in the program."""
+
+    file: str
+    line: int
+    text: str
+    node: str | None
+    action: str | None
+    obstacles: tuple[Obstacle, ...]
+    code: str | None = None
+
+
+@frozen
+class Deviation:
+    """The `count` events of one action that were rejected for the same `cause`.
+
+    `lines` has the files and lines of the first few, and `code` their places in the program. If there is a `doubt`, it
+    is the reason why these events may be correct.
+    """
+
+    action: str
+    cause: str
+    first: EventAtFault
+    count: int
+    lines: tuple[tuple[str, int], ...]
+    code: tuple[str, ...] = ()
+    doubt: str = ""
+
+
+class Conforms(Enum):
+    """Whether a recorded run is a behaviour of a spec."""
+
+    YES = "conforms"
+    NO = "does not conform"
+    UNKNOWN = "inconclusive"
+
+
+@frozen
+class Conformance:
+    """The result of a conformance check: the number of `events` accepted, and the first that was not.
+
+    `trace` has the last accepted steps, and `earlier` the number of steps before them. `sizes` are the sizes that the
+    run required. `notes` list assumptions of the answer, and `reason` explains why the check is incomplete.
+
+    `deviations` has all rejected events that were found. `started`: the trace gives the first state. `assumed` is the
+    number of events that could not be checked, because they depend on what happened before that state. `finished`: the
+    whole trace was read, so that `events` is its length.
+    """
+
+    spec: str
+    files: tuple[str, ...]
+    answer: Conforms
+    events: int
+    accepted: int
+    steps: int
+    sizes: tuple[tuple[str, str], ...] = ()
+    actions: tuple[tuple[str, int], ...] = ()
+    fault: EventAtFault | None = None
+    trace: Trace | None = None
+    earlier: int = 0
+    notes: tuple[str, ...] = ()
+    reason: str = ""
+    seconds: float = 0.0
+    deviations: tuple[Deviation, ...] = ()
+    started: bool = False
+    assumed: int = 0
+    finished: bool = True

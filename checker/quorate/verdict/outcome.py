@@ -1,0 +1,53 @@
+"""The status of a property, the assurance of a verdict, and the outcome of a command."""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import Literal, TypeAlias
+
+
+class Status(Enum):
+    """The result for one property."""
+
+    HOLDS = "holds"
+    VIOLATED = "violated"
+    REACHED = "reached"  # for `reachable`: a witness was found
+    UNREACHED = "unreached"  # for `reachable`: no reachable state is a witness
+    UNKNOWN = "unknown"
+
+
+class Assurance(Enum):
+    """The scope of a verdict."""
+
+    VIOLATED = "violated"
+    SAMPLED = "sampled"
+    BOUNDED = "bounded to depth"
+    EXHAUSTIVE = "exhaustive for this instance"
+    INDUCTIVE = "inductive for this instance"
+    PROVED = "proved for every size"
+    INCONCLUSIVE = "inconclusive"
+
+
+class Outcome(Enum):
+    """The outcome of a check, whether or not it has a verdict. Only `PASSED` is a success.
+
+    `KNOWN`: violated, but listed as known. `WEAK`: less assurance than required. `BUDGET`: out of time or memory.
+    `UNKNOWN`: the engine finished without a decision. `INVALID`: the spec has errors. `NOT_RUN`: not started, because
+    another check failed. `SKIPPED`: excluded by the settings.
+    """
+
+    PASSED = "passed"
+    KNOWN = "known violation"
+    VIOLATED = "violated"
+    WEAK = "weaker than required"
+    BUDGET = "out of budget"
+    UNKNOWN = "unknown"
+    NOTHING = "nothing to check"
+    INTERRUPTED = "interrupted"
+    INVALID = "error in the spec"
+    INTERNAL = "internal error"
+    NOT_RUN = "not run"
+    SKIPPED = "skipped"
+
+
+Cut: TypeAlias = Literal["", "time", "memory", "disk", "states", "interrupted"]

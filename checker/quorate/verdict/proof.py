@@ -1,0 +1,60 @@
+"""The parts of a verdict that only proofs have."""
+
+from __future__ import annotations
+
+from quorate.support.frozen import frozen
+from quorate.verdict.outcome import Status
+from quorate.verdict.trace import Clause, Place, Trace
+
+
+@frozen
+class InductionFailure:
+    """A counterexample to induction: a step from a state in which all hypotheses hold to one in which the goal fails.
+
+    `trace` has this step, or no step if the goal fails in the state itself. `relevant` has the relevant parts of the
+    state. `reachable` is True if there is a `run` to the first state, False if an exhaustive search of this size did
+    not reach it, and None if it is unknown. `suggestions` are clauses that exclude the state and hold in every state of
+    the finite instances. `excluded_by` is a property that the state violates, but that is missing in the `from` of the
+    proof.
+    """
+
+    trace: Trace
+    sizes: tuple[tuple[str, str], ...]
+    relevant: tuple[str, ...] = ()
+    clause: Clause | None = None
+    reachable: bool | None = None
+    run: Trace | None = None
+    suggestions: tuple[str, ...] = ()
+    excluded_by: str = ""
+
+
+@frozen
+class ObligationResult:
+    """The result for one proof obligation.
+
+    `status` is HOLDS if it was proved, VIOLATED with a counterexample to induction, otherwise UNKNOWN with a `message`
+    and the strategies `tried`. `how` is the strategy that succeeded, or `frame` or `form` if no solver was needed.
+    `used` has the premises of the proof.
+    """
+
+    name: str
+    kind: str
+    property: str
+    action: str
+    status: Status
+    how: str = ""
+    used: tuple[str, ...] = ()
+    seconds: float = 0.0
+    place: Place | None = None
+    action_place: Place | None = None
+    message: str = ""
+    tried: tuple[str, ...] = ()
+    failure: InductionFailure | None = None
+
+
+@frozen
+class ProofGraph:
+    """The dependencies between properties in a proof, and the lemmas that no other proof uses."""
+
+    needs: tuple[tuple[str, tuple[str, ...]], ...] = ()
+    unused: tuple[str, ...] = ()

@@ -1,0 +1,127 @@
+"""Runs and state graphs, with the places in the spec that they refer to."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from quorate.support.frozen import frozen
+from quorate.verdict.values import (
+    RecordValue,
+    ShownValue,
+)
+
+
+@frozen
+class Place:
+    """A position in a spec. Lines and columns count from 1. `text` is the text of the line."""
+
+    file: str
+    line: int
+    column: int
+    text: str = ""
+
+
+@frozen
+class Step:
+    """One step of a run: the action and its arguments, the node, and the messages received and sent."""
+
+    action: str
+    kind: Literal["action", "timeout", "on", "crash", "stop", "lie", "lose", "partition", "heal"]
+    arguments: tuple[tuple[str, ShownValue], ...] = ()
+    node: str | None = None
+    received: RecordValue | None = None
+    sent: tuple[RecordValue, ...] = ()
+    place: Place | None = None
+
+
+@frozen
+class Variable:
+    """The name of a state variable, and its role if it is a field of nodes.
+
+    With `arbitrary`, the spec declares the initial value as `any`, so a trace must show it.
+    """
+
+    name: str
+    role: str | None = None
+    network: bool = False
+    ghost: bool = False
+    arbitrary: bool = False
+
+    @property
+    def full_name(self) -> str:
+        """`Role.field` for a field of a role, otherwise the name. It is unique in a trace."""
+        if self.role is None or self.name.startswith(f"{self.role}."):
+            return self.name
+        return f"{self.role}.{self.name}"
+
+    @property
+    def short_name(self) -> str:
+        """The name without the role."""
+        return self.name if self.role is None else self.name.removeprefix(f"{self.role}.")
+
+
+@frozen
+class Trace:
+    """A run from an initial state: `states` has one more element than `steps`.
+
+    Each state gives a value for each of `variables`, in their order; the value of a role's field is a map from
+    the role's nodes. `constants` holds the interpretation under which the run was found.
+
+    An infinite run has `loop_from`: the last state is equal to `states[loop_from]`, and the steps from there on repeat
+    forever. If this is the last state itself, the run stops there.
+    """
+
+    variables: tuple[Variable, ...]
+    states: tuple[tuple[ShownValue, ...], ...]
+    steps: tuple[Step, ...]
+    constants: tuple[tuple[str, ShownValue], ...] = ()
+    loop_from: int | None = None
+
+    @property
+    def loop(self) -> range:
+        """The steps that repeat forever, counted from 1. Empty if the run is finite or stops."""
+        last = len(self.steps)
+        return range((last if self.loop_from is None else self.loop_from) + 1, last + 1)
+
+
+@frozen
+class Clause:
+    """A clause of a property that failed: its text, and the values of its quantified names.
+
+    `because` has the subformulas that decide it, such as a definition applied to the witnesses (`chosen(v0)`), each
+    with the values that make it true or false.
+    """
+
+    text: str
+    witnesses: tuple[tuple[str, ShownValue], ...] = ()
+    place: Place | None = None
+    because: tuple[Clause, ...] = ()
+
+
+@frozen
+class Edge:
+    """A step from one state of a graph to another, by number. `violates` has the step properties that it violates."""
+
+    source: int
+    target: int
+    step: Step
+    violates: tuple[str, ...] = ()
+
+
+@frozen
+class StateGraph:
+    """All states of an instance in order of discovery, breadth first, and all steps between them.
+
+    The first `initial` of the `states` are the initial states; `depths` has the distance of each state from them.
+    `violated` has the properties that each state violates. Steps from the states in `unexplored` are missing.
+    """
+
+    spec: str
+    instance: str
+    variables: tuple[Variable, ...]
+    states: tuple[tuple[ShownValue, ...], ...]
+    depths: tuple[int, ...]
+    initial: int
+    edges: tuple[Edge, ...]
+    violated: tuple[tuple[str, ...], ...]
+    unexplored: frozenset[int] = frozenset()

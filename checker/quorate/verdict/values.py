@@ -1,0 +1,109 @@
+"""Values of the language as reports show them, and their form in JSON."""
+
+from __future__ import annotations
+
+from typing import Any, TypeAlias, assert_never
+
+from quorate.support.frozen import frozen
+
+
+@frozen
+class RecordValue:
+    """A record or message: the name of its type, and its fields in order of declaration."""
+
+    name: str
+    fields: tuple[tuple[str, ShownValue], ...]
+
+
+@frozen
+class SetValue:
+    """A set, its elements in the order of their type."""
+
+    items: tuple[ShownValue, ...]
+
+
+@frozen
+class BagValue:
+    """A multiset: each distinct element with its number of copies."""
+
+    items: tuple[tuple[ShownValue, int], ...]
+
+
+@frozen
+class SeqValue:
+    """A sequence; `first` is the index shown for its first element."""
+
+    items: tuple[ShownValue, ...]
+    first: int = 1
+
+
+@frozen
+class MapValue:
+    """A total map, its entries in the order of the key type."""
+
+    entries: tuple[tuple[ShownValue, ShownValue], ...]
+
+
+# Elements of sorts and enumerators are their names; elements of orders are plain integers; none is None.
+ShownValue: TypeAlias = bool | int | str | RecordValue | SetValue | BagValue | SeqValue | MapValue | None
+
+
+def show(value: ShownValue) -> str:
+    """A value on one line, as in traces."""
+    match value:
+        case None:
+            return "none"
+        case bool():
+            return "true" if value else "false"
+        case int() | str():
+            return str(value)
+        case RecordValue(name, fields):
+            return f"{name}({', '.join(show(v) for _, v in fields)})" if fields else name
+        case SetValue(items):
+            return "{" + ", ".join(map(show, items)) + "}"
+        case BagValue(items):
+            return "{" + ", ".join(show(v) + (f" x{n}" if n > 1 else "") for v, n in items) + "}"
+        case SeqValue(items):
+            return "[" + ", ".join(map(show, items)) + "]"
+        case MapValue(entries):
+            return "[" + ", ".join(f"{show(k)}: {show(v)}" for k, v in entries) + "]"
+        case _:
+            assert_never(value)
+
+
+def value_to_json(value: ShownValue) -> Any:
+    """A value as JSON. Scalars are unchanged; other values become objects with a member that names their type."""
+    match value:
+        case None | bool() | int() | str():
+            return value
+        case RecordValue(name, fields):
+            return {"record": name, "fields": {k: value_to_json(v) for k, v in fields}}
+        case SetValue(items):
+            return {"set": [value_to_json(v) for v in items]}
+        case BagValue(items):
+            return {"bag": [[value_to_json(v), n] for v, n in items]}
+        case SeqValue(items, first):
+            return {"seq": [value_to_json(v) for v in items], "first": first}
+        case MapValue(entries):
+            return {"map": [[value_to_json(k), value_to_json(v)] for k, v in entries]}
+        case _:
+            assert_never(value)
+
+
+def value_from_json(data: Any) -> ShownValue:
+    """The inverse of `value_to_json`. Raises ValueError for other JSON."""
+    match data:
+        case None | bool() | int() | str():
+            return data
+        case {"record": str(name), "fields": dict(fields)}:
+            return RecordValue(name, tuple((str(k), value_from_json(v)) for k, v in fields.items()))
+        case {"set": list(items)}:
+            return SetValue(tuple(map(value_from_json, items)))
+        case {"bag": list(items)}:
+            return BagValue(tuple((value_from_json(v), int(n)) for v, n in items))
+        case {"seq": list(items), "first": int(first)}:
+            return SeqValue(tuple(map(value_from_json, items)), first)
+        case {"map": list(entries)}:
+            return MapValue(tuple((value_from_json(k), value_from_json(v)) for k, v in entries))
+        case _:
+            raise ValueError(f"not a value: {data!r}")

@@ -1,0 +1,160 @@
+"""The explorer finds the expected violation of every mutant, after exactly the expected number of steps.
+
+Mutants of fairness need no files: each `fair` is removed in turn.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from catalogue import PROTOCOLS, by_spec, loaded
+from mutants import MUTANTS, load_mutant
+from quorate.engines import engine
+from quorate.explore.check import check
+from quorate.explore.liveness.check import check_liveness
+from quorate.explore.problem import Options
+from quorate.language import ir
+from quorate.language.load import load_source
+from quorate.native.fair_runs import native_runs
+from quorate.verdict import Status
+
+
+@pytest.mark.parametrize("path", by_spec(MUTANTS, quick={"paxos", "ticket_lock", "two_phase_commit"}))
+def test_mutant_is_killed(path: Path) -> None:
+    spec = load_source(load_mutant(path).source).spec
+    (decl,) = spec.instances
+    assert all(isinstance(expected, ir.ExpectViolated) and expected.steps for expected in decl.expected)
+    verdict = check(spec, decl, Options(engine=engine("auto"), threads=1))
+    assert [(e.text, e.met) for e in verdict.expectations] == [(e.text, True) for e in verdict.expectations] != []
+
+
+TEXTS = {path: path.read_text(encoding="ascii") for path in PROTOCOLS}
+LIVE = [path for path, text in TEXTS.items() if "\nliveness " in text]
+BASES = [path for path, text in TEXTS.items() if path not in LIVE or " extends " not in text]
+"""The specs that need mutants: not those that only add liveness to another spec."""
+
+
+def test_every_spec_has_mutants() -> None:
+    assert {load_mutant(path).base for path in MUTANTS} == set(BASES)
+
+
+@pytest.mark.parametrize("base", BASES, ids=lambda path: path.stem)
+def test_every_guard_of_a_spec_has_a_mutant(base: Path) -> None:
+    """A `require` that no mutant changes may be unnecessary."""
+    guards = {line for line in TEXTS[base].splitlines() if line.strip().startswith("require ")}
+    touched = "".join(path.read_text(encoding="ascii") for path in MUTANTS if load_mutant(path).base == base)
+    untouched = {line.strip() for line in guards if f"- {line}" not in touched}
+    assert untouched == GUARDS_WITHOUT_MUTANT.get(base.stem, set())
+
+
+# Guards without a mutant, since removing them violates no property. Most of them only fix the order of steps
+# in a process, as line numbers do in the paper. The others only prevent steps that are harmless but useless.
+GUARDS_WITHOUT_MUTANT = {
+    "bakery": {
+        "require phase[p] == outside",
+        "require phase[p] == looking and q not in done[p]",
+        "require phase[p] == waiting and q not in chose[p]",
+        "require phase[p] == waiting and q not in done[p]",
+        "require phase[p] == served",
+    },
+    "ricart_agrawala": {"require m.from != self", "require inside"},
+    # A byzantine node that also follows the protocol does no additional harm. A second value never gets a quorum.
+    "reliable_broadcast": {
+        "require n not in faulty and n.ready_for == none",
+        "require n not in faulty and n.delivered == none",
+    },
+    "floodset": {"require round < rounds"},
+    "byzantine_generals": {"require round == 0"},
+    "ticket_lock": {"require phase[p] == outside"},
+    "spin_lock": {"require phase[p] == outside", "require phase[p] == inside"},
+    # Acquiring a held lock is refused, electing the master again only extends leases, and a session ends only once.
+    "chubby": {
+        "require not over and sequencer == none",
+        "require r != master",
+        "require master != none and c in sessions",
+    },
+    # A coordinator has one operation at a time. Empty copies and hints need not be sent.
+    "dynamo": {
+        "require writes == none and not reads",
+        "require copy != zero",
+        "require hints[r] != zero",
+    },
+    "gossip_counter": {"require downs[self] < down"},
+    # In the election phase, `give_up` has no effect.
+    "zab": {"require phase != election"},
+    # The messages that a failed server still sends are correct.
+    "chain_replication": {"require not failed and zero < i <= last"},
+    "multi_paxos": {"require not leads"},
+    # A server does not answer its own request, and need not send a snapshot where entries are enough.
+    "raft": {"require mode != leader", "require m.from != self"},
+    "raft_etcd_fixed": {"require m.from != self"},
+    "raft_pysyncobj": {"require mode != leader"},
+    "raft_pre_vote": {"require mode != leader"},
+    "raft_snapshots": {"require before[s] < saved"},
+    "raft_complete": {"require before[s] < saved"},
+    "raft_lease_read": {"require n.clock < end"},
+    # A backup could also send its commit-number, which is never too high.
+    "viewstamped_replication": {"require is_primary and commit != zero"},
+    # Suspecting a server twice changes nothing. Only a failed server can suspect itself, which has no effect.
+    "primary_backup": {"require p != s and s not in p.down"},
+    "three_phase_commit": {
+        "require phase != aborted and not alone",
+        "require c.stage == preparing and not c.stopped",
+        "require (c.stopped or not c.reaches(p)) and not p.stopped and not p.alone",
+    },
+    "peterson": {
+        "require phase[p] == climbing",
+        "require phase[p] == announcing",
+        "require phase[p] == waiting",
+        "require phase[p] == critical",
+        "require q != p and q not in seen[p]",
+    },
+}
+
+
+# --- fairness
+
+
+@pytest.mark.parametrize("path", by_spec(LIVE, quick={"spin_lock", "ticket_lock_liveness"}))
+def test_every_fair_step_is_needed(path: Path) -> None:
+    """Each one prevents a violation in some instance, and each strongly fair one would not if it were weakly fair."""
+    spec = loaded(path).spec
+    good = [i for i in spec.instances if not any(isinstance(e, ir.ExpectViolated) for e in i.expected)]
+    unnecessary = [name for name, mutant in less_fair(spec) if good and not any(is_violated(mutant, i) for i in good)]
+    assert unnecessary == []
+
+
+def less_fair(spec: ir.Spec) -> Iterator[tuple[str, ir.Spec]]:
+    """The spec without the fairness of one step, and with weak instead of strong fairness."""
+    for i, action in enumerate(spec.actions):
+        fairness = action.fairness
+        if fairness is not None:
+            others = {"removed": None, "weakened": replace(fairness, strength="weak")}
+            for change, other in others.items():
+                if other != fairness:
+                    actions = (*spec.actions[:i], replace(action, fairness=other), *spec.actions[i + 1 :])
+                    yield f"{action.qualified} {change}", replace(spec, actions=actions)
+
+
+def is_violated(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
+    found = check_liveness(spec, decl, lambda steps: native_runs(steps.interpreter, Options(symmetry=False, threads=1)))
+    return any(result.status is Status.VIOLATED for result in found.properties)
+
+
+# --- the format of mutants
+
+
+def test_a_mutant_that_does_not_fit_its_base_is_refused(tmp_path: Path) -> None:
+    text = next(path for path in MUTANTS if path.stem == "paxos_ignores_promise").read_text(encoding="ascii")
+    path = tmp_path / "x.mutant"
+    path.write_text(text.replace("promised <= m.ballot", "promised <= m.ballots"), encoding="ascii")
+    with pytest.raises(ValueError, match="occur 0 times"):
+        load_mutant(path)
+    path.write_text(
+        text.replace("        require promised <= m.ballot", "        promised := m.ballot"), encoding="ascii"
+    )
+    with pytest.raises(ValueError, match="occur 2 times"):
+        load_mutant(path)

@@ -1,0 +1,74 @@
+"""Helpers to compare engines: the results of two searches in a form that must be equal."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import Any
+
+from quorate.explore.problem import Options, Problem, problem
+from quorate.explore.problem import explore as interpreted
+from quorate.explore.search import FAULT, Answer, End
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
+from quorate.language.ir import InstanceDecl, Spec
+from quorate.language.specialise import for_instance
+from quorate.native.engine import explore as compiled
+
+
+@dataclass(frozen=True)
+class Summary:
+    """The parts of an answer that do not depend on the choice between several shortest runs."""
+
+    end: End
+    states: int
+    transitions: int
+    depth: int
+    frontier: int
+    taken: tuple[int, ...]
+    discovered: tuple[int, ...]
+    bounds: tuple[tuple[str, int], ...]
+    runs: tuple[tuple[int, int], ...]
+    probes: frozenset[int]
+
+
+def summarise(question: Problem, answer: Answer) -> Summary:
+    probes = {i for i, goal in enumerate(question.goals) if goal.kind == "probe"}
+    found = [each for each in answer.found if each.subject not in probes]
+    earliest = min((len(each.run) for each in found if each.subject >= 0), default=None)
+    # The interpreter does not evaluate a property after its first violation, so it may miss a fault at the same depth.
+    found = [f for f in found if f.subject != FAULT or earliest is None or len(f.run) < earliest]
+    return Summary(
+        answer.end,
+        answer.states,
+        answer.transitions,
+        answer.depth,
+        answer.frontier,
+        answer.taken,
+        answer.discovered,
+        answer.bounds,
+        tuple(sorted((each.subject, len(each.run)) for each in found)),
+        frozenset(each.subject for each in answer.found) & probes,
+    )
+
+
+def question_of(spec: Spec, decl: InstanceDecl, options: Options) -> Problem:
+    return problem(Interpreter(instantiate(for_instance(spec, decl), decl)), options)
+
+
+def both(spec: Spec, decl: InstanceDecl, **options: Any) -> tuple[Summary, Summary]:
+    """The results of the interpreter, and of compiled code without symmetry reduction."""
+    chosen = Options(symmetry=False, **options)
+    question = question_of(spec, decl, chosen)
+    return summarise(question, interpreted(question, chosen)), summarise(question, compiled(question, chosen))
+
+
+def assert_symmetry_changes_nothing(question: Problem, options: Options, whole: Answer) -> None:
+    """Compare compiled code with symmetry reduction with its answer without it."""
+    assert not question.exact, "an instance with `expect states` is never reduced"
+    assert verdict(question, compiled(question, replace(options, symmetry=True))) == verdict(question, whole)
+
+
+def verdict(question: Problem, answer: Answer) -> tuple[End, int, Any]:
+    """The parts of an answer that do not depend on symmetry reduction: the end, the depth, and the findings."""
+    summary = summarise(question, answer)
+    return answer.end, answer.depth, (summary.runs, summary.probes)

@@ -1,0 +1,123 @@
+"""Compiled code and the interpreter have the same results on all specs of the project, and on small ones of edge cases.
+
+For large instances, the two are compared up to a depth that depends on the number of states, not on time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+
+import pytest
+from catalogue import SPECS, instance, names, spec_of
+from pages import BLOCKS, read
+from quorate.explore.problem import Options
+from quorate.explore.problem import explore as interpreted
+from quorate.explore.search import End
+from quorate.language.ir import ExpectStates, Spec
+from quorate.language.syntax.parser import read_source
+from quorate.native.build import find_compiler
+from quorate.native.compiler.program import generate
+from quorate.native.engine import explore
+from quorate.source import Source
+
+from tests.native.agreeing import assert_symmetry_changes_nothing, question_of, summarise
+
+LITTLE = sorted((Path(__file__).parent / "little").glob("*.spec"))
+BEARABLE = 2_000
+"""States that the interpreter explores in a second or two."""
+MODERATE = 200_000
+"""States that compiled code explores in a fraction of a second."""
+LARGE = {
+    ("Sets", "two"),
+    ("Chubby", "paused_client"),
+    ("DynamoAnomalies", "stale_read"),
+    ("FloodSet", "two_crashes_two_rounds"),
+    ("RaftLeaseRead", "clocks_apart"),
+    ("RaftLeaseRead", "lease_too_long"),
+    ("ViewstampedReplicationRecovery", "two_crashes"),
+}
+"""Instances that have more states than that, but no `expect states`."""
+ENDLESS = {"sets"}
+"""Small specs with millions of states."""
+
+pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+
+
+@pytest.fixture(autouse=True)
+def programs(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Generate a program only once, if a test runs it with several limits."""
+    monkeypatch.setattr("quorate.native.engine.generate", cache(generate))
+
+
+def instances(sources: Iterable[Source], quick: Callable[[int, Source], bool]) -> list[object]:
+    """Test parameters for the instances of specs, which are loaded later. Those of large specs are marked `slow`."""
+    return [
+        pytest.param(
+            source, name, id=f"{Path(source.name).stem}-{name}", marks=() if quick(i, source) else pytest.mark.slow
+        )
+        for i, source in enumerate(sources)
+        for name in names(source.text)
+    ]
+
+
+def agree(spec: Spec, name: str, **options: object) -> None:
+    """Check that both engines agree, and that compiled code has the same result with and without symmetry reduction."""
+    decl = instance(spec, name)
+    plain = replace(decl, expected=())
+    size = next((e.count for e in decl.expected if isinstance(e, ExpectStates)), 0)
+    trial = Options(symmetry=False, **options)  # type: ignore[arg-type]
+    question = question_of(spec, plain, trial)
+    moderate = size <= MODERATE and (spec.name, name) not in LARGE
+    deep = trial if moderate else replace(trial, depth=trial.depth or 6)
+    reference = interpreted(question, trial, states=BEARABLE) if size <= BEARABLE else None
+    if reference is None or reference.end is End.STATES:
+        trial = replace(trial, depth=trial.depth or 4)
+        reference = interpreted(question, trial)
+    native = explore(question, trial)
+    assert summarise(question, native) == summarise(question, reference)
+    assert_symmetry_changes_nothing(question, deep, native if deep == trial else explore(question, deep))
+
+
+@pytest.mark.parametrize(
+    ("source", "name"), instances(map(read_source, LITTLE), quick=lambda number, _: number % 6 == 0)
+)
+def test_little_specs(source: Source, name: str) -> None:
+    agree(spec_of(source), name, stop_at_first=False)
+    agree(spec_of(source), name, depth=3)
+
+
+@pytest.mark.parametrize(
+    ("source", "name"), instances(map(read_source, SPECS), quick=lambda _, source: Path(source.name).stem == "paxos")
+)
+def test_specs(source: Source, name: str) -> None:
+    agree(spec_of(source), name)
+
+
+@pytest.mark.parametrize(
+    ("source", "name"),
+    instances((block.source for block in BLOCKS if block.kind == "good"), quick=lambda number, _: number % 3 == 0),
+)
+def test_examples_of_the_documentation(source: Source, name: str) -> None:
+    agree(spec_of(source, read), name)
+
+
+@pytest.mark.parametrize(
+    ("source", "name"),
+    instances(
+        (read_source(path) for path in LITTLE if path.stem not in ENDLESS), quick=lambda number, _: number % 6 == 0
+    )[::3],
+)
+@pytest.mark.parametrize("symmetry", [True, False])
+def test_threads_change_nothing(source: Source, name: str, symmetry: bool) -> None:
+    """The number of threads does not even change which of several shortest counterexamples is shown."""
+    spec = spec_of(source)
+    decl = instance(spec, name)
+    answers = []
+    for threads in (1, 2, 3):
+        options = Options(symmetry=symmetry, threads=threads)
+        answer = explore(question_of(spec, replace(decl, expected=()), options), options)
+        answers.append(replace(answer, seconds=0.0))
+    assert answers[0] == answers[1] == answers[2]

@@ -1,0 +1,77 @@
+"""Generated code for all small specs runs without errors under address and undefined-behaviour sanitizers.
+
+The sanitizers must be loaded before Python, so each test starts a new process. They end it at the first error.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+HERE = Path(__file__).parent
+FLAGS = "-fsanitize=address,undefined -fno-sanitize-recover=all"
+compiler = shutil.which("gcc")
+
+EXPLORE = """
+import ctypes, os, sys
+from pathlib import Path
+from tests.native.agreeing import question_of
+from quorate.native.engine import explore
+from quorate.explore.problem import Options
+from quorate.language.load import load
+
+assert ctypes.CDLL(None).__asan_init, "the sanitizer is not loaded"
+del os.environ["LD_PRELOAD"]  # it would slow down the compiler
+for path in sys.argv[1:]:
+    spec = load(Path(path)).spec
+    for decl in spec.instances:
+        options = Options(threads=2, depth=4 if spec.name == "Sets" else None)  # it has millions of states
+        explore(question_of(spec, decl, options), options)
+print("clean")
+"""
+
+
+def library(name: str) -> str:
+    """Where gcc keeps a library, or the bare name if it has none."""
+    return subprocess.run(
+        [compiler or "gcc", f"-print-file-name={name}"], capture_output=True, text=True
+    ).stdout.strip()
+
+
+def sanitized(cache: Path, script: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+    environment = os.environ | {
+        "CC": f"{compiler} {FLAGS}",
+        "LD_PRELOAD": f"{library('libasan.so')} {library('libubsan.so')}",
+        "ASAN_OPTIONS": "detect_leaks=0",  # of Python itself
+        "QUORATE_CACHE": str(cache),
+        "PYTHONPATH": str(HERE.parents[1]),
+    }
+    command = [sys.executable, "-c", script, *arguments]
+    return subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def usable(tmp_path_factory: pytest.TempPathFactory) -> None:
+    if compiler is None or not os.path.isabs(library("libasan.so")):
+        pytest.skip("no gcc with sanitizers")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("part", range(2))
+def test_generated_programs_use_only_their_own_memory(tmp_path: Path, part: int) -> None:
+    done = sanitized(tmp_path, EXPLORE, *map(str, sorted((HERE / "little").glob("*.spec"))[part::2]))
+    assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
+
+
+def test_the_sanitizer_detects_an_invalid_read(tmp_path: Path) -> None:
+    source = tmp_path / "wrong.c"
+    source.write_text("int read_at(int i) { int a[2] = {0}; return a[i]; }\n")
+    wrong = tmp_path / "wrong.so"
+    subprocess.run([compiler or "gcc", *FLAGS.split(), "-shared", "-fPIC", str(source), "-o", str(wrong)], check=True)
+    done = sanitized(tmp_path, f"import ctypes; ctypes.CDLL({str(wrong)!r}).read_at(7)")
+    assert done.returncode != 0 and "runtime error" in done.stderr

@@ -1,0 +1,197 @@
+"""Rules about imports and output, checked in the source code with `ast`, without running it."""
+
+from __future__ import annotations
+
+import ast
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from graphlib import CycleError, TopologicalSorter
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).parents[2]
+CHECKER = ROOT / "checker" / "quorate"
+
+# The packages of `quorate` that each package may import, besides itself and `support`.
+SEMANTICS = {"source", "verdict", "language", "interpret"}
+CHECKING = SEMANTICS | {"explore", "engines", "prove", "report"}
+MAY_IMPORT = {
+    "source": set(),
+    "record": set(),
+    "support": set(),
+    "verdict": set(),
+    "explain": set(),
+    "language": {"source"},
+    "interpret": SEMANTICS,
+    "explore": SEMANTICS | {"engines"},
+    "native": SEMANTICS | {"explore"},
+    "engines": SEMANTICS | {"explore", "native"},
+    "prove": SEMANTICS | {"explore"},
+    "conform": SEMANTICS | {"explore"},
+    "scenarios": SEMANTICS | {"explore", "conform", "prove"},
+    "export": SEMANTICS,
+    "debugger": SEMANTICS | {"explore", "conform", "report"},
+    "formatting": {"source", "language"},
+    "highlighting": {"source", "language"},
+    "lsp": {"source", "verdict", "language", "formatting", "report"},
+    "history": {"source", "verdict"},
+    "report": {"source", "verdict", "explain"},
+    "playground": CHECKING,
+    "api": CHECKING,
+    "ci": CHECKING,
+    "pytest_plugin": CHECKING | {"api", "ci"},
+    "cli": CHECKING
+    | {"native", "conform", "scenarios", "debugger", "history", "explain", "ci", "formatting", "export", "lsp"},
+}
+EVERYWHERE = ("__version__", "support")
+OUTSIDE = {
+    "lark": {"language"},
+    "z3": {"prove"},
+    "cvc5": {"prove"},
+    "click": {"cli"},
+    "rich": {"cli"},
+    "jinja2": {"report"},
+    "markdown": {"playground"},
+    "pygments": {"highlighting"},
+    "pygls": {"lsp"},
+    "lsprotocol": {"lsp"},
+    "pytest": {"pytest_plugin"},
+    "subprocess": {"support"},  # keeps the working directory off the module path
+    "multiprocessing": {"ci"},
+}
+MODULES = sorted(CHECKER.rglob("*.py"))
+
+
+def package(path: Path) -> str:
+    return path.relative_to(CHECKER).parts[0].removesuffix(".py")
+
+
+def tree(path: Path) -> ast.Module:
+    return ast.parse(path.read_text(encoding="utf-8"), str(path))
+
+
+def imported(path: Path) -> Iterator[str]:
+    """Return the full names of all modules that a module imports, at its top or in functions."""
+    for node in ast.walk(tree(path)):
+        match node:
+            case ast.Import(names):
+                yield from (alias.name for alias in names)
+            case ast.ImportFrom(module, names, level):
+                assert level == 0, f"{path}: a relative import hides its direction"
+                yield from (f"{module}.{alias.name}" for alias in names)
+
+
+def label(path: Path) -> str:
+    return str(path.relative_to(ROOT))
+
+
+def test_every_package_has_a_rule() -> None:
+    assert {package(path) for path in MODULES} - {"__init__", "__main__"} <= set(MAY_IMPORT)
+
+
+@pytest.mark.parametrize("path", MODULES, ids=label)
+def test_imports_have_one_direction(path: Path) -> None:
+    here = package(path)
+    for name in imported(path):
+        top, *rest = name.split(".")
+        if top == "quorate" and rest and here not in ("__init__", "__main__"):
+            assert rest[0] in MAY_IMPORT[here] | {here, *EVERYWHERE}, f"{label(path)} imports {name}"
+        if top in OUTSIDE:
+            assert here in OUTSIDE[top], f"{label(path)} imports {name}"
+        assert top not in ("tests", "models"), f"{label(path)} imports {name}"
+
+
+def module_name(path: Path) -> str:
+    return ".".join(path.relative_to(CHECKER.parent).with_suffix("").parts).removesuffix(".__init__")
+
+
+def cycle(imports: Mapping[str, Iterable[str]]) -> list[str]:
+    """The modules of one import cycle, in order. The result is empty if there is no cycle."""
+    graph = {
+        module: {name if name in imports else name.rpartition(".")[0] for name in names} - {module}
+        for module, names in imports.items()
+    }
+    try:
+        TopologicalSorter(graph).prepare()
+    except CycleError as error:
+        return list(error.args[1])
+    return []
+
+
+def test_there_are_no_import_cycles() -> None:
+    """Imports within functions and those for type checking count as well."""
+    modules = {module_name(path): path for path in MODULES}
+    imports = {name: list(imported(path)) for name, path in modules.items()}
+    assert not cycle(imports)
+
+
+def test_an_import_cycle_is_found() -> None:
+    assert cycle({"a": ["b.name"], "b": ["c"], "c": ["a.other"]})
+    assert not cycle({"a": ["b.name", "c"], "b": ["c"], "c": []})
+
+
+def test_each_public_class_has_its_own_name() -> None:
+    """The nodes of the three trees are always written with their module, as in `ir.Let`."""
+    modules = [tree(path) for path in MODULES if path.stem not in ("tree", "ir", "code_tree")]
+    names = Counter(node.name for module in modules for node in module.body if isinstance(node, ast.ClassDef))
+    assert not [name for name, count in names.items() if count > 1 and not name.startswith("_")]
+
+
+def test_the_search_does_not_depend_on_the_language() -> None:
+    names = list(imported(CHECKER / "explore" / "search.py"))
+    assert names
+    assert not [name for name in names if name.startswith("quorate.language")]
+
+
+def test_the_interpreter_does_not_share_the_lowering_that_it_checks() -> None:
+    native_only = ("quorate.language.control_paths", "quorate.native")
+    for path in sorted([*(CHECKER / "interpret").glob("*.py"), *(CHECKER / "explore").glob("*.py")]):
+        assert not [name for name in imported(path) if name.startswith(native_only)], label(path)
+
+
+def _does_io(node: ast.AST) -> bool:
+    """Whether a node prints, reads the command line, or ends the process."""
+    match node:
+        case ast.Call(ast.Name("print" | "input" | "exit" | "quit")):
+            return True
+        case ast.Attribute(ast.Name("sys"), "argv" | "exit" | "stdout" | "stderr" | "stdin"):
+            return True
+        case ast.Name("SystemExit"):
+            return True
+        case _:
+            return False
+
+
+ALLOWED_IO = (
+    "cli",
+    "__main__",
+    "prove/solver/worker.py",  # a separate process, which returns results through its stdout
+    "support/forks.py",  # gives a child process its own streams
+)
+
+
+def may_do_io(path: Path) -> bool:
+    return package(path) in ALLOWED_IO or path.relative_to(CHECKER).as_posix() in ALLOWED_IO
+
+
+@pytest.mark.parametrize("path", [p for p in MODULES if not may_do_io(p)], ids=label)
+def test_only_the_command_line_prints_or_exits(path: Path) -> None:
+    for node in ast.walk(tree(path)):
+        assert not _does_io(node), f"{label(path)}:{getattr(node, 'lineno', '?')}"
+
+
+def test_the_rule_about_printing_detects_violations() -> None:
+    source = "import sys\nsys.exit(1)\nprint(2)\nraise SystemExit\n"
+    assert sum(_does_io(node) for node in ast.walk(ast.parse(source))) == 3
+
+
+@pytest.mark.parametrize("path", MODULES, ids=label)
+def test_every_module_has_a_docstring(path: Path) -> None:
+    assert ast.get_docstring(tree(path)), f"{label(path)} has no docstring"
+
+
+@pytest.mark.parametrize("path", sorted((ROOT / "models").rglob("*.py")), ids=label)
+def test_models_do_not_import_the_checker(path: Path) -> None:
+    assert not [name for name in imported(path) if name.split(".")[0] in ("quorate", "tests", "lark", "z3")]
+    assert ast.get_docstring(tree(path)), f"{label(path)} has no docstring"

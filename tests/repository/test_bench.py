@@ -1,0 +1,29 @@
+"""The smallest benchmarks run, and have the expected results."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import pytest
+from quorate.native.build import find_compiler
+
+from bench import cases, proofs
+from bench.__main__ import liveness_configurations
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("tool", ["SPIN", "Quorate"])
+def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: Path) -> None:
+    if not find_compiler() or (tool == "SPIN" and not (shutil.which("spin") and shutil.which("gcc"))):
+        pytest.skip(f"{tool} or a C compiler is not installed")
+    (case,) = (case for case in cases.SMALL if case.liveness)
+    for name, start in liveness_configurations(case):
+        if name.startswith(tool):
+            assert next(start(tmp_path)).states == case.states
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", proofs.MYPYVY_EXAMPLES)
+def test_the_specs_for_the_comparison_with_mypyvy_are_proved(name: str, tmp_path: Path) -> None:
+    proofs.proof(proofs.ROOT, proofs.RELATIONAL / f"{name}.spec", str(tmp_path))  # raises Failed otherwise
