@@ -17,7 +17,7 @@ nav:
       - docs/language/roles.md
       - docs/language/messages.md
       - docs/language/faults.md
-      - docs/language/models.md
+      - docs/language/failure-models.md
       - docs/language/expressions.md
       - docs/language/properties.md
       - docs/language/liveness.md
@@ -25,9 +25,9 @@ nav:
       - docs/language/extending.md
       - docs/language/errors.md
   - Use:
-      - docs/explore.md
+      - docs/debugger.md
       - docs/proofs.md
-      - docs/traces.md
+      - docs/html-reports.md
       - docs/scaling.md
       - docs/ci.md
       - docs/editors.md
