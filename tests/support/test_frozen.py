@@ -1,11 +1,12 @@
 """`@frozen` generates the same methods as `@dataclass(frozen=True)`."""
 
 from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from dataclasses import FrozenInstanceError, dataclass, field, replace
 from inspect import isfunction, signature
 from typing import Any
 
-from quorate.support.frozen import frozen
+import pytest
+from quorate.support.frozen import frozen, frozen_by_identity
 
 
 def observed(decorate: Callable[[type], Any]) -> list[object]:
@@ -38,6 +39,19 @@ def observed(decorate: Callable[[type], Any]) -> list[object]:
 
 def test_the_methods_are_those_of_a_data_class() -> None:
     assert observed(frozen) == observed(dataclass(frozen=True))
+
+
+@pytest.mark.parametrize("decorate", [frozen, frozen_by_identity])
+def test_an_instance_cannot_be_changed(decorate) -> None:
+    @decorate
+    class Point:
+        x: int
+
+    point = Point(1)
+    for change in (lambda: setattr(point, "x", 2), lambda: setattr(point, "y", 2), lambda: delattr(point, "x")):
+        with pytest.raises(FrozenInstanceError):
+            change()
+    assert vars(point) == {"x": 1}
 
 
 def test_only_used_methods_are_compiled() -> None:

@@ -28,7 +28,7 @@ def children(expr: ir.Expr) -> tuple[ir.Expr, ...]:
     """
     known: tuple[ir.Expr, ...] | None = getattr(expr, "_children", None)
     if known is None:  # analyses visit each expression many times, and it never changes
-        known = cast(Any, expr)._children = _children(expr)
+        known = vars(expr)["_children"] = _children(expr)
     return known
 
 
@@ -169,7 +169,7 @@ def free(expr: ir.Expr) -> frozenset[int]:
     known: frozenset[int] | None = getattr(expr, "_free", None)
     if known is None:
         inside = frozenset[int]().union(*map(free, children(expr)))
-        known = cast(Any, expr)._free = inside - {binder.uid for binder in binders(expr)}
+        known = vars(expr)["_free"] = inside - {binder.uid for binder in binders(expr)}
     return known
 
 

@@ -1,12 +1,12 @@
 """`@frozen`: like `@dataclass(frozen=True)`, for classes that must be quick to define.
 
 A command imports about 300 such classes. To compile six methods for each would take half of its start-up time, so each
-method is compiled when it is first used. The type checker rejects assignments to fields; Python does not.
+method is compiled when it is first used.
 """
 
 from __future__ import annotations
 
-from dataclasses import MISSING, Field, dataclass, field, fields
+from dataclasses import MISSING, Field, FrozenInstanceError, dataclass, field, fields
 from typing import Any, TypeVar, dataclass_transform
 
 T = TypeVar("T")
@@ -27,10 +27,16 @@ def frozen_by_identity(cls: type[T]) -> type[T]:
 def _with_methods(cls: type[T], *names: str) -> type[T]:
     cls.__doc__ = cls.__doc__ or cls.__name__  # or `dataclass` computes a signature
     dataclass(init=False, repr=False, eq=False)(cls)
+    for name in ("__setattr__", "__delattr__"):
+        setattr(cls, name, _refuse)
     for name in names:
         if vars(cls).get(name) is None:
             setattr(cls, name, _LazyMethod(cls, name))
     return cls
+
+
+def _refuse(instance: object, name: str, value: object = None) -> None:
+    raise FrozenInstanceError(f"cannot change `{name}` of a {type(instance).__name__}; use `dataclasses.replace`")
 
 
 class _LazyMethod:
@@ -64,7 +70,7 @@ def _init(cls: type) -> str:
     positional = [_parameter(f) for f in fields(cls) if not f.kw_only]
     keywords = [_parameter(f) for f in fields(cls) if f.kw_only]
     parameters = ", ".join(["_self", *positional, *(["*", *keywords] if keywords else [])])
-    body = [f"_self.{f.name} = {_value(f)}" for f in fields(cls)]
+    body = ["_own = _self.__dict__", *(f"_own[{f.name!r}] = {_value(f)}" for f in fields(cls))]
     body.append("_self.__post_init__()" if hasattr(cls, "__post_init__") else "pass")
     return f"def __init__({parameters}): {'; '.join(body)}"
 
