@@ -5,6 +5,7 @@ from __future__ import annotations
 from textwrap import dedent
 
 import pytest
+from quorate.bounds import EndOf
 from quorate.debugger.session import Session
 from quorate.explore.search import End
 from quorate.interpret.instance import default_instance
@@ -133,7 +134,7 @@ def test_the_run_is_kept_when_going_back() -> None:
 
 def test_steps_past_a_bound_are_not_listed_but_mentioned() -> None:
     found = walked("tick")
-    assert found.disabled().bounds == ("end of Time",)
+    assert found.disabled().bounds == (EndOf("Time"),)
     assert not found.named("tick")
 
 

@@ -82,7 +82,7 @@ def test_ghost_update_past_the_end_of_an_order_is_a_fault(update: str, engine: C
 def test_compiled_code_finds_the_same_faults_in_ghost_updates(update: str) -> None:
     spec = counting(update)
     interpreted, compiled = both(spec, first(spec))
-    assert interpreted == compiled and interpreted.bounds == ()
+    assert interpreted == compiled and not interpreted.bounds
 
 
 def test_induction_finds_faults_in_ghost_updates() -> None:

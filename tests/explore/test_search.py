@@ -143,7 +143,7 @@ def test_no_deadlock_at_a_bound_or_final_state_or_if_disabled(graph: Graph, limi
 
 def test_bounds_count_states() -> None:
     graph = Graph({0: [1, 2], 1: [0, 1], 2: [2]}, [0], cut=frozenset({1, 2}))
-    assert run(graph).bounds == (("limit", 2),)
+    assert run(graph).bounds == {"limit": 2}
 
 
 def test_undefined_step_is_found_in_its_first_state() -> None:

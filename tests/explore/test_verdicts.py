@@ -349,7 +349,7 @@ def claiming(*found: Found) -> Engine:
     """An engine that claims to have found something."""
 
     def engine(problem: Problem, options: Options, progress: Any) -> Answer:
-        return Answer(End.FOUND, 1, 0, 0, 0, (0, 0), (0, 0), (), found)
+        return Answer(End.FOUND, 1, 0, 0, 0, (0, 0), (0, 0), {}, found)
 
     return Engine("claims", engine)
 

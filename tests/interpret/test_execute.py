@@ -21,7 +21,7 @@ def outcomes(text: str) -> list[object]:
             case Taken(state=state):
                 found.append(state[:-1])
             case CutStep(bound=bound):
-                found.append(bound)
+                found.append(str(bound))
             case FailedStep(fault=Fault(code=code)):
                 found.append(code)
     return found

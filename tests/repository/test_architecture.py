@@ -13,13 +13,14 @@ import pytest
 ROOT = Path(__file__).parents[2]
 CHECKER = ROOT / "checker" / "quorate"
 
-# The packages of `quorate` that each package may import, besides itself and `support`.
+# The packages of `quorate` that each package may import, besides itself, `support` and `bounds`.
 SEMANTICS = {"source", "verdict", "language", "interpret"}
 CHECKING = SEMANTICS | {"explore", "engines", "prove", "report"}
 MAY_IMPORT = {
     "source": set(),
     "record": set(),
     "support": set(),
+    "bounds": set(),
     "verdict": set(),
     "explain": set(),
     "language": {"source"},
@@ -44,7 +45,7 @@ MAY_IMPORT = {
     "cli": CHECKING
     | {"native", "conform", "scenarios", "debugger", "history", "explain", "ci", "formatting", "export", "lsp"},
 }
-EVERYWHERE = ("__version__", "support")
+EVERYWHERE = ("__version__", "support", "bounds")
 OUTSIDE = {
     "lark": {"language"},
     "z3": {"prove"},

@@ -118,7 +118,7 @@ class Commands:
         self._print(table(rows, self.console.look, right=frozenset({0})) if rows else "  no step is enabled")
         disabled = self.session.disabled()
         if disabled.bounds:
-            self._say(f"bounds of the instance disable more steps: {', '.join(disabled.bounds)}")
+            self._say(f"bounds of the instance disable more steps: {', '.join(map(str, disabled.bounds))}")
         for fault in disabled.faults:
             self._say(f"a step is undefined: {fault.message} ({fault.span.place})")
 
@@ -359,7 +359,7 @@ def _not_found(answer: Answer) -> str:
     states = f"{count(answer.states, 'state')} to depth {answer.depth:,} from here"
     if answer.end is End.COMPLETE:
         gap = "; the states after undefined operations are missing" if FAULT in subjects else ""
-        bounds = f"; bounds of the instance disable steps: {', '.join(b for b, _ in answer.bounds)}"
+        bounds = f"; bounds of the instance disable steps: {', '.join(sorted(map(str, answer.bounds)))}"
         return f"not reachable from here in this instance: false in all {states}{gap}" + bounds * bool(answer.bounds)
     reason = {End.STATES: "limit of `--states`", End.MEMORY: "out of memory", End.INTERRUPTED: "interrupted"}
     ended = reason.get(answer.end, answer.end.value)

@@ -10,6 +10,7 @@ from dataclasses import replace
 from functools import cached_property
 from itertools import islice
 
+from quorate.bounds import Bound
 from quorate.conform.stepping.single_step import Driver
 from quorate.debugger.step_names import actions_named, matching
 from quorate.debugger.why import Reasons, why
@@ -46,7 +47,7 @@ class NamedStep:
 class Disabled:
     """The steps that are disabled by bounds of the instance, by name of the bound, and the faults of undefined ones."""
 
-    bounds: tuple[str, ...]
+    bounds: tuple[Bound, ...]
     faults: tuple[Fault, ...]
 
 

@@ -155,7 +155,7 @@ def _census(question: Problem, answer: Answer, exhaustive: bool) -> Census:
         answer.depth,
         answer.frontier,
         tuple(ActionCount(a.qualified, taken, discovered, place(a.span)) for a, taken, discovered in counts),
-        answer.bounds,
+        tuple(sorted((str(bound), states) for bound, states in answer.bounds.items())),
         tuple(
             Clause(text(goal.span), (), place(goal.span))
             for i, goal in enumerate(question.goals)

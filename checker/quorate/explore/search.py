@@ -8,11 +8,12 @@ from __future__ import annotations
 import os
 import sys
 import time
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from typing import Any, Protocol
 
+from quorate.bounds import Bound
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.expansion import Expansion
 from quorate.support.frozen import frozen
@@ -130,7 +131,7 @@ class Answer:
     frontier: int
     taken: tuple[int, ...]
     discovered: tuple[int, ...]
-    bounds: tuple[tuple[str, int], ...]
+    bounds: Mapping[Bound, int]
     found: tuple[Found, ...]
     seconds: float = 0.0
     engine: str = ""
@@ -165,7 +166,7 @@ class _Search:
     reported: float = 0.0
     parents: dict[Any, Any] = field(default_factory=dict)
     found: dict[int, tuple[Any, ...]] = field(default_factory=dict)
-    bounds: dict[str, int] = field(default_factory=dict)
+    bounds: dict[Bound, int] = field(default_factory=dict)
     level: list[Any] = field(default_factory=list)
     following: dict[Any, int] = field(default_factory=dict)
     expanded: int = 0
@@ -317,7 +318,7 @@ class _Search:
             len(self.parents) - self.expanded,
             tuple(self.taken),
             tuple(self.discovered),
-            tuple(sorted(self.bounds.items())),
+            dict(self.bounds),
             tuple(Found(subject, run) for subject, run in order),
             time.monotonic() - self.start,
         )

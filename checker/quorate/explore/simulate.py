@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
+from quorate.bounds import Bound
 from quorate.explore.check import Extent, to_verdict
 from quorate.explore.problem import Options, Problem, problem, shallow, watch
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Ended, Found, Progress, Watch, memory_used
@@ -95,7 +96,7 @@ class _Walker:
     report: Callable[[Progress], None] | None
     seen: set[State] = field(default_factory=set)
     found: dict[int, tuple[State, ...]] = field(default_factory=dict)
-    bounds: dict[str, set[State]] = field(default_factory=dict)
+    bounds: dict[Bound, set[State]] = field(default_factory=dict)
     transitions: int = 0
     depth: int = 0
     taken: int = 0
@@ -220,7 +221,7 @@ class _Walker:
             0,
             tuple(self.counts),
             tuple(self.news),
-            tuple(sorted((bound, len(states)) for bound, states in self.bounds.items())),
+            {bound: len(states) for bound, states in self.bounds.items()},
             tuple(Found(subject, run) for subject, run in order),
             time.monotonic() - self.start,
         )

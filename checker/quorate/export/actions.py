@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Literal, TypeAlias, assert_never
 
+from quorate.bounds import Limit
 from quorate.export.expressions import TlaExpressions, TlaScope
 from quorate.export.order_bounds import LIMIT
 from quorate.export.terms import AND, OR, Tla, after, bullets, call, indented, tuple_of
@@ -114,7 +115,7 @@ class Actions:
         """The number of messages that an instance limits, or None if it does not."""
         for statement in statements(each for action in self.spec.actions for each in action.body):
             match statement:
-                case ir.Within(ir.Binary(left=count), bound) if bound.startswith("messages "):
+                case ir.Within(ir.Binary(left=count), Limit("messages")):
                     return count
         return None
 
@@ -161,7 +162,7 @@ class Actions:
         return [*(self.test(condition, scope) for condition in bounds), *changes, *limits]
 
     def _limit_after(self, bound: Bound, scope: TlaScope) -> Formula:
-        if bound.bound.startswith("messages "):
+        if bound.bound.name == "messages":
             return [f"MessageCount' <= {self.expressions.names['limit', 'messages']}"]
         return self.test(_limit(bound), scope)
 
@@ -331,6 +332,6 @@ def _is_disabled(path: Path) -> bool:
 
 def _limit(bound: Bound) -> ir.Expr:
     """The condition of a limit, with the name of the limit instead of its value in one instance."""
-    condition, name = bound.condition, bound.bound.partition(" ")[0]
+    condition, name = bound.condition, bound.bound.name
     assert isinstance(condition, ir.Binary) and isinstance(condition.right, ir.Const)
     return replace(condition, right=ir.Read(LIMIT + name, type=ty.Int(), span=bound.span))

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Literal
 
+from quorate.bounds import Bound
 from quorate.source import Diagnostic, Span
 
 
@@ -24,9 +25,9 @@ class Fault(Exception):
 
 
 class CutOff(Exception):
-    """The step is disabled by a bound of the instance: the end of an order (`end of Ballot`) or a limit (`crashes`)."""
+    """The step is disabled by a bound of the instance: the end of an order, or a limit."""
 
-    def __init__(self, bound: str, span: Span) -> None:
+    def __init__(self, bound: Bound, span: Span) -> None:
         super().__init__(bound)
         self.bound, self.span = bound, span
 

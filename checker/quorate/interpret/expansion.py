@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from quorate.bounds import Bound
 from quorate.support.frozen import frozen
 
 
@@ -17,5 +18,5 @@ class Expansion:
     """
 
     steps: Sequence[tuple[int, Any]]
-    cut: frozenset[str] = frozenset()
+    cut: frozenset[Bound] = frozenset()
     faulty: bool = False

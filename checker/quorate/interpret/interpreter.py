@@ -10,6 +10,7 @@ import operator
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, TypeAlias
 
+from quorate.bounds import Bound
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import OLD, PICKS, Evaluator
@@ -41,7 +42,7 @@ class CutStep:
 
     action: int
     choices: tuple[tuple[ir.Binder, Value], ...]
-    bound: str
+    bound: Bound
 
 
 @frozen

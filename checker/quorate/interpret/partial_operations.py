@@ -6,6 +6,7 @@ import math
 from collections.abc import Callable
 from typing import TypeAlias
 
+from quorate.bounds import EndOf
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import CutOff, Fault
@@ -80,7 +81,7 @@ def with_at(whole: Eval, place: PositionOf | None, key: Eval, value: Eval) -> Ev
 
 def _too_long(longest: int, index: ty.Type, expr: ir.Append | ir.SeqLiteral) -> Fault | CutOff:
     if isinstance(index, ty.Order):
-        return CutOff(f"end of {index.name}", expr.span)
+        return CutOff(EndOf(index.name), expr.span)
     message = f"`{expr.span.text}` is longer than {longest}, the greatest length that {ty.show(expr.type)} allows"
     return Fault("Q0608", message, expr.span, "range")
 
@@ -129,7 +130,7 @@ def prefix(whole: Eval, end: Eval, expr: ir.Prefix) -> Eval:
 def following(operand: Eval, size: int, expr: ir.Next) -> Eval:
     """The next element of an order. Past the last one, the step is disabled by the bound."""
     assert isinstance(expr.type, ty.Order)
-    bound = f"end of {expr.type.name}"
+    bound = EndOf(expr.type.name)
 
     def after(s: StateValues, e: Env) -> int:
         value: int = operand(s, e) + 1

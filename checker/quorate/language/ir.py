@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import Literal, TypeAlias, get_args
 
+from quorate.bounds import Limit
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
 
@@ -505,7 +506,7 @@ class Within:
     """A bound of the instance: like `Require`, but disabled steps are counted under `bound` and reported."""
 
     condition: Expr
-    bound: str
+    bound: Limit
     span: Span = field(compare=False, repr=False)
 
 

@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import assert_never
 
+from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
@@ -220,7 +221,7 @@ def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int) -> ir.
         now = ir.Read(type=t.Int(), span=action.span, name=name)
         few = ir.Binary(type=t.Bool(), span=action.span, operator="<", left=now, right=_integer(most, action.span))
         more = ir.Binary(type=t.Int(), span=action.span, operator="+", left=now, right=_integer(1, action.span))
-        bound = ir.Within(few, f"{name} <= {most}", action.span)
+        bound = ir.Within(few, Limit(name, most), action.span)
         return replace(action, body=(*action.body, bound, ir.Assign(name, more, action.span)))
 
     return replace(spec, variables=(*spec.variables, counter), actions=tuple(map(counting, spec.actions)))
@@ -245,7 +246,7 @@ def _few_messages(spec: ir.Spec, most: int) -> ir.Spec:
         for count in counts[1:]:
             total = ir.Binary(type=t.Int(), span=action.span, operator="+", left=total, right=count)
         few = ir.Binary(type=t.Bool(), span=action.span, operator="<=", left=total, right=_integer(most, action.span))
-        return replace(action, body=(*action.body, ir.Within(few, f"messages <= {most}", action.span)))
+        return replace(action, body=(*action.body, ir.Within(few, Limit("messages", most), action.span)))
 
     return replace(spec, actions=tuple(map(bounded, spec.actions)))
 

@@ -185,7 +185,7 @@ def _stop(problem: Problem, subject: int) -> Stop:
 def nothing(problem: Problem, end: End) -> Answer:
     """The answer if the search was stopped before it started."""
     none = (0,) * len(problem.interpreter.spec.actions)
-    return Answer(end, 0, 0, 0, 0, none, none, (), ())
+    return Answer(end, 0, 0, 0, 0, none, none, {}, ())
 
 
 def answer_of(problem: Problem, program: Program, library: Library, search: SearchResults, end: End) -> Answer:
@@ -202,7 +202,7 @@ def answer_of(problem: Problem, program: Program, library: Library, search: Sear
         counts.states - counts.expanded,
         tuple(taken[:actions]),
         tuple(discovered[:actions]),
-        tuple(sorted((name, count) for name, count in named if count)),
+        {bound: count for bound, count in named if count},
         _found(problem, program, library, search),
         notes=tuple(_notes(search)),
         symmetry=tuple(sort.name for sort in program.sorts),

@@ -167,7 +167,7 @@ class _Search:
             for result in self.driver.attempt(state, number, {}):
                 if isinstance(result, Blocked):
                     if isinstance(result.stop, CutOff):
-                        self._reach(CoverageGoal("border", result.stop.bound), state, None)
+                        self._reach(CoverageGoal("border", str(result.stop.bound)), state, None)
                     continue
                 deadlock = False
                 self._reach(CoverageGoal("action", action.qualified), state, result)

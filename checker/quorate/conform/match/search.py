@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
+from quorate.bounds import EndOf
 from quorate.conform.match.candidate_steps import Candidate, ResolvedEvent
 from quorate.conform.match.event_matching import consumed
 from quorate.conform.match.event_order import OrderedEvent, Tape
@@ -374,7 +375,8 @@ class BehaviourSearch:
             if self.deadline is not None and time.monotonic() > self.deadline:
                 raise GivenUp("out of time")
             if isinstance(result, Blocked) and isinstance(result.stop, CutOff):
-                self.short.add(result.stop.bound.removeprefix("end of "))
+                if isinstance(result.stop.bound, EndOf):
+                    self.short.add(result.stop.bound.order)
             elif isinstance(result, Blocked) and isinstance(result.stop, Undecided):
                 self._doubt(result.stop)
             yield result

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from quorate.bounds import Bound, EndOf
 from quorate.conform.stepping.folding import Undecided
 from quorate.conform.stepping.single_step import Blocked, Driver
 from quorate.interpret.closures import Env
@@ -35,8 +36,8 @@ def obstacle(driver: Driver, blocked: Blocked, absent: str = "") -> Obstacle:
     return Obstacle(action.qualified, "message", given, differences=(reason,), place=place(action.span))
 
 
-def _past(bound: str) -> str:
-    if bound.startswith("end of"):
+def _past(bound: Bound) -> str:
+    if isinstance(bound, EndOf):
         return f"it needs an element past the {bound}"
     return f"the instance allows only {bound}"
 

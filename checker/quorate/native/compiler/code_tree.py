@@ -14,6 +14,7 @@ from functools import cache, reduce
 from operator import is_
 from typing import Any, TypeAlias, TypeVar
 
+from quorate import bounds
 from quorate.support.frozen import frozen, frozen_by_identity
 
 BOOL, WORD, SIGNED, ROW = "bool", "uint64_t", "int64_t", "const uint64_t *"
@@ -78,7 +79,7 @@ class Table(Node):
 class Bound(Node):
     """The index of a bound of the instance."""
 
-    name: str
+    bound: bounds.Bound
 
 
 @frozen

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TypeAlias, assert_never
 
+from quorate.bounds import Bound
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.footprints import GoalFootprint
 from quorate.native.compiler.interchangeable_sorts import Permuted
@@ -17,8 +18,8 @@ def program_text(
     functions: Sequence[c.Function],
     sorts: Sequence[Permuted],
     footprints: Sequence[GoalFootprint] = (),
-) -> tuple[str, tuple[str, ...]]:
-    """The text of a program, and the names of the bounds that its steps can reach."""
+) -> tuple[str, tuple[Bound, ...]]:
+    """The text of a program, and the bounds that its steps can reach."""
     printer = _Printer()
     lines = [line for function in functions for line in printer.function(function)]
     macros = {**macros, "BOUNDS": len(printer.bounds), **({"SORTS": len(sorts)} if sorts else {})}
@@ -65,7 +66,7 @@ class _Printer:
     """Writes functions, and collects the tables and bounds that they use."""
 
     tables: dict[c.Table, str] = field(default_factory=dict)
-    bounds: list[str] = field(default_factory=list)
+    bounds: list[Bound] = field(default_factory=list)
 
     def function(self, function: c.Function) -> Iterator[str]:
         """The lines of a function."""
@@ -83,11 +84,11 @@ class _Printer:
         """The name of the constant array for a table."""
         return self.tables.setdefault(table, f"table_{len(self.tables) + 1}_{c.identifier(table.wish)}")
 
-    def bound(self, name: str) -> int:
+    def bound(self, bound: Bound) -> int:
         """The index of a bound."""
-        if name not in self.bounds:
-            self.bounds.append(name)
-        return self.bounds.index(name)
+        if bound not in self.bounds:
+            self.bounds.append(bound)
+        return self.bounds.index(bound)
 
     def arrays(self) -> Iterator[str]:
         """The definitions of the tables that the functions use."""
@@ -275,8 +276,8 @@ class _Writer:
                 return self.names[term]
             case c.Constant(value, type_):
                 return _constant(value, type_)
-            case c.Bound(name):
-                return str(self.printer.bound(name))
+            case c.Bound(bound):
+                return str(self.printer.bound(bound))
             case c.Operation(operator, operands):
                 return self.operation(operator, operands)
             case c.Bits(of, at, width) if c.is_row(of):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from quorate.bounds import Bound
 from quorate.explore.problem import Problem
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import NODE_AT, SHARED_BIT, Touch
@@ -41,12 +42,12 @@ TOUCHED = c.Name("touched", c.WORD)
 
 @frozen
 class Program:
-    """C source text, with the layout of its states, the names of its bounds, the sorts that it permutes, and the
+    """C source text, with the layout of its states, its bounds, the sorts that it permutes, and the
     capacity of its lists."""
 
     text: str
     layout: Layout
-    bounds: tuple[str, ...]
+    bounds: tuple[Bound, ...]
     sorts: tuple[Permuted, ...]
     room: int
 

@@ -36,7 +36,7 @@ def explore(problem: Problem, options: Options, progress: Callable[[Progress], N
         reached = End.INTERRUPTED
     zeros = (0,) * len(problem.interpreter.spec.actions)
     found = tuple(Found(subject, run) for subject, run in sorted(search.found.items(), key=lambda item: len(item[1])))
-    return Answer(reached, 0, 0, search.depth, 0, zeros, zeros, (), found, time.monotonic() - start)
+    return Answer(reached, 0, 0, search.depth, 0, zeros, zeros, {}, found, time.monotonic() - start)
 
 
 ENGINE = Engine("bmc", explore)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from quorate.bounds import Bound, Limit, stored_bound
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import TIED, Cell, Look, Tone, count, printable, seconds, sentence, table, wrap
 from quorate.report.text.trace import View, forever, render_trace, state_lines
@@ -297,7 +298,7 @@ def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
     stopped = verdict.assurance is Assurance.VIOLATED  # bounds do not invalidate a counterexample
     for name, states in verdict.census.bounds:
         if states and not stopped:
-            yield from _remark(_bound(name, states, verdict), look, "warn")
+            yield from _remark(_bound(stored_bound(name), states, verdict), look, "warn")
     for clause in verdict.census.vacuous:
         at = f" ({location(clause.place)})" if clause.place else ""
         yield from _remark(f"vacuous: the left side of `{clause.text}` was never true{at}", look, "warn")
@@ -316,14 +317,13 @@ def _remark(text: str, look: Look, tone: Tone) -> Iterator[str]:
         yield "  " + look.paint(line, tone)
 
 
-def _bound(name: str, states: int, verdict: Verdict) -> str:
+def _bound(bound: Bound, states: int, verdict: Verdict) -> str:
     where = f"disabled steps in {count(states, 'state')}"
-    order = name.removeprefix("end of ")
-    if order == name:
-        return f"the limit {name} {where}; runs with more are not covered"
-    size = dict(verdict.sizes).get(order)
+    if isinstance(bound, Limit):
+        return f"the limit {bound} {where}; runs with more are not covered"
+    size = dict(verdict.sizes).get(bound.order)
     reach = f"; runs that need more than {size} are not covered" if size else ""
-    return f"the bound of {order} {where}{reach}"
+    return f"the bound of {bound.order} {where}{reach}"
 
 
 def _expectation(expectation: Expectation) -> str:

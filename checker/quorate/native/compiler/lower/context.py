@@ -6,6 +6,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from dataclasses import field
 
+from quorate.bounds import Bound
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.native.compiler import code_tree as c
@@ -20,7 +21,7 @@ class Escape:
     """The code to run when an operation is undefined, and when a bound of the instance disables the step."""
 
     undefined: c.Body
-    cut: Callable[[str], c.Body]
+    cut: Callable[[Bound], c.Body]
 
 
 @frozen
@@ -60,7 +61,7 @@ class Lowering(ABC):
         """Treat the operation as undefined unless the condition holds."""
         return c.When(c.negated(condition), self.escape.undefined)
 
-    def cut_unless(self, condition: c.Term, bound: str) -> c.When:
+    def cut_unless(self, condition: c.Term, bound: Bound) -> c.When:
         """Treat the bound as reached unless the condition holds."""
         return c.When(c.negated(condition), self.escape.cut(bound))
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import assert_never
 
+from quorate.bounds import EndOf
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import free, subterms
@@ -157,7 +158,7 @@ class ExpressionLowering(Lowering):
         let, value = named(value, "element")
         shape = value.shape
         assert isinstance(shape, sh.Finite) and isinstance(shape.type, ty.Order)
-        inside = self.cut_unless(c.operation("<", value.term, shape.size - 1), f"end of {shape.type.name}")
+        inside = self.cut_unless(c.operation("<", value.term, shape.size - 1), EndOf(shape.type.name))
         return after([*let, inside], Lowered(shape, value.term + 1))
 
     def call(self, call: ir.Call) -> Lowered:

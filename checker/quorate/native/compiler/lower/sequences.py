@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TypeAlias, assert_never
 
+from quorate.bounds import EndOf
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import free
@@ -128,7 +129,7 @@ def sequence(lower: Lowering, expr: ir.SeqLiteral, items: list[Lowered]) -> Lowe
 def _too_long(lower: Lowering, shape: sh.Sequence, short: c.Term) -> c.When:
     """End the evaluation unless the condition `short` holds."""
     if isinstance(shape.index, sh.Finite) and isinstance(shape.index.type, ty.Order):
-        return lower.cut_unless(short, f"end of {shape.index.type.name}")
+        return lower.cut_unless(short, EndOf(shape.index.type.name))
     return lower.fail_unless(short)
 
 

@@ -1,0 +1,37 @@
+"""The bounds that make an instance finite. A step that would exceed one is disabled, and the verdict says so."""
+
+from __future__ import annotations
+
+from typing import TypeAlias
+
+from quorate.support.frozen import frozen
+
+
+@frozen
+class EndOf:
+    """The last element of an order."""
+
+    order: str
+
+    def __str__(self) -> str:
+        return f"end of {self.order}"
+
+
+@frozen
+class Limit:
+    """A line such as `crashes <= 1` in an instance."""
+
+    name: str
+    most: int
+
+    def __str__(self) -> str:
+        return f"{self.name} <= {self.most}"
+
+
+Bound: TypeAlias = EndOf | Limit
+
+
+def stored_bound(text: str) -> Bound:
+    """The inverse of `str`. Version 1 of the verdict format, and so `Census.bounds`, has bounds as text."""
+    name, _, most = text.partition(" <= ")
+    return Limit(name, int(most)) if most.isdecimal() and len(most) < 20 else EndOf(text.removeprefix("end of "))
