@@ -5,6 +5,7 @@ Goals and facts are formulas over one symbolic state. This module does not call 
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import field, replace
 from functools import cached_property
@@ -30,15 +31,17 @@ from quorate.prove.transitions import (
     transition,
 )
 from quorate.source import Diagnostic, Span, SpecError
-from quorate.support.frozen import frozen
+from quorate.support.frozen import frozen, frozen_by_identity
 
 
-@frozen
+@frozen_by_identity
 class Obligation:
     """The claim that `goal` follows from `givens` and `hypotheses`.
 
-    `name` is unique in the spec. `about` is the property that the obligation belongs to, or `DEFINEDNESS`, or `range of
-    x` for a variable x. `hypotheses` come from properties; `givens` are all other facts: axioms, guards and ranges.
+    An obligation is equal only to itself. `name` is a label for people, which several obligations may share.
+
+    `about` is the property that the obligation belongs to, or `DEFINEDNESS`, or `range of x` for a variable x.
+    `hypotheses` come from properties; `givens` are all other facts: axioms, guards and ranges.
     `decided`: how the obligation was proved without a solver, or empty. `named`: a `proof` in the spec lists the
     properties to use. `names`: the names that a liveness property binds, with their values.
     """
@@ -105,6 +108,17 @@ def plan(spec: ir.Spec) -> ProofPlan:
     return _Planner(spec).plan()
 
 
+def numbered(plan: ProofPlan) -> ProofPlan:
+    """The plan with a number after each repeated label, so that a reader can tell the obligations apart."""
+    seen: Counter[str] = Counter()
+
+    def labelled(o: Obligation) -> Obligation:
+        seen[o.name] += 1
+        return o if seen[o.name] == 1 else replace(o, name=f"{o.name} #{seen[o.name]}")
+
+    return replace(plan, obligations=tuple(map(labelled, plan.obligations)))
+
+
 class _Planner:
     def __init__(self, spec: ir.Spec) -> None:
         self.spec = spec
@@ -117,7 +131,6 @@ class _Planner:
             self.e.signature.sort(kind)
         self.here = Environment({}, self.state.__getitem__)
         self.found: list[Obligation] = []
-        self.names: dict[str, int] = {}
         self.reads = {id(clause): self.e.analysis.reads(clause) for p in spec.properties for clause in p.clauses}
 
     def plan(self) -> ProofPlan:
@@ -206,12 +219,10 @@ class _Planner:
     # --- obligations
 
     def add(self, o: Obligation) -> None:
-        """Add an obligation, with a unique name and the axioms."""
-        count = self.names[o.name] = self.names.get(o.name, 0) + 1
-        name = o.name if count == 1 else f"{o.name} #{count}"
+        """Add an obligation, with the axioms."""
         givens = (*self.axioms, *(fact for fact in o.givens if fact.formula.op != "true"))
         decided = o.decided or ("form" if o.goal.op == "true" else "")
-        self.found.append(replace(o, name=name, givens=givens, decided=decided))
+        self.found.append(replace(o, givens=givens, decided=decided))
 
     def initial_obligations(self) -> None:
         start = self.start = dict[str, SymbolicValue]()

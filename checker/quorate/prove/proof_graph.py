@@ -15,13 +15,13 @@ from quorate.verdict import ProofGraph
 
 
 def needs(results: Iterable[Discharged]) -> dict[str, tuple[str, ...]]:
-    """For each property or range, the others that its obligations use, in order of first use."""
+    """For each property or range, the others that its obligations use."""
     found: dict[str, dict[str, None]] = {}
     for r in results:
         o = r.obligation
         mine = found.setdefault(o.about, {})
-        sources = {f.name: f.source for f in (*o.givens, *o.hypotheses) if f.source}
-        mine.update({sources[name]: None for name in r.used if sources.get(name, o.about) != o.about})
+        used = set(r.used)  # several facts may have one name
+        mine |= {f.source: None for f in (*o.givens, *o.hypotheses) if f.name in used and f.source not in ("", o.about)}
     return {name: tuple(used) for name, used in found.items()}
 
 

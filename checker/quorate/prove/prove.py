@@ -13,10 +13,11 @@ from pathlib import Path
 
 from quorate.language import ir
 from quorate.language.load import reload
+from quorate.prove.cross_check import cross_check
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.liveness.results import liveness_notes, liveness_results
 from quorate.prove.logic import terms as t
-from quorate.prove.obligations import Obligation, ProofPlan, plan, stated
+from quorate.prove.obligations import Obligation, ProofPlan, numbered, plan, stated
 from quorate.prove.proof_graph import proof_graph, proved
 from quorate.prove.solver.cache import Hint, HintCache, digest, seal
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
@@ -25,7 +26,7 @@ from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.vacuity import Vacuity, vacuity
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen
-from quorate.verdict import Assurance, ObligationResult, Place, ProofGraph, PropertyResult, Status, Verdict
+from quorate.verdict import Assurance, Cut, ObligationResult, Place, ProofGraph, PropertyResult, Status, Verdict
 
 
 @frozen
@@ -37,6 +38,8 @@ class ProofProgress:
     latest: ObligationResult | None = None
 
 
+_CROSS_CHECK = 0.2  # the seconds of CPU time for the cross-check of a short proof
+
 _STATUS = {"proved": Status.HOLDS, "refuted": Status.VIOLATED, "unknown": Status.UNKNOWN}
 
 
@@ -45,11 +48,12 @@ def prove(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgres
 
     The instances are explored, for a limited time, as soon as an obligation may be false. The
     proof itself models the network as a monotonic message set, or the messages of a round as a set. This allows all
-    behaviours of the declared network. Raises SpecError (Q0901, Q0902) if the spec cannot be turned into obligations.
+    behaviours of the declared network. Raises SpecError (Q0901, Q0902) if the spec cannot be turned into obligations,
+    and FalseProof if the interpreter contradicts the proof.
     """
     start = time.monotonic()
     with options.profile.phase("obligations"):
-        obligations = with_liveness(plan(growing(spec)))
+        obligations = planned(spec)
     cache = HintCache.default() if options.cache else HintCache(None)
     discharger = Discharger(obligations, options, cache)
     try:
@@ -60,15 +64,40 @@ def prove(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgres
     finally:
         discharger.close()
         cache.save()
-    found = verdict(obligations, premises, results, options, time.monotonic() - start)
-    if discharger.cut and found.assurance is Assurance.INCONCLUSIVE:
-        why = "interrupted" if discharger.cut == "interrupted" else "out of time"
-        found = replace(found, cut=discharger.cut, reason=f"{why}: {found.reason}")
+    found = _cut_short(verdict(obligations, premises, results, options, time.monotonic() - start), discharger.cut)
+    with options.profile.phase("cross-check"):
+        found = _cross_checked(spec, found)
     if options.smt2 is not None:
         _write(options.smt2, results)
     if options.recheck:
         found = _rechecked(found, results, options)
     return replace(found, notes=(*found.notes, *_network_notes(spec), *_ranking_notes(spec, found, options)))
+
+
+def planned(spec: ir.Spec) -> ProofPlan:
+    """All obligations of a spec. Raises SpecError (Q0901, Q0902)."""
+    return numbered(with_liveness(plan(growing(spec))))
+
+
+def _cut_short(found: Verdict, cut: Cut) -> Verdict:
+    """The verdict with the limit or interrupt that ended the proof. Such a verdict is never "proved"."""
+    if not cut:
+        return found
+    why = "interrupted" if cut == "interrupted" else "out of time"
+    assurance = Assurance.VIOLATED if found.violations else Assurance.INCONCLUSIVE
+    return replace(found, assurance=assurance, cut=cut, reason=f"{why}: {found.reason}" if found.reason else why)
+
+
+def _cross_checked(spec: ir.Spec, found: Verdict) -> Verdict:
+    """The verdict, after the interpreter has tested the properties that it calls proved. Raises FalseProof."""
+    holding = {p.name for p in found.properties if p.status is Status.HOLDS}
+    if not holding:
+        return found
+    claims = [p for p in spec.properties if p.name in holding]
+    seconds = max(_CROSS_CHECK, min(found.seconds, sum(o.seconds for o in found.obligations)) / 12)
+    if cross_check(spec, claims, seconds, complete=found.assurance is Assurance.PROVED):
+        return found
+    return replace(found, notes=(*found.notes, "the interpreter did not test this proof: no instance is small enough"))
 
 
 def _ranking_notes(spec: ir.Spec, found: Verdict, options: ProofOptions) -> Iterable[str]:
@@ -119,7 +148,10 @@ def _run(
 
 
 def _premises(obligations: ProofPlan, discharger: Discharger, cache: HintCache) -> Vacuity:
-    """The vacuity check of the axioms, properties and guards. Its result is cached by the text of these."""
+    """The vacuity check of the axioms, properties and guards.
+
+    Only a success is cached, by the text of these: a search that found nothing may have been cut short.
+    """
     groups = [("axiom", obligations.axioms), ("initial", obligations.initial), ("range", obligations.ranges)]
     groups += [("property", obligations.invariants)]
     groups += [(f"{i} {step.path.action}", step.guards) for i, step in enumerate(obligations.transitions)]
@@ -128,10 +160,10 @@ def _premises(obligations: ProofPlan, discharger: Discharger, cache: HintCache) 
     text = Writer(obligations.vocabulary, Style()).script(facts, t.FALSE).text
     known = cache.get(digest(f"premises {text}"))
     if known is not None and known.proved == seal(f"premises {text}"):
-        return Vacuity(idle=known.used)
+        return Vacuity()
     found = vacuity(obligations, discharger.checks)
-    if not found.reason:
-        cache.put(digest(f"premises {text}"), Hint("", 0, (), found.idle, seal(f"premises {text}")))
+    if found == Vacuity():
+        cache.put(digest(f"premises {text}"), Hint("", 0, (), (), seal(f"premises {text}")))
     return found
 
 
@@ -230,7 +262,9 @@ def _violated(
 def verdict(
     plan: ProofPlan, premises: Vacuity, results: tuple[Discharged, ...], options: ProofOptions, seconds: float
 ) -> Verdict:
-    """The verdict that follows from the results."""
+    """The verdict that follows from the results. A planned obligation without a result of its own is undecided."""
+    known = {r.obligation: r for r in results}
+    results = tuple(known.get(o) or Discharged(o, "unknown", reason="it has no result") for o in plan.obligations)
     good = proved(plan.spec, results)
     properties = tuple(
         _property(p, results, p.name in good and not premises.reason)

@@ -211,11 +211,9 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
 
 def _list(loaded: Loaded, console: Console) -> None:
     """Prints the obligations, one on each line. Those that need no solver include how they are decided."""
-    from quorate.prove.liveness.plan import with_liveness
-    from quorate.prove.obligations import plan
-    from quorate.prove.prove import growing
+    from quorate.prove.prove import planned
 
-    for o in with_liveness(plan(growing(loaded.spec))).obligations:
+    for o in planned(loaded.spec).obligations:
         console.out(f"{o.kind:<9} {o.name}{f' ({o.decided})' if o.decided else ''}")
 
 

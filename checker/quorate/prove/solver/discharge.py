@@ -191,7 +191,7 @@ class Discharger:
         self.is_small = False
         """Whether there are so few obligations that one thread, one process and one context do all the work."""
         self.budget = options.budget
-        self.keys: dict[str, str] = {}
+        self.keys: dict[Obligation, str] = {}
         self.writers: dict[Style, Writer] = {}
 
     def run(
@@ -210,7 +210,7 @@ class Discharger:
         ordered = list(obligations)
         total = self.options.total
         end = math.inf if total is None else time.monotonic() + total
-        results: dict[str, Discharged] = {}
+        results: dict[Obligation, Discharged] = {}
         self.is_small = sum(not o.decided for o in ordered) <= _BATCH
         pool: Threads[list[_Work], list[Discharged | None]] = Threads(1 if self.is_small else self.options.jobs)
 
@@ -233,7 +233,7 @@ class Discharger:
                         if result is None:
                             left.append(item)
                         else:
-                            results[item.obligation.name] = result
+                            results[item.obligation] = result
                             report(result)
                 waiting()
                 if asked and time.monotonic() >= end:
@@ -243,8 +243,8 @@ class Discharger:
         try:
             for o in ordered:
                 if o.decided:
-                    results[o.name] = Discharged(o, "proved", how=o.decided)
-                    report(results[o.name])
+                    results[o] = Discharged(o, "proved", how=o.decided)
+                    report(results[o])
             hard = [self.work(o) for o in ordered if not o.decided]
             hard = all_of(self.directly, hard, lambda item: id(item.obligation.path))
             hard = all_of(self.by_analogy, hard, about)
@@ -264,7 +264,7 @@ class Discharger:
             pool.close()
             self.close()
         rest = "out of time for the whole proof" if self.cut == "time" else "interrupted"
-        return tuple(results.get(o.name, Discharged(o, "unknown", reason=rest)) for o in ordered)
+        return tuple(results.get(o, Discharged(o, "unknown", reason=rest)) for o in ordered)
 
     def in_order(self, work: _Attempt, items: list[_Work]) -> list[Discharged | None]:
         """The results of the items, whose queries share a solver context."""
@@ -305,11 +305,11 @@ class Discharger:
 
     def key(self, o: Obligation) -> str:
         """The digest of the obligation's formulas. It only finds a hint, whose seal decides whether it is a proof."""
-        if o.name not in self.keys:
+        if o not in self.keys:
             facts = [(f.name, f.formula) for f in (*o.givens, *o.hypotheses)]
             with self.options.profile.phase("text for solvers"):
-                self.keys[o.name] = digest(self.writer(Style()).formulas(facts, o.goal))
-        return self.keys[o.name]
+                self.keys[o] = digest(self.writer(Style()).formulas(facts, o.goal))
+        return self.keys[o]
 
     def writer(self, style: Style) -> Writer:
         return self.writers.setdefault(style, Writer(self.plan.vocabulary, style))

@@ -1,0 +1,157 @@
+"""Cross-check of a proof: the interpreter evaluates the proved properties in the first states of some instances.
+
+It shares nothing with the translation into logic, so it notices a false proof whatever its cause, if a short run of a
+small instance shows it. A proof covers all instances, so their limits and their `only` do not apply.
+"""
+
+from __future__ import annotations
+
+import signal
+import threading
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from functools import partial
+from itertools import islice, product
+
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import Instance, default_instance, instantiate
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import everything
+from quorate.source import SpecError
+from quorate.support.host import IN_BROWSER, thread_time
+
+_LEAST_STATES, _MOST_STATES = 50, 500  # for each instance
+_MOST_INITIAL = 100  # leaves room for their successors
+
+
+class FalseProof(Exception):
+    """The interpreter contradicts a proof. This is a bug in Quorate, so there is no verdict."""
+
+
+def cross_check(spec: ir.Spec, proved: Sequence[ir.Property], seconds: float, *, complete: bool) -> bool:
+    """Evaluate the properties for at most `seconds` of CPU time, and return whether there was a state to do so in.
+
+    The instances are those of the spec, the smallest first, and one with a few elements of each sort. `complete`: all
+    obligations are proved, so no operation may be undefined either. Raises FalseProof.
+    """
+    declared = sorted(spec.instances, key=lambda decl: sum(size for _, size in decl.sizes))
+    instances = [*(partial(instantiate, spec, decl) for decl in declared), partial(_small_instance, spec)]
+    end, checked = thread_time() + seconds, False
+    for done, instance in enumerate(instances):
+        begin, waiting = thread_time(), len(instances) - done
+        left = end - begin
+        # Each instance gets an equal share, but a large spec may need most of the time to reach its first states.
+        with suppress(_OutOfTime, SpecError, RecursionError), _time_limit(left if waiting == 1 else 0.8 * left):
+            for count, _ in enumerate(_Comparison(Interpreter(instance()), proved, complete).states()):
+                checked = True
+                if thread_time() > (end if count < _LEAST_STATES else begin + left / waiting):
+                    break
+    return checked
+
+
+class _Comparison:
+    """Compares the proved properties with their values in one instance."""
+
+    def __init__(self, interpreter: Interpreter, proved: Sequence[ir.Property], complete: bool) -> None:
+        self.interpreter, self.complete = interpreter, complete
+        self.invariants = [(p.name, interpreter.predicate(p.clauses)) for p in proved if p.kind != "step"]
+        self.steps = [(p.name, interpreter.step_predicate(p.clauses)) for p in proved if p.kind == "step"]
+
+    def states(self) -> Iterator[State]:
+        """The first states in breadth-first order, each as soon as the properties are true in it."""
+        found = list(islice(self.interpreter.initial(), _MOST_INITIAL))
+        seen = set(found)
+        for state in found:  # grows
+            for name, holds in self.invariants:
+                self.require(name, holds, state)
+            yield state
+            expansion = self.interpreter.expand(state)
+            if expansion.faulty and self.complete:
+                raise self.difference("all steps were proved to be defined, but one is undefined or out of range")
+            for _, after in expansion.steps:
+                for name, keeps in self.steps:
+                    self.require(name, keeps, state, after)
+                if after not in seen and len(found) < _MOST_STATES:
+                    seen.add(after)
+                    found.append(after)
+
+    def require(self, name: str, holds: Callable[..., bool], *states: State) -> None:
+        try:
+            if not holds(*states):
+                raise self.difference(f"`{name}` was proved, but is violated")
+        except Fault:
+            if self.complete:
+                raise self.difference(f"`{name}` was proved, but is undefined") from None
+
+    def difference(self, what: str) -> FalseProof:
+        instance = self.interpreter.instance
+        sizes = ", ".join(f"{name} = {size}" for name, size in instance.sizes)
+        return FalseProof(f"{what} in the instance `{instance.decl.name}`" + (f" ({sizes})" if sizes else ""))
+
+
+# --- an instance for any spec -----------------------------------------------------------------------
+
+
+def _small_instance(spec: ir.Spec) -> Instance:
+    """The first of some small instances that satisfies the assumptions. Raises SpecError if none does."""
+    assumed = tuple(p for p in spec.properties if p.kind == "assume")
+    named = (int(e.value) for e in everything(assumed) if isinstance(e, ir.Const) and isinstance(e.type, ty.Int))
+    lows = dict.fromkeys((2, 0, *(near for number in named for near in (number, number - 1, -number - 1))))
+    choices = [dict.fromkeys(replace(c, type=_bounded(c.type, low, c)) for low in lows) for c in spec.constants]
+    for constants, size in product(islice(product(*choices), 100), (2, 3, 1, 4)):
+        sizes = {s.name: size for s in spec.sorts} | {o.name: size + 1 for o in spec.orders}
+        with suppress(SpecError):
+            decl = replace(default_instance(spec), sizes=tuple(sizes.items()))
+            return instantiate(replace(spec, constants=constants), decl)
+    return instantiate(spec, default_instance(spec))
+
+
+def _bounded(type_: ty.Type, low: int, constant: ir.ConstantDecl) -> ty.Type:
+    """The type with `low` and `low + 1` as its only integers, so that its values can be listed."""
+    match type_:
+        case ty.Int():
+            return ty.Range(*(ir.Const(n, type=type_, span=constant.span) for n in (low, low + 1)))
+        case ty.Option(item) | ty.Set(item) | ty.Seq(_, item):
+            return replace(type_, item=_bounded(item, low, constant))
+        case ty.Map(key, value):
+            return ty.Map(key, _bounded(value, low, constant))
+        case _:
+            return type_
+
+
+# --- time -------------------------------------------------------------------------------------------
+
+
+class _OutOfTime(Exception):
+    pass
+
+
+@contextmanager
+def _time_limit(seconds: float) -> Iterator[None]:
+    """Raise _OutOfTime in the body after some seconds of CPU time, because one formula can take minutes to evaluate.
+
+    Only the main thread can be interrupted. Elsewhere, the body must limit itself.
+    """
+    end, running = thread_time() + seconds, True
+
+    def look_at_clock(*_: object) -> None:
+        nonlocal running
+        if running and thread_time() > end:
+            running = False
+            raise _OutOfTime
+
+    look_at_clock()
+    if IN_BROWSER or threading.current_thread() is not threading.main_thread():
+        yield
+        return
+    before = signal.signal(signal.SIGVTALRM, look_at_clock)
+    try:
+        signal.setitimer(signal.ITIMER_VIRTUAL, 0.005, 0.005)
+        yield
+    finally:
+        running = False
+        signal.setitimer(signal.ITIMER_VIRTUAL, 0)
+        signal.signal(signal.SIGVTALRM, before)
