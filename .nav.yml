@@ -45,5 +45,4 @@ nav:
   - Project:
       - CONTRIBUTING.md
       - docs/architecture.md
-      - docs/writing.md
       - "*.md"

@@ -90,12 +90,12 @@ def _save(directory: Path, block: Block) -> None:
 
 
 def _output_of(directory: Path, block: Block) -> str:
-    """Run the commands of a block and return their output. The part that installs Quorate is skipped."""
-    command = re.sub(r"^python3 -m venv .* && \.venv/bin/", "", block.text)
+    """Run the commands of a block and return their output."""
     path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
     outside = {key: value for key, value in os.environ.items() if not key.startswith("GITHUB_")}
     env = {**outside, "PATH": path, "COLUMNS": "110", "QUORATE_CACHE": f"{directory}-cache"}
-    ran = subprocess.run(["sh", "-c", command], cwd=directory, env=env, capture_output=True, text=True, timeout=600)
+    command = ["sh", "-c", block.text]
+    ran = subprocess.run(command, cwd=directory, env=env, capture_output=True, text=True, timeout=600)
     assert ran.returncode == int(block.mark.removeprefix("exit code ") or 0), ran.stdout + ran.stderr
     return ran.stdout
 

@@ -1,4 +1,4 @@
-"""README's commands are those that CI runs, and its exit codes are those of the program."""
+"""The README's test command is the one that CI runs, and the README leads to every page."""
 
 from __future__ import annotations
 
@@ -6,15 +6,13 @@ import re
 from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
-README = ROOT / "README.md"
+README = (ROOT / "README.md").read_text(encoding="utf-8")
 
 
-def test_ci_runs_the_second_command() -> None:
-    _, second = re.findall(r"^```sh\n(python3 -m venv .*)\n```$", README.read_text(encoding="utf-8"), re.MULTILINE)
-    assert second in (ROOT / ".ci" / "run").read_text(encoding="utf-8").splitlines()
+def test_ci_runs_the_test_command() -> None:
+    (command,) = re.findall(r"^python3 -m venv .* pytest .*$", README, re.MULTILINE)
+    assert command in (ROOT / ".ci" / "run").read_text(encoding="utf-8").splitlines()
 
 
-def test_exit_codes_are_those_of_the_page() -> None:
-    page = (ROOT / "checker" / "quorate" / "explain" / "exit-codes.md").read_text(encoding="utf-8")
-    codes = re.findall(r"^\| (\d+) \|", page, re.MULTILINE)
-    assert re.findall(r"^\| (\d+) \|", README.read_text(encoding="utf-8"), re.MULTILINE) == codes
+def test_every_page_of_the_manual_is_linked() -> None:
+    assert [page.name for page in (ROOT / "docs").glob("*.md") if f"(docs/{page.name})" not in README] == []
