@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
+from quorate.bundle.gallery import Example
 from quorate.interpret.instance import instantiate
 from quorate.language import ir
 from quorate.language.load import load
@@ -51,9 +52,9 @@ def _row(path: Path, spec: ir.Spec) -> str:
     explored = [count(max(counts), "state")] if counts else []
     explored += [count(broken, "counterexample")] if broken else []
     link = f"[{_name(path)}](#{_name(path).replace('/', '')})"
-    first_sentence, *_ = re.split(r"(?<=\.)\s", " ".join(_comment(path.read_text(encoding="ascii"))[0].split()))
     proved = "yes" if _is_proved(path, spec) else ""
-    return f"| {link} | {first_sentence} | {', '.join(explored)} | {proved} | {len(_mutants(path)) or ''} |"
+    summary = Example(_name(path)).summary
+    return f"| {link} | {summary} | {', '.join(explored)} | {proved} | {len(_mutants(path)) or ''} |"
 
 
 def _section(path: Path, spec: ir.Spec) -> Iterator[str]:

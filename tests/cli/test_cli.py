@@ -224,7 +224,7 @@ def test_a_broken_compiler_is_not_an_internal_error(
     [
         (("chekc",), "error[Q0711]: there is no command `chekc`", "did you mean `check`?"),
         (("specs/paxos.spec",), "error[Q0711]", "did you mean `quorate check specs/paxos.spec`?"),
-        (("check",), "error[Q0713]: `FILE...` is missing", "`quorate check --help` lists the options"),
+        (("check",), "error[Q0713]: `FILE...` is missing", "`quorate init`"),
         (("check", "--treads", "2", "x.spec"), "error[Q0712]: there is no option `--treads`", "mean `--threads`?"),
         (("check", "--depth", "x", "x.spec"), "error[Q0714]: `--depth`: `x` is not a valid integer", "--help"),
         (("check", "--depth", "-1", "x.spec"), "error[Q0714]: `--depth`", "--help"),

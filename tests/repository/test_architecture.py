@@ -23,6 +23,7 @@ MAY_IMPORT = {
     "bounds": set(),
     "verdict": set(),
     "explain": set(),
+    "bundle": {"explain", "language"},
     "language": {"source"},
     "interpret": SEMANTICS,
     "explore": SEMANTICS | {"engines"},
@@ -43,7 +44,8 @@ MAY_IMPORT = {
     "ci": CHECKING,
     "pytest_plugin": CHECKING | {"api", "ci"},
     "cli": CHECKING
-    | {"native", "conform", "scenarios", "debugger", "history", "explain", "ci", "formatting", "export", "lsp"},
+    | {"native", "conform", "scenarios", "debugger", "history", "explain", "ci", "formatting", "export", "lsp"}
+    | {"bundle"},
 }
 EVERYWHERE = ("__version__", "support", "bounds")
 OUTSIDE = {

@@ -12,6 +12,8 @@ from quorate.cli.exit_codes import Exit
 from quorate.source import Diagnostic, SpecError
 
 VERBS = {
+    "init": "Start a project, with a small spec and settings.",
+    "examples": "List the example specs, or copy one.",
     "check": "Explore every reachable state of a spec's instances.",
     "simulate": "Take random walks through instances that are too large to explore.",
     "explore": "Take steps by hand, and see why others are disabled.",
@@ -26,7 +28,7 @@ VERBS = {
     "lsp": "Run the language server, for editors.",
     "parse": "Print the outline of specs.",
     "show": "Print a saved verdict or trace again.",
-    "explain": "Explain an error code or a topic.",
+    "explain": "Explain an error code, or print a page of the manual.",
 }
 
 
@@ -58,7 +60,11 @@ def _print_version(ctx: click.Context, _: click.Parameter, value: bool) -> None:
     cls=Verbs,
     invoke_without_command=True,
     context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100},
-    epilog='Exit codes: quorate explain exit-codes. Shell completion: eval "$(_QUORATE_COMPLETE=bash_source quorate)".',
+    epilog="""\b
+    The manual: quorate explain list
+    Exit codes: quorate explain exit-codes
+    Shell completion: eval "$(_QUORATE_COMPLETE=bash_source quorate)"
+    """,
 )
 @click.option(
     "--version", is_flag=True, is_eager=True, expose_value=False, callback=_print_version, help="Print the version."

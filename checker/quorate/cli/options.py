@@ -5,13 +5,16 @@ from __future__ import annotations
 import functools
 from collections.abc import Callable
 from dataclasses import fields
+from pathlib import Path
 from typing import Any, TypeVar
 
 import click
 
+from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import JsonCommand, format_options
+from quorate.source import SUFFIXES
 from quorate.support.units import bytes_of, seconds_of
 
 _N = TypeVar("_N", int, float)
@@ -88,7 +91,23 @@ def run_options(name: str) -> Callable[[Callable[..., Exit]], click.Command]:
     return decorate
 
 
+def _or_specs_here(context: click.Context, _: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
+    """The named files, or else the specs in the working directory. Those in subdirectories are for `quorate ci`."""
+    if files or context.resilient_parsing:
+        return files
+    from quorate.ci.spec_files import looks_like_spec
+
+    found = tuple(
+        sorted(path.name for suffix in SUFFIXES for path in Path().glob(f"*{suffix}") if looks_like_spec(path))
+    )
+    if not found:
+        hint = "name a spec, or write a first one with `quorate init`"
+        raise usage("Q0713", "`FILE...` is missing, and the working directory contains no spec", hint)
+    return found
+
+
 files_argument = click.argument("files", nargs=-1, required=True, type=click.Path(), metavar="FILE...")
+specs_argument = click.argument("files", nargs=-1, type=click.Path(), callback=_or_specs_here, metavar="[FILE]...")
 instance_option = click.option(
     "-i", "--instance", "instances", multiple=True, metavar="NAME", help="Use only this instance; repeatable."
 )
@@ -99,7 +118,7 @@ witness_option = click.option(
 SET_IN_ALL = "Set a size, constant or limit in all instances; repeatable."
 
 _RUN_OPTIONS = (
-    files_argument,
+    specs_argument,
     instance_option,
     set_option(SET_IN_ALL),
     click.option("--deadlock/--no-deadlock", default=True, help="Report states without enabled steps."),

@@ -6,6 +6,7 @@ Each page is a Markdown file in this folder. A new error code needs a page, and 
 from __future__ import annotations
 
 import re
+from functools import cache
 from importlib.resources import files
 
 from quorate.support.frozen import frozen
@@ -26,6 +27,7 @@ class Page:
         return tuple((info.strip(), body) for info, body in found)
 
 
+@cache
 def names() -> tuple[str, ...]:
     """Return all codes in order, then the topics."""
     found = sorted(entry.name.removesuffix(".md") for entry in files(__name__).iterdir() if entry.name.endswith(".md"))

@@ -62,7 +62,7 @@ def command(
     by: str | None,
     **options: Any,
 ) -> Exit:
-    """Explore every reachable state of the instances of each FILE.
+    """Explore every reachable state of the instances of each FILE, by default of the specs in this directory.
 
     Prints a verdict for each instance, with a shortest counterexample if a property is violated.
     """

@@ -74,7 +74,7 @@ def command(
 
     If it is not, prints the first event that the spec does not allow and, for each action that could match it, the
     guard that was false, with its values. It then continues with the state that the trace reports, and lists all
-    deviations by kind. The format of traces is described in docs/trace-format.md.
+    deviations by kind. `quorate explain trace-format` describes the format of traces.
     """
     from quorate.cli.output.progress import CountProgress
     from quorate.conform.conformance import ConformanceOptions, conform

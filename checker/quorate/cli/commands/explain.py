@@ -1,4 +1,4 @@
-"""`quorate explain`: prints the page of an error code or topic, or the list of all pages."""
+"""`quorate explain`: prints the page of an error code, a topic or the manual, or the list of all pages."""
 
 from __future__ import annotations
 
@@ -14,35 +14,61 @@ if TYPE_CHECKING:
     from quorate.report.text.style import Cell, Look
 
 
-def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
+def _names() -> list[str]:
+    from quorate.bundle import manual
     from quorate.explain import names
 
-    return [name for name in (*names(), "list") if name.lower().startswith(incomplete.lower())]
+    return [*names(), *(page.name for page in manual.pages())]
+
+
+def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
+    return [name for name in (*_names(), "list") if name.lower().startswith(incomplete.lower())]
 
 
 @click.command("explain")
-@click.argument("name", metavar="CODE|TOPIC|list", shell_complete=_complete)
+@click.argument("name", default="list", metavar="[CODE|TOPIC|PAGE|list]", shell_complete=_complete)
 def command(name: str) -> Exit:
-    """Explain an error code such as Q0201, or a topic such as exit-codes; `list` shows all."""
+    """Explain an error code such as Q0201, or print a topic or a page of the manual, such as exit-codes or tutorial.
+
+    `list` shows all of them.
+    """
+    console = Console()
+    console.out(_contents(console.look) if name == "list" else _text(name, console.look).rstrip())
+    return Exit.OK
+
+
+def _contents(look: Look) -> str:
+    """The codes, the topics, and the manual. It comes last, so that it stays on the screen."""
+    from quorate.bundle import manual
     from quorate.explain import names, page
     from quorate.report.text.style import table
-    from quorate.source import did_you_mean
 
-    console = Console()
-    look = console.look
-    if name == "list":
-        console.out(table([[(p.code, "name"), (p.title, "plain")] for p in map(page, names())], look, indent=0))
-        return Exit.OK
+    parts = ([(p.code, p.title) for p in map(page, names())], [(p.name, p.title) for p in manual.pages()])
+    return "\n\n".join(table([[(name, "name"), (title, "plain")] for name, title in p], look, indent=0) for p in parts)
+
+
+def _text(name: str, look: Look) -> str:
+    from quorate.bundle import manual
+    from quorate.explain import page
+
     try:
         found = page(name)
     except KeyError:
-        hint = did_you_mean(name, names()) or "`quorate explain list` shows all codes and topics"
-        raise usage("Q0718", f"there is no page `{name}`", hint) from None
-    _, _, body = found.text.partition("\n")
-    console.out(look.paint(f"{found.code}: {found.title}", "strong") + "\n" + body.rstrip())
-    if found.code == "trust":
-        console.out("\n" + _operations(look))
-    return Exit.OK
+        return _manual_page(name)
+    body = manual.for_terminal(found.text.partition("\n")[2], "checker/quorate/explain")
+    operations = "\n" + _operations(look) if found.code == "trust" else ""
+    return look.paint(f"{found.code}: {found.title}", "strong") + "\n" + body + operations
+
+
+def _manual_page(name: str) -> str:
+    from quorate.bundle import manual
+    from quorate.source import did_you_mean
+
+    found = manual.find(name)
+    if found is None:
+        hint = did_you_mean(name, _names()) or "`quorate explain list` shows all codes, topics and pages"
+        raise usage("Q0718", f"there is no page `{name}`", hint)
+    return manual.for_terminal(found.text, found.path.rpartition("/")[0]) if found.path.endswith(".md") else found.text
 
 
 def _operations(look: Look) -> str:

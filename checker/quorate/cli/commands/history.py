@@ -57,7 +57,7 @@ def command(
     """Check whether the history in each FILE is consistent. The format is JSON, Jepsen's EDN, or Jepsen's text log.
 
     If it is not, the report shows a few operations that are inconsistent together, or names the anomalies of the
-    transactions. See docs/histories.md.
+    transactions. See `quorate explain histories`.
     """
     from quorate.report.text.history import report, to_json
 

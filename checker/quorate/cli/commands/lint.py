@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Literal
 import click
 
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import color_option, files_argument, quiet_option
+from quorate.cli.options import color_option, quiet_option, specs_argument
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import JsonCommand, format_options, report_of
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 @click.command("lint", cls=JsonCommand)
-@files_argument
+@specs_argument
 @format_options
 @color_option
 @quiet_option

@@ -14,7 +14,7 @@ def command() -> int:
     """Run the language server on standard input and output.
 
     An editor starts this command. It reports errors as you type, finds and renames names, and checks and proves specs.
-    It needs the extra `lsp`. docs/editors.md has the settings for each editor.
+    It needs the extra `lsp`. `quorate explain editors` has the settings for each editor.
     """
     try:
         from quorate.lsp.server import serve

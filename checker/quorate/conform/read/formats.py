@@ -17,7 +17,7 @@ def adapter_for(name: str, spec: ir.Spec, follow: bool) -> Adapter | None:
     if follow:
         raise _refused("`--format etcd-raft` reads a log twice, so it cannot follow one", "remove `--follow`")
     if "Server.apply_change" not in {action.qualified for action in spec.actions}:
-        hint = "use `specs/real/raft_etcd.spec`, or a spec that extends it"
+        hint = "use `specs/real/raft_etcd.spec`, which `quorate examples raft_etcd` writes, or a spec that extends it"
         raise _refused(f"the spec `{spec.name}` does not have the steps of `--format etcd-raft`", hint)
     return EtcdLog
 

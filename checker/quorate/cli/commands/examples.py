@@ -1,0 +1,110 @@
+"""`quorate examples`: lists the gallery, or copies specs out of it."""
+
+from __future__ import annotations
+
+import os
+import shlex
+from itertools import groupby
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from quorate.cli.errors import usage
+from quorate.cli.exit_codes import Exit
+from quorate.cli.output.console import Console
+
+if TYPE_CHECKING:
+    from quorate.bundle.gallery import Example
+    from quorate.report.text.style import Cell, Look
+
+
+def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
+    from quorate.bundle.gallery import examples
+
+    return [example.name for example in examples() if example.name.startswith(incomplete)]
+
+
+@click.command("examples")
+@click.argument("names", nargs=-1, metavar="[NAME]...", shell_complete=_complete)
+@click.option("--all", "everything", is_flag=True, help="Copy the whole gallery.")
+@click.option(
+    "-o", "--out", type=click.Path(path_type=Path), default="specs", metavar="DIR", help="Copy to DIR; default: specs."
+)
+def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
+    """List the example specs, or copy each NAME together with the specs that it extends.
+
+    In the directory `specs`, the copies have the paths that the manual uses. No file is overwritten.
+    """
+    from quorate.bundle.gallery import examples
+
+    console = Console()
+    named = [_example(name) for name in names]
+    if everything:
+        console.out(_copy(examples(), out, console.look))
+    elif named:
+        console.out(_copy([each for example in named for each in (example, *example.bases())], out, console.look))
+        console.out(f"\nNext:\n{_commands(out / named[0].file)}")
+    else:
+        console.out(_overview(examples(), console.look))
+    return Exit.OK
+
+
+def _example(name: str) -> Example:
+    from quorate.bundle.gallery import examples, find
+    from quorate.source import did_you_mean
+
+    found = find(name)
+    if found is None:
+        hint = did_you_mean(name, [example.name for example in examples()]) or "`quorate examples` lists them"
+        raise usage("Q0723", f"there is no example `{name}`", hint)
+    return found
+
+
+def _overview(examples: list[Example], look: Look) -> str:
+    from quorate.report.text.style import table
+
+    width = max(len(example.name) for example in examples)
+    groups = [
+        look.paint(group, "strong")
+        + "\n"
+        + table([[(e.name.ljust(width), "name"), (e.summary, "plain")] for e in members], look)
+        for group, members in groupby(examples, key=lambda example: example.group)
+    ]
+    advice = "`quorate examples NAME` copies a spec. `quorate explain gallery` has the papers and the results."
+    return "\n\n".join([*groups, advice])
+
+
+def _copy(examples: list[Example], directory: Path, look: Look) -> str:
+    """Writes the files that are missing, and returns a table of all. Writes nothing if a name has another content."""
+    from quorate.cli.output.new_files import create
+    from quorate.report.text.style import table
+
+    texts = {directory / example.file: example.text for example in examples}
+    for path, text in texts.items():
+        if os.path.lexists(path) and not _contains(path, text):
+            hint = "rename your file, or copy to another directory with `--out DIR`"
+            raise usage("Q0724", f"`{path}` exists and differs from the example, so nothing was copied", hint)
+    rows: list[list[Cell]] = [
+        [("created", "good") if create(path, text) else ("unchanged", "plain"), (str(path), "name")]
+        for path, text in texts.items()
+    ]
+    return table(rows, look, indent=0)
+
+
+def _contains(path: Path, text: str) -> bool:
+    try:
+        return path.is_file() and path.read_text(encoding="utf-8") == text
+    except (OSError, UnicodeDecodeError):
+        return False
+
+
+def _commands(path: Path) -> str:
+    """What to try first. Later instances of a spec can take many minutes."""
+    from quorate.language.load import load
+
+    spec, file = load(path).spec, shlex.quote(str(path))
+    lines = [f"  quorate check {file} -i {instance.name}" for instance in spec.instances[:1]]
+    if spec.proofs or spec.rankings or any(p.kind == "lemma" for p in spec.properties):
+        lines.append(f"  quorate prove {file}")
+    return "\n".join(lines)

@@ -1,0 +1,60 @@
+"""The source distribution and the wheel work without a checkout."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+import sysconfig
+import venv
+from pathlib import Path
+
+import pytest
+from quorate.bundle import gallery, manual
+
+ROOT = Path(__file__).parents[2]
+
+
+def succeeds(directory, *command):
+    ran = subprocess.run(command, cwd=directory, capture_output=True, text=True, timeout=900)
+    assert ran.returncode == 0, ran.stdout + ran.stderr
+    return ran.stdout
+
+
+@pytest.fixture
+def environment(tmp_path):
+    """An environment with a wheel that was built from the source distribution, and with this one's libraries."""
+    checkout, installed = tmp_path / "checkout", tmp_path / "environment"
+    shutil.copytree(ROOT, checkout, ignore=shutil.ignore_patterns(".*", "__pycache__", "build", "*.egg-info", "node_*"))
+    succeeds(checkout, sys.executable, "-c", "from setuptools import build_meta; build_meta.build_sdist('..')")
+    shutil.rmtree(checkout)
+    pip = (sys.executable, "-m", "pip", "--disable-pip-version-check", "--no-cache-dir")
+    succeeds(tmp_path, *pip, "wheel", "--no-index", "--no-deps", "--no-build-isolation", *tmp_path.glob("*.tar.gz"))
+    venv.create(installed)
+    install = ("install", "--no-index", "--no-deps", "--no-compile", *tmp_path.glob("*.whl"))
+    succeeds(tmp_path, *pip, "--python", installed / "bin" / "python", *install)
+    # Python does not read the `.pth` files of a directory that is added in this way, so the checkout stays hidden.
+    (packages,) = installed.glob("lib/*/site-packages")
+    (packages / "libraries.pth").write_text(sysconfig.get_path("purelib"))
+    return installed
+
+
+@pytest.mark.slow
+def test_the_wheel_alone_finds_a_bug_and_proves_raft(environment, tmp_path, monkeypatch):
+    empty, quorate = tmp_path / "empty", environment / "bin" / "quorate"
+    empty.mkdir()
+    monkeypatch.setenv("QUORATE_CACHE", str(tmp_path / "cache"))
+    monkeypatch.delenv("PYTHONPATH", raising=False)
+    where = "from quorate.bundle import ROOT; print(ROOT, end='')"
+    bundle = Path(succeeds(empty, environment / "bin" / "python", "-c", where))
+    assert bundle.is_relative_to(os.path.realpath(environment))
+    carried = {path.relative_to(bundle).as_posix() for path in bundle.rglob("*") if path.is_file()}
+    assert carried == {page.path for page in manual.pages()} | {f"specs/{e.file}" for e in gallery.examples()}
+
+    succeeds(empty, quorate, "init")
+    checked = subprocess.run([quorate, "check"], cwd=empty, capture_output=True, text=True, timeout=900)
+    assert checked.returncode == 1 and checked.stdout.startswith("OneHolder is violated after 5 steps")
+    assert succeeds(empty, quorate, "explain", "tutorial").startswith("# Tutorial")
+    succeeds(empty, quorate, "examples", "raft")
+    assert "holds: proved for every size" in succeeds(empty, quorate, "prove", "specs/raft.spec")
