@@ -16,7 +16,7 @@ from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 
 from tests.export.tla_evaluator import Module, configuration
-from tests.export.tla_syntax import first_error, parse
+from tests.export.tla_syntax import first_error, parse, redefined
 from tests.export.tla_values import Undefined
 from tests.fuzz.compare import FEW
 from tests.fuzz.generate import spec_text
@@ -51,6 +51,7 @@ def test_every_instance_of_the_gallery_is_exported_as_valid_tla(path: Path) -> N
     for module in modules:
         error = first_error(parse(module.text))
         assert error is None, f"{module.name}.tla:{error.start_point[0] + 1}"
+        assert list(redefined(parse(module.text))) == []
 
 
 def test_the_module_of_a_small_spec(golden: Callable[[str, str], None]) -> None:
@@ -218,6 +219,68 @@ instance small
     Node = 1
 """)
     assert sum(len(level) for level in module.levels()) == 4
+
+
+@pytest.mark.parametrize("name", ["Sequences", "Integers", "bags", "TLC", "Next", "IF", "Some"])
+def test_a_module_does_not_have_a_reserved_name(name: str) -> None:
+    module = exported(spec(COUNTER.replace("Counter", name)))
+    assert list(module.files) == [f"{name}_2.tla", f"{name}_small.cfg"]
+    assert module.text.startswith(f"---- MODULE {name}_2 ----")
+
+
+def test_a_bound_name_does_not_hide_a_helper() -> None:
+    module = exported(
+        spec("""
+spec Hidden
+sort Node
+state chosen: Node? = none
+action choose(Some in Node)
+    require chosen == none or the chosen == Some
+    chosen := Some
+instance small
+    Node = 2
+""")
+    )
+    assert list(redefined(parse(module.text))) == []
+    assert list(redefined(parse(module.text.replace("Some_2", "Some")))) == ["Some", "Some"]
+
+
+def test_a_configuration_has_only_the_constants_of_its_module() -> None:
+    (text,) = exported(spec(COUNTER.replace("Number", "None"))).configurations.values()
+    assert configuration(text) == {"MaxNone": 2}
+
+
+@pytest.mark.parametrize("length", [1, 20, 40, 100])
+@pytest.mark.parametrize(
+    "formula",
+    [
+        "(if {on} then 1 else 0) + (if {on} then 1 else 0) + (if {on} then 1 else 0) + (if {on} then 1 else 0) < 4",
+        "3 - (if {on} then 1 else 0) - (if {on} then 1 else 0) - (if {on} then 1 else 0) != 0",
+        "({on} => (exists n in Node: not {on})) <=> ({on} or not {on} or {on})",
+        "size({{(n in {up}) for n in Node}}) == 1",
+        "{{(n in {up} and {on}) for n in Node}} == {{false}}",
+        "({{n for n in 0..2}} minus {{(if {on} then 1 else 5)}}) == {{0, 1, 2}}",
+    ],
+)
+def test_a_formula_means_the_same_on_one_line_and_on_several(formula: str, length: int) -> None:
+    on, up = "o" * length, "u" * length
+    of = spec(f"""
+spec Lines
+sort Node
+state {on}: Bool = false
+state {up}: Set[Node] = {{}}
+action start(n in Node)
+    require not {on}
+    {on} := true
+    {up} := {{n}}
+invariant Claim
+    {formula.format(on=on, up=up)}
+instance small
+    Node = 2
+    allow deadlock
+""")
+    module = checked(exported(of))
+    assert [{module.holds("Claim", state) for state in level} for level in module.levels()] == [{True}, {False}]
 
 
 def test_a_limit_of_messages_disables_steps() -> None:

@@ -10,7 +10,7 @@ from typing import Literal, TypeAlias, assert_never
 from quorate.bounds import Limit
 from quorate.export.expressions import TlaExpressions, TlaScope
 from quorate.export.order_bounds import LIMIT
-from quorate.export.terms import AND, OR, Tla, after, bullets, call, indented, tuple_of
+from quorate.export.terms import AND, OR, Tla, after, bullets, call, equation, indented, is_true, tuple_of
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language import types as ty
@@ -167,8 +167,8 @@ class Actions:
         return self.test(_limit(bound), scope)
 
     def _update(self, update: Update, scope: TlaScope) -> Formula:
-        value = self.expressions.operand("=", update.value, replace(scope, guarded=not update.history))
-        return after(f"{self._name(update.variable)}' = ", value)
+        value = self.expressions.term(update.value, replace(scope, guarded=not update.history))
+        return equation(f"{self._name(update.variable)}'", value)
 
     def _name(self, variable: str) -> str:
         return self.expressions.names["value", variable]
@@ -193,14 +193,12 @@ class Actions:
         return self.expressions.quantifiers("\\E", (binder,), place.scope)
 
     def test(self, condition: ir.Expr, scope: TlaScope) -> Formula:
-        """A guard. TLC takes `a \\/ b` in an action as two steps, and evaluates `b` even if `a` is true."""
-        lines = self.expressions.lines(condition, scope)
-        if not self.needs_evaluation(condition):
-            return lines
-        if not isinstance(condition, ir.Local | ir.Call):
-            lines = after("(", lines)
-            lines[-1] += ")"
-        return [*lines[:-1], f"{lines[-1]} = TRUE"]
+        return self.guard(condition, scope).lines()
+
+    def guard(self, condition: ir.Expr, scope: TlaScope) -> Tla:
+        """A condition in an action. TLC takes `a \\/ b` there as two steps, and evaluates `b` even if `a` is true."""
+        term = self.expressions.term(condition, scope)
+        return is_true(term) if self.needs_evaluation(condition) else term
 
     def needs_evaluation(self, condition: ir.Expr) -> bool:
         """Whether a disjunction at the top of the formula has a later part that may be undefined."""

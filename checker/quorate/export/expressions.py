@@ -12,18 +12,16 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from typing import assert_never
 
+from quorate.export import terms
 from quorate.export.names import Names
 from quorate.export.order_bounds import LAST, LIMIT, OrderBounds
-from quorate.export.terms import AND, LEVELS, OPEN, OR, Tla, after, bullets, call, indented, infix, junction
+from quorate.export.terms import AND, LEVELS, OPEN, OR, Row, Tla, call, headed, infix, junction, listed, of_rows
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
 from quorate.language.traverse import free, subterms
 from quorate.support.frozen import frozen
-
-WIDTH = 100
-"""The length of a line up to which a formula is not split."""
 
 _OPERATORS = {
     "=>": "=>",
@@ -97,11 +95,11 @@ class TlaExpressions:
             case ty.Sort(name) | ty.Order(name) | ty.Quorum(name) | ty.Enum(name) | ty.Record(name) | ty.Message(name):
                 return Tla(self.names["type", name])
             case ty.Option(item):
-                return infix(self.values(item), "\\union", Tla(f"{{{_none(type_).text}}}"))
+                return infix(self.values(item), "\\union", terms.set_of([_none(type_)]))
             case ty.Map(key, value):
                 return Tla(f"[{self.values(key).text} -> {self.values(value).text}]")
             case ty.Set(item):
-                return Tla(f"SUBSET {self.values(item).atom}", LEVELS["SUBSET"])
+                return Tla(f"SUBSET {self.values(item).atom.text}", LEVELS["SUBSET"])
             case ty.Seq(_, item):
                 return call("Sequences", self.values(item), self._longest(type_))
             case ty.Queue(kinds):
@@ -130,7 +128,6 @@ class TlaExpressions:
     # --- expressions --------------------------------------------------------------------------------
 
     def term(self, expr: ir.Expr, scope: TlaScope) -> Tla:
-        """The expression on one line."""
         match expr:
             case ir.Const():
                 return self._constant(expr)
@@ -145,17 +142,18 @@ class TlaExpressions:
             case ir.Lift(operand=operand):
                 return self.term(operand, scope)
             case ir.Unwrap(operand=operand):
-                some = "SomeElement" if _none(operand.type).text == "-1" else "Some"
-                return call(some, self.term(operand, scope))
+                return call("SomeElement" if isinstance(expr.type, ty.Order) else "Some", self.term(operand, scope))
             case ir.FieldOf(operand=operand, field=name):
                 assert isinstance(operand.type, ty.Record | ty.Message)
-                return Tla(f"{self.term(operand, scope).atom}.{self.names[f'field {operand.type.name}', name]}")
+                return of_rows(
+                    Row("", self.term(operand, scope).atom, f".{self.names[f'field {operand.type.name}', name]}")
+                )
             case ir.Construct():
                 return self._construct(expr, scope)
             case ir.WithField() | ir.WithAt():
                 return self._changed(expr, scope)
             case ir.At(operand=operand, key=key):
-                return Tla(f"{self.term(operand, scope).atom}[{self.term(key, scope).text}]")
+                return of_rows(Row("", self.term(operand, scope).atom, f"[{self.term(key, scope).text}]"))
             case ir.Call():
                 return self._call(expr, scope)
             case ir.Not(operand=operand):
@@ -167,18 +165,17 @@ class TlaExpressions:
             case ir.Binary():
                 return self._binary(expr, scope)
             case ir.If(condition=condition, then=then, otherwise=otherwise):
-                parts = [self.term(part, scope).text for part in (condition, then, otherwise)]
-                return Tla("IF {} THEN {} ELSE {}".format(*parts), OPEN)
+                parts = (("IF ", condition), ("THEN ", then), ("ELSE ", otherwise))
+                return of_rows(*(Row(word, self.term(part, scope)) for word, part in parts), level=OPEN)
             case ir.Quantified():
-                head, body, inner = self._opened(expr, scope)
-                return Tla(f"{head} {self.term(body, inner).text}", OPEN)
+                return self._quantified(expr, scope)
             case ir.SetOf(binders=binders, where=where, item=item):
                 return self._set_of(binders, where, item, scope)
             case ir.MapOf(binder=binder, body=body):
                 name, inner = self.bind(binder, scope)
-                return Tla(f"[{name} \\in {self.domain(binder, scope)} |-> {self.term(body, inner).text}]")
+                return headed(f"[{name} \\in {self.domain(binder, scope).text} |->", self.term(body, inner), "]")
             case ir.SetLiteral(items=items):
-                return Tla(f"{{{self._list(items, scope)}}}")
+                return terms.set_of([self.term(item, scope) for item in items])
             case ir.Extreme():
                 return self._extreme(expr, scope)
             case ir.Size(operand=operand):
@@ -197,8 +194,8 @@ class TlaExpressions:
             case _:
                 assert_never(expr)
 
-    def _list(self, items: Sequence[ir.Expr], scope: TlaScope) -> str:
-        return ", ".join(self.term(item, scope).text for item in items)
+    def lines(self, expr: ir.Expr, scope: TlaScope) -> list[str]:
+        return self.term(expr, scope).lines()
 
     def _constant(self, expr: ir.Const) -> Tla:
         match expr.type:
@@ -233,15 +230,15 @@ class TlaExpressions:
     def _construct(self, expr: ir.Construct, scope: TlaScope) -> Tla:
         assert isinstance(expr.type, ty.Record | ty.Message)
         given = zip(self.fields(expr.type), expr.fields, strict=True)
-        fields = [f"{name} |-> {self.term(value, scope).text}" for (name, _), value in given]
-        return Tla(f"[{', '.join(fields)}]") if fields else Tla(f'[kind |-> "{expr.type.name}"]')
+        fields = [(f"{name} |-> ", self.term(value, scope)) for (name, _), value in given]
+        return of_rows(*listed("[", fields, "]")) if fields else Tla(f'[kind |-> "{expr.type.name}"]')
 
     def _changed(self, expr: ir.WithField | ir.WithAt, scope: TlaScope) -> Tla:
         """A record or function with some parts replaced."""
         whole, changes = self._changes(expr, scope)
         if changes:
-            parts = ", ".join(f"!{path} = {self.term(value, scope).text}" for path, value in changes)
-            return Tla(f"[{self.term(whole, scope).text} EXCEPT {parts}]")
+            parts = [(f"!{path} = ", self.term(value, scope)) for path, value in changes]
+            return of_rows(Row("[", self.term(whole, scope).atom, " EXCEPT"), *listed("    ", parts, "]"))
         assert isinstance(expr, ir.WithAt)
         return call("Replaced", *(self.term(part, scope) for part in (expr.operand, expr.key, expr.value)))
 
@@ -275,7 +272,7 @@ class TlaExpressions:
             return step + path, value
         return step, value
 
-    def domain(self, binder: ir.Binder, scope: TlaScope) -> str:
+    def domain(self, binder: ir.Binder, scope: TlaScope) -> Tla:
         """The set of values that a binder ranges over."""
         domain = self.values(binder.type) if binder.domain is None else self.term(binder.domain, scope)
         return domain.above(OPEN)
@@ -285,12 +282,12 @@ class TlaExpressions:
         name, inner = self.bind(first, scope)
         domain = self.domain(first, scope)
         if rest:
-            return Tla(f"UNION {{{self._set_of(rest, where, item, inner).text} : {name} \\in {domain}}}", OPEN)
+            return of_rows(Row("UNION ", terms.image(self._set_of(rest, where, item, inner), name, domain)), level=OPEN)
         if where is not None:
-            domain = f"{{{name} \\in {domain} : {self.term(where, inner).text}}}"
+            domain = headed(f"{{{name} \\in {domain.text} :", self.term(where, inner), "}")
         if isinstance(item, ir.Local) and item.uid == first.uid:
-            return Tla(domain) if where is not None or first.domain is None else self.term(first.domain, scope)
-        return Tla(f"{{{self.term(item, inner).text} : {name} \\in {domain}}}")
+            return domain
+        return terms.image(self.term(item, inner), name, domain)
 
     def _extreme(self, expr: ir.Extreme, scope: TlaScope) -> Tla:
         """The only element whose key is greater, or less, than that of all others."""
@@ -318,7 +315,7 @@ class TlaExpressions:
             return infix(message, "\\notin" if negated else "\\in", messages)
         name, inner = self._named("m", scope)
         tests = [infix(Tla(f"{name}.{f}"), "=", self.term(value, inner)) for f, value in given]
-        return Tla(f"\\E {name} \\in {messages.above(OPEN)} : {junction(AND, tests).text}", OPEN)
+        return headed(f"\\E {name} \\in {messages.above(OPEN).text} :", junction(AND, tests))
 
     # --- operators ----------------------------------------------------------------------------------
 
@@ -336,7 +333,7 @@ class TlaExpressions:
         if not isinstance(type_, ty.Option) or isinstance(type_.item, ty.Order):
             return infix(left, operator, right)
         less = call("Less", *((left, right) if operator in ("<", ">=") else (right, left)))
-        return less if operator in ("<", ">") else Tla(f"~{less.text}", LEVELS["~"])
+        return less if operator in ("<", ">") else terms.negation(less)
 
     def _negated(self, operand: ir.Expr, scope: TlaScope) -> Tla:
         match operand:
@@ -347,7 +344,7 @@ class TlaExpressions:
             case ir.SentMatch(fields=fields) if all(fields) or not any(fields):
                 return self._sent(operand, scope, negated=True)
             case _:
-                return Tla(f"~{self.term(operand, scope).atom}", LEVELS["~"])
+                return terms.negation(self.term(operand, scope))
 
     def _position(
         self, expr: ir.Next | ir.Previous | ir.Length | ir.Append | ir.Prefix | ir.SeqLiteral, scope: TlaScope
@@ -368,7 +365,7 @@ class TlaExpressions:
             case ir.Append(operand=operand, item=item):
                 return self._no_longer(call("Append", self.term(operand, scope), self.term(item, scope)), expr, scope)
             case ir.SeqLiteral(items=items):
-                literal = Tla(f"<<{self._list(items, scope)}>>")
+                literal = Tla(f"<<{', '.join(self.term(item, scope).text for item in items)}>>")
                 return self._no_longer(literal, expr, scope) if items else literal
             case _:
                 raise ValueError(f"{expr.span.text} has no next element")
@@ -411,94 +408,22 @@ class TlaExpressions:
             case _:
                 assert_never(expr)
 
-    # --- formulas on several lines ------------------------------------------------------------------
+    # --- quantifiers --------------------------------------------------------------------------------
 
-    def lines(self, expr: ir.Expr, scope: TlaScope, width: int = WIDTH) -> list[str]:
-        """The formula on one line if it is short, or as a list of its parts."""
-        term = self.term(expr, scope)
-        if len(term.text) <= width:
-            return [term.text]
-        match expr:
-            case ir.And(items=items):
-                return bullets(AND, [self.lines(item, scope, width - 3) for item in items])
-            case ir.Or(items=items):
-                return bullets(OR, [self.lines(item, scope, width - 3) for item in items])
-            case ir.Quantified():
-                head, body, inner = self._opened(expr, scope)
-                return [head, *indented(self.lines(body, inner, width - 4), 4)]
-            case ir.Binary(operator="=>", left=left, right=right):
-                # A list ends at a symbol in its column. A quantifier would include it.
-                split = isinstance(left, ir.And | ir.Or)
-                premise = self.lines(left, scope, width) if split else [self.term(left, scope).above(LEVELS["=>"])]
-                return [*premise, *after("=> ", self.operand("=>", right, scope, width - 3))]
-            case ir.If(condition=condition, then=then, otherwise=otherwise):
-                parts = (("IF ", condition), ("THEN ", then), ("ELSE ", otherwise))
-                return [line for head, e in parts for line in after(head, self.lines(e, scope, width - len(head)))]
-            case _:
-                return self._value_lines(expr, term, scope, width)
-
-    def _value_lines(self, expr: ir.Expr, term: Tla, scope: TlaScope, width: int) -> list[str]:
-        """A long value with a line for each of its parts."""
-        match expr:
-            case ir.Lift(operand=operand):
-                return self.lines(operand, scope, width)
-            case ir.Binary(operator="union" | "intersect" | "minus" | "+" | "-" | "in" as operator):
-                symbol = _OPERATORS[operator]
-                left = self.term(expr.left, scope)
-                first = self.lines(expr.left, scope, width) if left.operator == symbol else [left.above(LEVELS[symbol])]
-                return [*first, *after(f"{symbol} ", self.operand(symbol, expr.right, scope, width - 8))]
-            case ir.SetLiteral(items=(item,)):
-                return _closed("{", self.lines(item, scope, width - 2), "}")
-            case ir.Construct(type=ty.Record() | ty.Message() as type_, fields=fields):
-                given = [(f"{name} |-> ", value) for (name, _), value in zip(self.fields(type_), fields, strict=True)]
-                return self._listed(given, scope, width)
-            case ir.WithField() | ir.WithAt():
-                whole, changes = self._changes(expr, scope)
-                if not changes:
-                    return [term.text]
-                parts = self._listed([(f"!{path} = ", value) for path, value in changes], scope, width)
-                return [f"[{self.term(whole, scope).text} EXCEPT", *indented([f" {parts[0][1:]}", *parts[1:]], 3)]
-            case ir.SetOf(binders=(binder,), where=where, item=item) if not isinstance(item, ir.Local):
-                name, inner = self.bind(binder, scope)
-                domain = self._set_of((binder,), where, _local(binder), scope)
-                return [*after("{", self.lines(item, inner, width - 1)), f" : {name} \\in {domain.above(OPEN)}}}"]
-            case ir.MapOf(binder=binder, body=body):
-                name, inner = self.bind(binder, scope)
-                head = f"[{name} \\in {self.domain(binder, scope)} |->"
-                return [head, *indented(_closed("", self.lines(body, inner, width - 5), "]"), 4)]
-            case _:
-                return [term.text]
-
-    def _listed(self, parts: Sequence[tuple[str, ir.Expr]], scope: TlaScope, width: int) -> list[str]:
-        """`[name value, name value]` with a line for each part."""
-        lines: list[str] = []
-        for i, (name, value) in enumerate(parts):
-            end = "," if i < len(parts) - 1 else "]"
-            lines += after(" " if i else "[", _closed(name, self.lines(value, scope, width - len(name) - 2), end))
-        return lines
-
-    def operand(self, operator: str, expr: ir.Expr, scope: TlaScope, width: int = WIDTH) -> list[str]:
-        """The right side of an infix operator, in parentheses if it does not bind more strongly."""
-        lines = self.lines(expr, scope, width - 2)
-        if OPEN < self.term(expr, scope).level <= LEVELS[operator]:
-            return _closed("(", lines, ")")
-        return lines
-
-    def _opened(self, expr: ir.Quantified, scope: TlaScope) -> tuple[str, ir.Expr, TlaScope]:
-        """The quantifiers as text, and the formula for each choice, with its scope."""
+    def _quantified(self, expr: ir.Quantified, scope: TlaScope) -> Tla:
         head, inner = self.quantifiers("\\A" if expr.kind == "forall" else "\\E", expr.binders, scope)
+        body = self.term(expr.body, inner)
         if expr.where is None:
-            return head, expr.body, inner
-        if expr.kind == "forall":
-            return head, ir.Binary("=>", expr.where, expr.body, type=ty.Bool(), span=expr.span), inner
-        return head, ir.And((expr.where, expr.body), type=ty.Bool(), span=expr.span), inner
+            return headed(head, body)
+        where = self.term(expr.where, inner)
+        return headed(head, infix(where, "=>", body) if expr.kind == "forall" else junction(AND, [where, body]))
 
     def quantifiers(self, symbol: str, binders: Sequence[ir.Binder], scope: TlaScope) -> tuple[str, TlaScope]:
         """`\\A x, y \\in S, z \\in T :`, and the scope after it. A domain that uses `x` needs a new quantifier."""
         groups: list[list[tuple[list[str], str]]] = [[]]
         new: set[int] = set()
         for binder in binders:
-            domain = self.domain(binder, scope)
+            domain = self.domain(binder, scope).text
             if binder.domain is not None and free(binder.domain) & new:
                 groups.append([])
                 new.clear()
@@ -518,15 +443,9 @@ def _none(type_: ty.Type) -> Tla:
     return Tla("-1", LEVELS["-"]) if isinstance(type_.item, ty.Order) else Tla("None")
 
 
-def _closed(start: str, lines: list[str], end: str) -> list[str]:
-    """The lines between two symbols."""
-    lines = after(start, lines)
-    return [*lines[:-1], lines[-1] + end]
-
-
 def _single(message: Tla) -> Tla:
     """The bag with one message."""
-    return Tla(f"SetToBag({{{message.text}}})")
+    return call("SetToBag", terms.set_of([message]))
 
 
 def _local(binder: ir.Binder) -> ir.Expr:

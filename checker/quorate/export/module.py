@@ -4,31 +4,25 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
 
 from quorate.export.actions import Actions, Formula, conjunction, disjunction
 from quorate.export.expressions import TlaExpressions, TlaScope
-from quorate.export.helpers import HELPERS, used
-from quorate.export.names import Names, names_of
+from quorate.export.helpers import used
+from quorate.export.names import Names
 from quorate.export.temporal import Temporal
-from quorate.export.terms import Tla, after, call, indented, tuple_of
+from quorate.export.terms import AND, Row, Tla, after, call, equation, indented, junction, of_rows, tuple_of
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
 
 
-def module_text(spec: ir.Spec, names: Names, open_constants: Sequence[str], deadlock: bool) -> str:
+class Module:
     """The module of a spec that is specialised for its instances.
 
     `open_constants` are among its variables. With `deadlock`, TLC looks for deadlocks.
     """
-    return _Module(spec, names, open_constants, deadlock).text()
 
-
-def module_names(spec: ir.Spec, module: str) -> Names:
-    return names_of(spec, module, HELPERS)
-
-
-class _Module:
     def __init__(self, spec: ir.Spec, names: Names, open_constants: Sequence[str], deadlock: bool) -> None:
         self.spec, self.names, self.open, self.deadlock = spec, names, open_constants, deadlock
         self.expressions = TlaExpressions(spec, names)
@@ -36,21 +30,31 @@ class _Module:
         self.temporal = Temporal(self.actions)
         self.bounded = [a for a in spec.actions if self.actions.at_bound(a, self.parameters(a)[1]) is not None]
 
-    def text(self) -> str:
+    @cached_property
+    def body(self) -> str:
+        """The text after the constants."""
         sections = (
             ("state", self.variables()),
             ("types and definitions", self.definitions()),
             ("behaviour", self.behaviour()),
             ("properties", self.properties()),
         )
-        body = "\n".join(line for title, lines in sections for line in ("", _title(title), *lines))
-        head = [f"---- MODULE {self.names.module} ----", *self.comment(body), "", f"EXTENDS {self.extended(body)}", ""]
-        # A parameter cannot have the name of an earlier constant, so the helpers come first.
-        return "\n".join([*head, *self.helpers(body), *self.constants(body), body, "", "====", ""])
+        return "\n".join(line for title, lines in sections for line in ("", _title(title), *lines))
 
-    def helpers(self, body: str) -> Iterator[str]:
-        definitions = used(body)
-        if re.search(r"\bNone\b", "\n".join([body, *definitions])):
+    @cached_property
+    def words(self) -> frozenset[str]:
+        """The words of the body and its helpers. A constant that only some modules need is declared if it is one."""
+        return frozenset(re.findall(r"\w+", "\n".join([self.body, *used(self.body)])))
+
+    def text(self) -> str:
+        body = self.body
+        head = [f"---- MODULE {self.names.module} ----", *self.comment(body), "", f"EXTENDS {self.extended()}", ""]
+        # A parameter cannot have the name of an earlier constant, so the helpers come first.
+        return "\n".join([*head, *self.helpers(), *self.constants(), body, "", "====", ""])
+
+    def helpers(self) -> Iterator[str]:
+        definitions = used(self.body)
+        if "None" in self.words:
             yield from ("CONSTANT None  \\* the absence of a value", "")
         yield from (*definitions[1:], "") if definitions else ()
 
@@ -63,20 +67,21 @@ class _Module:
             yield "\\*"
             yield "\\* The guard `(a \\/ b) = TRUE` means `a \\/ b`. TLC would take `a \\/ b` as two different steps."
 
-    def extended(self, body: str) -> str:
-        bags = re.search(r"\b(EmptyBag|SetToBag|BagToSet|BagCardinality)\b", body)
+    def extended(self) -> str:
+        bags = self.words & {"EmptyBag", "SetToBag", "BagToSet", "BagCardinality"}
         return "Integers, FiniteSets, Sequences" + (", Bags" if bags else "")
 
     # --- declarations -------------------------------------------------------------------------------
 
-    def constants(self, body: str) -> Iterator[str]:
+    def constants(self) -> Iterator[str]:
         names, spec = self.names, self.spec
         found = [(names["type", sort.name], "a set of model values") for sort in spec.sorts]
         found += [(names["last", order.name], f"the greatest element of {order.name}") for order in spec.orders]
         found += [(names["type", quorum.name], f"sets of {ty.show(quorum.of)}") for quorum in spec.quorums]
         found += [(names["value", constant.name], ty.show(constant.type)) for constant in spec.constants]
-        found += [(name, "a limit of the instance") for name in limits(names, body)]
-        found += [("Unreached", "no variable has this value")] if "Unreached" in body else []
+        limits = [name for (kind, _), name in names.given.items() if kind == "limit" and name in self.words]
+        found += [(name, "a limit of the instance") for name in limits]
+        found += [("Unreached", "no variable has this value")] if "Unreached" in self.words else []
         if found:
             names_ = [*(f"{name}," for name, _ in found[:-1]), found[-1][0]]
             yield "CONSTANTS"
@@ -175,8 +180,7 @@ class _Module:
     def first(self, variable: ir.VariableDecl) -> Formula:
         if variable.initial is None:
             return self.typed(variable)
-        head = f"{self.names['value', variable.name]} = "
-        return after(head, self.expressions.operand("=", variable.initial, TlaScope()))
+        return equation(self.names["value", variable.name], self.expressions.term(variable.initial, TlaScope()))
 
     def parameters(self, action: ir.ActionDecl) -> tuple[list[Tla], TlaScope]:
         scope, found = TlaScope(), []
@@ -200,7 +204,7 @@ class _Module:
 
     def next(self) -> Iterator[str]:
         steps = [self.actions.some_step(action) for action in self.spec.actions]
-        terminal = [conjunction(self.clauses(p, TlaScope())) for p in self.spec.properties if p.kind == "terminal"]
+        terminal = [conjunction(self.clauses(p)) for p in self.spec.properties if p.kind == "terminal"]
         if self.deadlock and terminal:
             yield from ("", *defined("Terminated", disjunction(terminal)))
             steps.append(["Terminated = TRUE /\\ UNCHANGED vars"])
@@ -222,8 +226,8 @@ class _Module:
 
     # --- properties ---------------------------------------------------------------------------------
 
-    def clauses(self, property_: ir.Property, scope: TlaScope) -> list[Formula]:
-        return [self.expressions.lines(clause, scope) for clause in property_.clauses]
+    def clauses(self, property_: ir.Property) -> list[Formula]:
+        return [self.expressions.lines(clause, TlaScope()) for clause in property_.clauses]
 
     def properties(self) -> Iterator[str]:
         for property_ in self.spec.properties:
@@ -236,28 +240,22 @@ class _Module:
         name = self.names["property", property_.name]
         match property_.kind:
             case "step":
-                formula = after("[][", conjunction(self.clauses(property_, TlaScope(primed=True))))
-                return defined(name, [*formula[:-1], f"{formula[-1]}]_vars"])
+                step = junction(AND, [self.expressions.term(c, TlaScope(primed=True)) for c in property_.clauses])
+                return defined(name, of_rows(Row("[][", step.bracketed, "]_vars")).lines())
             case "reachable":
                 never = self.names["never", property_.name]
-                return [*defined(name, conjunction(self.clauses(property_, TlaScope()))), f"{never} == ~{name}"]
+                return [*defined(name, conjunction(self.clauses(property_))), f"{never} == ~{name}"]
             case _:
-                return defined(name, conjunction(self.clauses(property_, TlaScope())))
+                return defined(name, conjunction(self.clauses(property_)))
 
 
 def _title(text: str) -> str:
     return f"\\* --- {text} ".ljust(80, "-")
 
 
-def limits(names: Names, body: str) -> list[str]:
-    """The names of the limits that a module uses."""
-    given = [name for (kind, _), name in names.given.items() if kind == "limit"]
-    return [name for name in given if re.search(rf"\b{name}\b", body)]
-
-
 def defined(head: str, formula: Formula) -> Formula:
     """A definition, on one line if the formula has one and is short."""
-    if len(formula) == 1 and len(head) + len(formula[0]) < 96 and not formula[0].startswith("LET"):
+    if len(formula) == 1 and len(head) + len(formula[0]) < 96:
         return [f"{head} == {formula[0]}"]
     return [f"{head} ==", *indented(formula, 4)]
 

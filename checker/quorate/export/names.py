@@ -6,6 +6,7 @@ import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 
+from quorate.export.helpers import HELPERS
 from quorate.language import ir
 from quorate.language.syntax.keywords import words
 from quorate.support.frozen import frozen
@@ -17,16 +18,26 @@ KEYWORDS = words(
     "UNCHANGED UNION USE VARIABLE VARIABLES WITH WITNESS"
 )
 
+CONFIGURATION = words(
+    "ACTION_CONSTRAINT ACTION_CONSTRAINTS ALIAS CHECK_DEADLOCK CONSTRAINT CONSTRAINTS INIT INVARIANT INVARIANTS NEXT "
+    "POSTCONDITION POSTCONDITIONS PROPERTIES PROPERTY SPECIFICATION SYMMETRY TYPE TYPE_CONSTRAINT VIEW"
+)
+"""The keywords of configurations, which list constants and properties by name."""
+
+MODULES = words("Bags FiniteSets Integers Naturals Sequences TLC TLCExt")
+"""The standard modules that exported modules or TLC load. A file with such a name would replace one."""
+
 STANDARD = words(
-    "Nat Int Real Seq Len Append Head Tail SubSeq SelectSeq Cardinality IsFiniteSet Bags FiniteSets Integers Naturals "
-    "Sequences IsABag BagToSet SetToBag BagIn EmptyBag BagUnion SqSubseteq SubBag BagOfAll BagCardinality CopiesIn Sum"
+    "Nat Int Real Seq Len Append Head Tail SubSeq SelectSeq Cardinality IsFiniteSet IsABag BagToSet SetToBag BagIn "
+    "EmptyBag BagUnion SqSubseteq SubBag BagOfAll BagCardinality CopiesIn Sum Any Assert JavaTime Permutations Print "
+    "PrintT RandomElement SortSeq TLCEval TLCGet TLCSet ToString"
 )
 """The names in the standard modules that exported modules use."""
 
 OWN = words("Init Next Spec Fairness TypeOK Terminated AtBound Unreached PastBound MessageCount vars fair_vars None")
 """The names that exported modules define themselves."""
 
-RESERVED = KEYWORDS | STANDARD | OWN
+RESERVED = KEYWORDS | CONFIGURATION | MODULES | STANDARD | OWN | frozenset(HELPERS)
 
 
 @frozen
@@ -61,6 +72,12 @@ def identifier(name: str) -> str:
     return text if re.match(r"(?!WF_|SF_)[A-Za-z]", text) else f"x{text}"
 
 
+def module_name(name: str) -> str:
+    """A name for a module. Some file systems ignore the case of letters, so `bags.tla` would replace `Bags`, too."""
+    same_file = name.casefold() in {module.casefold() for module in MODULES}
+    return _unused((name,), RESERVED | {name} if same_file else RESERVED)
+
+
 def _unused(wishes: Iterable[str], taken: Container[str]) -> str:
     """The first wish that is not taken, or the last one with a number."""
     name = ""
@@ -74,9 +91,9 @@ def _unused(wishes: Iterable[str], taken: Container[str]) -> str:
     return f"{name}_{number}"
 
 
-def names_of(spec: ir.Spec, module: str, helpers: Iterable[str]) -> Names:
+def names_of(spec: ir.Spec, module: str) -> Names:
     """Names for all declarations. Fields of roles and their actions lose the name of the role if that is unique."""
-    taken = {*RESERVED, module, *helpers}
+    taken = {*RESERVED, module}
     given: dict[tuple[str, str], str] = {}
 
     def add(kind: str, name: str, *wishes: str) -> None:

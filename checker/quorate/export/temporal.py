@@ -9,13 +9,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.export.actions import Actions, Formula, conjunction
-from quorate.export.expressions import WIDTH, TlaScope
-from quorate.export.terms import AND, LEVELS, Tla, after, bullets, call, indented
+from quorate.export.expressions import TlaScope
+from quorate.export.terms import AND, OR, Row, Tla, after, bullets, call, headed, infix, is_true, junction, of_rows
 from quorate.language import ir
 from quorate.language import types as ty
-
-_LEADS_TO = 2
-"""The precedence of `~>`."""
 
 
 class Temporal:
@@ -35,21 +32,14 @@ class Temporal:
         binders, conditions = self._rigid(action.parameters)
         head, scope = self.expressions.quantifiers("\\A", binders, TlaScope()) if binders else ("", TlaScope())
         name, arguments = action.qualified, [Tla(scope.names[b.uid]) for b in binders]
-        step = call(self.expressions.names["action", name], *arguments).text
+        step = call(self.expressions.names["action", name], *arguments)
         if self.actions.at_bound(action, scope) is not None:
-            bound = call(self.expressions.names["bound", name], *arguments).text
-            step = f"{step} \\/ ({bound} = TRUE /\\ PastBound)"
-            step = f"({step})" if conditions or action.fairness.where else step
-        where = [] if action.fairness.where is None else [action.fairness.where]
-        before, last = ([self._part(c, scope) for c in conditions], [self._part(c, scope) for c in where])
+            bound = call(self.expressions.names["bound", name], *arguments)
+            step = junction(OR, [step, junction(AND, [is_true(bound), Tla("PastBound")])])
+        where = [] if action.fairness.where is None else [self.actions.guard(action.fairness.where, scope)]
+        fair = junction(AND, [*(self.actions.guard(condition, scope) for condition in conditions), step, *where])
         kind = "WF" if action.fairness.strength == "weak" else "SF"
-        formula = f"{kind}_{self.subscript}({f' {AND} '.join([*before, step, *last])})"
-        return _quantified(head, formula)
-
-    def _part(self, condition: ir.Expr, scope: TlaScope) -> str:
-        """A conjunct on one line."""
-        text = self.expressions.term(condition, scope).above(LEVELS[AND])
-        return f"{text} = TRUE" if self.actions.needs_evaluation(condition) else text
+        return _quantified(head, of_rows(Row(f"{kind}_{self.subscript}(", fair, ")")))
 
     def _rigid(self, parameters: tuple[ir.Binder, ...]) -> tuple[tuple[ir.Binder, ...], list[ir.Expr]]:
         """The parameters with domains that do not depend on the state, and conditions for those that do."""
@@ -80,11 +70,11 @@ class Temporal:
         goal = self.expressions.term(clause.goal, scope)
         match clause.premise:
             case None:
-                formula = f"<>({goal.text})"
+                formula = of_rows(Row("<>(", goal, ")"))
             case ir.Const(value=True):
-                formula = f"[]<>({goal.text})"
+                formula = of_rows(Row("[]<>(", goal, ")"))
             case premise:
-                formula = f"{self.expressions.term(premise, scope).above(_LEADS_TO)} ~> {goal.above(_LEADS_TO)}"
+                formula = infix(self.expressions.term(premise, scope), "~>", goal)
         return _quantified(head, formula)
 
     def _taken(self, name: str) -> str:
@@ -93,7 +83,6 @@ class Temporal:
         return f"({' '.join(self.actions.some_step(action))})"
 
 
-def _quantified(head: str, formula: str) -> Formula:
-    """The formula for all choices, on one line if it is short."""
-    one = f"{head} {formula}".lstrip()
-    return [one] if len(one) < WIDTH or not head else [head, *indented([formula], 4)]
+def _quantified(head: str, formula: Tla) -> Formula:
+    """The formula for all choices, if there are any."""
+    return (headed(head, formula) if head else formula).lines()

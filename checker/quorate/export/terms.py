@@ -1,10 +1,16 @@
-"""TLA+ expressions as text with their precedence, so that only necessary parentheses are written."""
+"""TLA+ expressions with their precedence and layout.
+
+Parentheses are added when an expression is built, and are part of it. So it means the same on one line as on several.
+"""
 
 from __future__ import annotations
 
 import textwrap
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
+
+WIDTH = 100
+"""The length of a line up to which a formula is not split."""
 
 AND, OR = "/\\", "\\/"
 
@@ -16,6 +22,7 @@ ATOM = 20
 LEVELS = {
     "=>": 1,
     "<=>": 2,
+    "~>": 2,
     "/\\": 3,
     "\\/": 3,
     "~": 4,
@@ -29,33 +36,100 @@ LEVELS = {
 _LEFT_ASSOCIATIVE = ("+", "-", "*", "(+)", "(-)", "\\union", "\\intersect")
 
 
+class Row(NamedTuple):
+    """A part of an expression between two texts. It starts a new line if the expression is too long for one."""
+
+    head: str
+    part: Tla
+    tail: str = ""
+
+
 class Tla(NamedTuple):
-    """An expression. `operator` is its outermost infix operator."""
+    """An expression. `text` is its form on one line, and `operator` its outermost infix operator."""
 
     text: str
     level: int = ATOM
     operator: str = ""
+    rows: tuple[Row, ...] = ()
 
     @property
-    def atom(self) -> str:
-        """The text, in parentheses if it is an operation."""
-        return self.text if self.level == ATOM else f"({self.text})"
+    def atom(self) -> Tla:
+        """The expression, in parentheses if it is an operation."""
+        return self.above(ATOM - 1)
 
-    def above(self, level: int) -> str:
-        """The text, in parentheses unless it binds more strongly than an operator of this level."""
-        return self.text if self.level > level else f"({self.text})"
+    @property
+    def bracketed(self) -> Tla:
+        """The expression as it can follow `{` or `[`. There, a formula that starts with `x \\in S` would bind `x`."""
+        return self.above(LEVELS["\\in"])
+
+    def above(self, level: int) -> Tla:
+        """The expression, in parentheses unless it binds more strongly than an operator of this level."""
+        return self if self.level > level else of_rows(Row("(", self, ")"))
+
+    def lines(self, width: int = WIDTH) -> list[str]:
+        """The expression on one line if it is short, or else with its parts below each other."""
+        if len(self.text) <= width or not self.rows:
+            return [self.text]
+        lines: list[str] = []
+        for head, part, tail in self.rows:
+            lines += after(head, part.lines(width - len(head) - len(tail)))
+            lines[-1] += tail
+        return lines
+
+
+def of_rows(*rows: Row, level: int = ATOM, operator: str = "") -> Tla:
+    return Tla(" ".join(f"{head.lstrip()}{part.text}{tail}" for head, part, tail in rows), level, operator, rows)
 
 
 def infix(left: Tla, operator: str, right: Tla) -> Tla:
     level = LEVELS[operator]
     same = operator in _LEFT_ASSOCIATIVE and left.operator == operator
-    return Tla(f"{left.text if same else left.above(level)} {operator} {right.above(level)}", level, operator)
+    first, second = Row("", left if same else left.above(level)), Row(f"{operator} ", right.above(level))
+    return of_rows(first, second, level=level, operator=operator)
 
 
-def junction(operator: str, items: Iterable[Tla]) -> Tla:
+def junction(operator: str, items: Sequence[Tla]) -> Tla:
+    """A conjunction or disjunction. On several lines it is a list, whose items end where their indentation ends."""
+    if len(items) == 1:
+        return items[0]
     level = LEVELS[operator]
-    texts = [item.text if item.operator == operator else item.above(level) for item in items]
-    return Tla(f" {operator} ".join(texts), level, operator)
+    text = f" {operator} ".join((item if item.operator == operator else item.above(level)).text for item in items)
+    return Tla(text, level, operator, tuple(Row(f"{operator} ", item) for item in items))
+
+
+def negation(operand: Tla) -> Tla:
+    return of_rows(Row("~", operand.atom), level=LEVELS["~"])
+
+
+def is_true(formula: Tla) -> Tla:
+    return of_rows(Row("", formula.atom, " = TRUE"), level=LEVELS["="])
+
+
+def headed(head: str, body: Tla, tail: str = "") -> Tla:
+    """A head such as `\\A x \\in S :` with its body. Without a closing `tail`, the body extends to the right."""
+    return of_rows(Row("", Tla(head)), Row("    ", body, tail), level=ATOM if tail else OPEN)
+
+
+def listed(start: str, parts: Sequence[tuple[str, Tla]], end: str) -> tuple[Row, ...]:
+    """Values with a text before each, separated by commas, between two symbols."""
+    return tuple(
+        Row((" " * len(start) if i else start) + head, value, "," if i < len(parts) - 1 else end)
+        for i, (head, value) in enumerate(parts)
+    )
+
+
+def set_of(items: Sequence[Tla]) -> Tla:
+    return of_rows(*listed("{", [("", item.bracketed) for item in items], "}")) if items else Tla("{}")
+
+
+def image(item: Tla, name: str, domain: Tla) -> Tla:
+    """The set of the values of `item` for each `name` in the domain."""
+    return of_rows(Row("{", item.bracketed), Row(f" : {name} \\in ", domain.above(OPEN), "}"))
+
+
+def equation(name: str, value: Tla) -> list[str]:
+    """The lines of `name = value` as a whole conjunct. Nothing follows it, so an `IF` needs no parentheses."""
+    return after(f"{name} = ", (value if value.level == OPEN else value.above(LEVELS["="])).lines())
 
 
 def call(name: str, *arguments: Tla) -> Tla:

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from quorate.export.configuration import checks_deadlock, configuration_text
-from quorate.export.module import module_names, module_text
-from quorate.export.names import identifier
+from quorate.export.module import Module
+from quorate.export.names import identifier, module_name, names_of
 from quorate.export.unsupported import unsupported
 from quorate.interpret.instance import Instance, instantiate
 from quorate.language import ir
@@ -72,16 +71,14 @@ def _exported(spec: ir.Spec, group: Sequence[Instance], suffix: str) -> Exported
     common = _with_open_constants(_common(spec, [instance.spec for instance in group]), group[0].open)
     if not common.variables or not common.actions:
         raise unsupported(f"`{spec.name}`, which has no state or no actions,", spec.span)
-    name = identifier(spec.name) + suffix
-    names = module_names(common, name)
+    names = names_of(common, module_name(spec.name + suffix))
     deadlock = any(checks_deadlock(instance.decl) for instance in group)
-    text = module_text(common, names, sorted(group[0].open), deadlock)
-    words = frozenset(re.findall(r"\w+", text))
+    module = Module(common, names, sorted(group[0].open), deadlock)
     configurations = {
-        f"{identifier(spec.name)}_{instance.decl.name}.cfg": configuration_text(instance, names, words)
+        f"{identifier(spec.name)}_{instance.decl.name}.cfg": configuration_text(instance, names, module.words)
         for instance in group
     }
-    return Exported(name, text, configurations)
+    return Exported(names.module, module.text(), configurations)
 
 
 def _common(spec: ir.Spec, specialised: Sequence[ir.Spec]) -> ir.Spec:
