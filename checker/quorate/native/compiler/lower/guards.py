@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import assert_never
 
 from quorate.language import ir
-from quorate.language.analysis import Analysis
+from quorate.language.analysis import Analysis, has_range
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
 from quorate.language.traverse import free, substitute
 from quorate.support.frozen import frozen
@@ -63,7 +63,9 @@ def without_defined(
         source = next((b for b in parameters if b.uid == whole), None)
         if binder is None or source is None or binder.domain is not None or binder.type != field.type:
             continue
-        if source.domain is None or uid not in free(source.domain):
+        if source.domain is not None and has_range(binder.type, analysis.spec):
+            continue  # the field of a computed value can be out of range, and then equals no value of the parameter
+        if not any(b.domain is not None and uid in free(b.domain) for b in parameters):
             rest = tuple(b for b in parameters if b is not binder)
             return without_defined(rest, tuple(_with_value(path, item, uid, field) for path in all_paths), analysis)
     return parameters, all_paths
