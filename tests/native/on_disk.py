@@ -7,6 +7,7 @@ import os
 import random
 import shutil
 import signal
+import subprocess
 import sys
 import threading
 from collections.abc import Callable
@@ -29,6 +30,7 @@ from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.operations import DiskOperations
 from quorate.native.disk.shards import Shards
 
+from tests import loopback
 from tests.native.agreeing import question_of
 
 COMMIT = Path(__file__).parents[2] / "specs" / "two_phase_commit.spec"
@@ -146,7 +148,31 @@ def kills(home: Path, patch: pytest.MonkeyPatch) -> None:
     assert len(depths) > 5 and inside
 
 
-def ray_losses(home: Path, patch: pytest.MonkeyPatch) -> None:
+def ray_stays_local(home: Path, patch: pytest.MonkeyPatch) -> None:
+    """`--cluster local` listens only on loopback, tries to reach nothing else, and removes Ray's files."""
+
+    def look(_: Shards) -> None:
+        servers.update(loopback.listening())
+        files.append(Path(sys.modules["ray"]._private.worker._global_node.get_temp_dir_path()))
+
+    loopback.start_loopback()
+    servers, files = set(), []
+    within_level(patch, 7, look)
+    assert plain(on_disk(commit(), home / "states", cluster="local", shards=2)) == in_memory(commit())
+    assert servers and all(address.is_loopback for address in servers), servers
+    assert loopback.attempts_to_leave() == 0
+    assert not files[0].exists()
+
+
+def ray_survives_losses(home: Path, patch: pytest.MonkeyPatch) -> None:
+    loopback.start_loopback()
+    with cluster.private_cluster() as own:
+        patch.setenv("RAY_TMPDIR", own["_temp_dir"])
+        _ray_losses(home, patch)
+    assert loopback.attempts_to_leave() == 0
+
+
+def _ray_losses(home: Path, patch: pytest.MonkeyPatch) -> None:
     """On a Ray cluster of two nodes, kill an actor, and later a node together with its directory."""
     import ray
     from ray.cluster_utils import Cluster
@@ -167,6 +193,10 @@ def ray_losses(home: Path, patch: pytest.MonkeyPatch) -> None:
         within_level(patch, 7, kill_actor)
         within_level(patch, 10, kill_node)
         answer = on_disk(commit(), home / "states", cluster=nodes.address)
+        command = [sys.executable, "-m", "quorate", "check", COMMIT, "-i", "three", "--disk", home / "other"]
+        no_token = {name: value for name, value in os.environ.items() if name != "RAY_AUTH_TOKEN"}
+        refused = subprocess.run([*command, "--cluster", nodes.address], env=no_token, capture_output=True, text=True)
+        assert refused.returncode == 2 and "ray get-auth-token" in refused.stderr, refused.stderr
     finally:
         nodes.shutdown()
     print(*answer.notes, sep="\n")
@@ -178,4 +208,5 @@ def ray_losses(home: Path, patch: pytest.MonkeyPatch) -> None:
 if __name__ == "__main__":
     with pytest.MonkeyPatch.context() as patches:
         shrink(patches)
-        {"kills": kills, "ray_losses": ray_losses}[sys.argv[1]](Path(sys.argv[2]), patches)
+        scenarios = {each.__name__: each for each in (kills, ray_stays_local, ray_survives_losses)}
+        scenarios[sys.argv[1]](Path(sys.argv[2]), patches)

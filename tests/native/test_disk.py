@@ -13,6 +13,7 @@ import sys
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -30,12 +31,11 @@ from quorate.native.disk.progress import states_to_come
 from quorate.native.disk.shards import Shards
 from quorate.source import SpecError
 
+from tests import loopback
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of
 
 HERE = Path(__file__).parent
-RAY = {"RAY_AUTH_TOKEN": os.urandom(32).hex(), "RAY_USAGE_STATS_ENABLED": "0", "RAY_memory_monitor_refresh_ms": "0"}
-"""Without a token, Ray writes one into the home directory. Its monitor kills actors if other tests need much memory."""
 
 pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
 
@@ -64,12 +64,10 @@ def contents(directory: Path) -> dict[str, bytes]:
     return {path.name: path.read_bytes() for path in directory.iterdir()}
 
 
-def scenario(name: str, directory: Path) -> None:
+def scenario(name: str, directory: Path, *before: str) -> None:
     with (directory / "output").open("w") as output:  # not a pipe, which the processes of Ray could keep open
-        command = [sys.executable, "-m", "tests.native.on_disk", name, str(directory)]
-        ran = subprocess.run(
-            command, stdout=output, stderr=output, cwd=HERE.parents[1], env={**os.environ, **RAY}, timeout=800
-        )
+        command = [*before, sys.executable, "-m", "tests.native.on_disk", name, str(directory)]
+        ran = subprocess.run(command, stdout=output, stderr=output, cwd=HERE.parents[1], timeout=800)
     assert ran.returncode == 0, (directory / "output").read_text()
 
 
@@ -188,8 +186,23 @@ def test_searches_that_are_killed_at_50_random_moments_end_with_the_same_answer(
 
 @pytest.mark.slow
 @pytest.mark.skipif(importlib.util.find_spec("ray") is None, reason="Ray is not installed")
-def test_a_ray_cluster_survives_the_loss_of_an_actor_and_of_a_node(tmp_path: Path) -> None:
-    scenario("ray_losses", tmp_path)
+@pytest.mark.parametrize("name", ["ray_stays_local", "ray_survives_losses"])
+def test_with_ray(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    words = loopback.unshare()
+    (home := tmp_path / "home").mkdir()
+    monkeypatch.setenv("QUORATE_CACHE", os.environ.get("QUORATE_CACHE") or str(tmp_path / "cache"))
+    monkeypatch.setenv("HOME", str(home))
+    monkeypatch.setenv("NO_PROXY", "*")
+    monkeypatch.setenv("RAY_memory_monitor_refresh_ms", "0")  # it kills actors if other tests need much memory
+    scenario(name, tmp_path, *words)
+    assert not list(home.iterdir())
+
+
+@pytest.mark.parametrize("version", ["2.9.3", "2.60.1", "1.99.0"])
+def test_a_ray_without_tokens_is_refused(version: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(sys.modules, "ray", SimpleNamespace(__version__=version))
+    assert refusal(tmp_path, cluster="local").startswith(f"Q0764 `--cluster`: Ray {version} is too old")
+    assert "RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER" not in os.environ
 
 
 def test_the_loss_of_a_machine_costs_only_the_current_level(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -5,10 +5,13 @@ from __future__ import annotations
 import importlib
 import logging
 import os
+import re
+import secrets
 import signal
 import socket
+import tempfile
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, chdir, contextmanager
 from dataclasses import replace
 from functools import partial
@@ -18,7 +21,16 @@ from typing import Any, cast
 from quorate.native.disk.errors import ShardLost, no_cluster
 from quorate.native.disk.shard import Shard, ShardSettings
 
-_START = "start one with `ray start --head`, and check it with `ray status`"
+OLDEST_RAY = (2, 61)
+"""Earlier versions accept connections without a token by default."""
+
+_INSTALL = "run `pip install '.[cluster]'` in the checkout of Quorate, or `pip install 'ray>={}.{}'`".format(
+    *OLDEST_RAY
+)
+_START = "start one as `quorate explain Q0764` shows, and check it with `ray status`"
+_TOKEN = "run `ray get-auth-token` on the cluster's first machine, and put the token into `~/.ray/auth_token` here"
+
+_LONGEST_TEMPORARY = 16  # bytes; the path of a Unix socket can have about 105, and Ray needs the rest
 
 
 class _Remote:
@@ -48,12 +60,46 @@ class _Remote:
 @contextmanager
 def connected(address: str) -> Iterator[None]:
     """Connect this process to a cluster, unless it is connected already."""
-    ray = _ray()
     with ExitStack() as stack:
+        own = stack.enter_context(private_cluster()) if address == "local" else {}
+        ray = _ray()
         if not ray.is_initialized():
-            stack.callback(ray.shutdown)
-            _connect(ray, address)
+            stack.callback(ray.shutdown, wait_for_processes=True)
+            _connect(ray, address, own)
         yield
+
+
+@contextmanager
+def private_cluster() -> Iterator[dict[str, Any]]:
+    """The environment and the arguments for a Ray that uses only loopback, and leaves no files behind.
+
+    Enter it before Ray is imported, which reads some of the variables.
+    """
+    variables = {
+        "RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER": "0",  # selects loopback, also on Linux
+        "RAY_AUTH_MODE": "token",
+        "RAY_AUTH_TOKEN": secrets.token_hex(32),  # or Ray writes a token into the home directory
+        "RAY_USAGE_STATS_ENABLED": "0",
+        # Ray requests the metadata addresses of three clouds, and has no option against it. With a proxy that has no
+        # host, each HTTP request fails before it looks up a name or opens a socket.
+        **dict.fromkeys(("http_proxy", "https_proxy"), "http://"),
+        **dict.fromkeys(("no_proxy", "NO_PROXY"), ""),
+    }
+    parent = None if len(os.fsencode(tempfile.gettempdir())) <= _LONGEST_TEMPORARY else "/tmp"
+    with _environment(variables), tempfile.TemporaryDirectory("", "ray", parent, ignore_cleanup_errors=True) as files:
+        yield {"include_dashboard": False, "_temp_dir": files}
+
+
+@contextmanager
+def _environment(variables: Mapping[str, str]) -> Iterator[None]:
+    before = {name: os.environ[name] for name in variables if name in os.environ}
+    os.environ.update(variables)
+    try:
+        yield
+    finally:
+        for name in variables:
+            os.environ.pop(name, None)
+        os.environ.update(before)
 
 
 def start_shards(
@@ -94,20 +140,27 @@ def _start(ray: Any, node: dict[str, Any], threads: int, stack: ExitStack) -> Sh
 def _ray() -> Any:
     os.environ.setdefault("RAY_USAGE_STATS_ENABLED", "0")
     try:
-        return importlib.import_module("ray")
+        ray = importlib.import_module("ray")
     except ImportError:
-        raise no_cluster("Ray is not installed", "run `pip install 'quorate-checker[cluster]'`") from None
+        raise no_cluster("Ray is not installed", _INSTALL) from None
+    version = getattr(ray, "__version__", "without a version")
+    if tuple(map(int, re.findall(r"\d+", version)[:2])) < OLDEST_RAY:
+        raise no_cluster(f"Ray {version} is too old: it accepts connections without a token", _INSTALL)
+    return ray
 
 
-def _connect(ray: Any, address: str) -> None:
+def _connect(ray: Any, address: str, own: Mapping[str, Any]) -> None:
     if address not in ("auto", "local"):
         _probe(address)
     handler = signal.getsignal(signal.SIGTERM)
-    own = {"include_dashboard": False} if address == "local" else {}
     try:
         with chdir(Path(__file__).parents[3]):  # Ray adds the working directory to the module path of its workers
             ray.init(address, logging_level=logging.ERROR, log_to_driver=False, **own)
+    except ray.exceptions.AuthenticationError:
+        raise no_cluster(f"Ray's token for `{address}` is missing or wrong", _TOKEN) from None
     except Exception as error:  # Ray has no common class for these errors
+        if address == "local":
+            raise no_cluster(f"Ray does not start: {_last_line(error)}", "remove `--cluster` and `--shards`") from None
         raise no_cluster(f"cannot connect to `{address}`: {_last_line(error)}", _START) from None
     finally:
         if signal.getsignal(signal.SIGTERM) is not handler:  # Ray's handler exits without a checkpoint
