@@ -26,7 +26,8 @@ def succeeds(directory, *command):
 def environment(tmp_path):
     """An environment with a wheel that was built from the source distribution, and with this one's libraries."""
     checkout, installed = tmp_path / "checkout", tmp_path / "environment"
-    shutil.copytree(ROOT, checkout, ignore=shutil.ignore_patterns(".*", "__pycache__", "build", "*.egg-info", "node_*"))
+    ignored = shutil.ignore_patterns(".*", "__pycache__", "build", "*.egg-info", "node_modules")
+    shutil.copytree(ROOT, checkout, ignore=ignored)
     succeeds(checkout, sys.executable, "-c", "from setuptools import build_meta; build_meta.build_sdist('..')")
     shutil.rmtree(checkout)
     pip = (sys.executable, "-m", "pip", "--disable-pip-version-check", "--no-cache-dir")
