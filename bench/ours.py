@@ -53,6 +53,7 @@ def clocked(spent: list[float]) -> Iterator[None]:
 
 def search(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options) -> tuple[int, int]:
     """Search all states. Returns the numbers of states and transitions."""
+    from quorate.engines import engine
     from quorate.explore.problem import problem
     from quorate.explore.search import End
     from quorate.interpret.instance import instantiate
@@ -61,7 +62,7 @@ def search(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options) -> tuple[int
     from quorate.language.specialise import for_instance
 
     task = problem(Interpreter(instantiate(for_instance(without_liveness(spec), decl), decl)), settings)
-    answer = settings.engine.explore(task, settings, None)
+    answer = engine("native").answer(task, settings)
     assert answer.end is End.COMPLETE, answer.end
     return answer.states, answer.transitions
 
@@ -86,7 +87,6 @@ def check_liveness(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options, stat
 
 def sample(options: dict[str, Any]) -> Sample:
     """Run one search or check of liveness, with an empty cache of compiled programs."""
-    from quorate.engines import engine
     from quorate.explore.problem import Options
     from quorate.interpret.overrides import with_overrides
     from quorate.language.load import load
@@ -96,7 +96,7 @@ def sample(options: dict[str, Any]) -> Sample:
     decl = replace(with_overrides(spec, instance, options["sizes"]), expected=())
     if options["properties"] is not None:
         decl = replace(decl, only=tuple(options["properties"]))
-    settings = Options(engine=engine("native"), threads=options["threads"], symmetry=options["symmetry"])
+    settings = Options(threads=options["threads"], symmetry=options["symmetry"])
     start, spent = time.perf_counter(), [0.0, 0.0, 0.0]
     with clocked(spent):
         if options["liveness"]:

@@ -77,28 +77,31 @@ class Spec:
         threads: int | None = None,
         stop_at_first: bool = True,
         deadlock: bool = True,
+        symmetry: bool | None = None,
+        hash_compact: bool = False,
         progress: Callable[[Progress], None] | None = None,
     ) -> Verdict:
         """Explores every reachable state of an instance. The name is optional if there is only one.
 
         `sizes` replaces sizes, constants and limits, like `--set`. `depth` is in steps, `timeout` in seconds, `memory`
-        in bytes. If a limit ends the search, the verdict is inconclusive or bounded. Raises SpecError if there is no
-        such instance, or if it cannot be explored.
+        in bytes. `symmetry` and `hash_compact` are like the options of these names. If a limit ends the search, the
+        verdict is inconclusive or bounded. Raises SpecError if there is no such instance, or if it cannot be explored.
         """
         from quorate.engines import engine as by_name
         from quorate.explore.check import check
         from quorate.explore.problem import Options
 
         options = Options(
-            by_name(engine),
             depth,
             memory,
             timeout,
             stop_at_first=stop_at_first,
             deadlock=deadlock,
             threads=threads,
+            symmetry=symmetry,
+            hash_compact=hash_compact,
         )
-        return check(self.typed, self._instance(instance, sizes), options, progress)
+        return check(self.typed, self._instance(instance, sizes), options, progress, engine=by_name(engine))
 
     def simulate(
         self,

@@ -1,20 +1,26 @@
-"""The exploration engines, and the automatic choice between them by the size of the state space."""
+"""The engines by name, and the automatic choice between them."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from math import prod
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
+from quorate.explore.capabilities import Accepts, Preserves
+from quorate.explore.engine import Engine, Unavailable
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns
-from quorate.explore.problem import INTERPRETER, Engine, Options, Problem, Storage, reference_runs
-from quorate.explore.problem import explore as interpret
-from quorate.explore.search import Answer, End, Progress
+from quorate.explore.problem import Options, Problem
+from quorate.explore.reference import INTERPRETER, reference_runs, up_to
+from quorate.explore.search import Answer, End, OnProgress
 from quorate.language import ir
 from quorate.language.traverse import binders, children
 from quorate.source import Diagnostic, SpecError
+
+if TYPE_CHECKING:
+    from quorate.native.disk.storage import Storage
 
 SMALL = 1_000
 """The interpreter explores state spaces of up to this many states, since it finishes before a compiler would."""
@@ -28,92 +34,86 @@ MANY = 100
 
 
 def engine(name: Literal["auto", "interpreter", "native"]) -> Engine:
-    """The engine of this name. If compiled code is not available, `native` raises SpecError (Q0714), and `auto` uses
-    the interpreter and adds a note to its answer."""
-    match name:
-        case "interpreter":
-            return INTERPRETER
-        case "native":
-            return Engine("native", _native, _native_runs)
-        case "auto":
-            return Engine("auto", _auto, _auto_runs)
+    """The engine of this name. If compiled code is not available, a search with `native` raises SpecError (Q0714), and
+    one with `auto` uses the interpreter and adds a note to its answer."""
+    if name == "interpreter":
+        return INTERPRETER
+    return first_of(name, {"auto": (_TRIAL, _NATIVE, INTERPRETER), "native": (_NATIVE,)}[name])
 
 
-def disk_engine(name: Literal["auto", "native"], storage: Storage) -> Engine:
-    """An engine with the same answers as `engine(name)`, which moves its states to disk if necessary."""
-
-    def on_disk(problem: Problem, options: Options, progress: Callable[[Progress], None] | None) -> Answer:
-        from quorate.native.disk.engine import explore
-
-        def if_small() -> Answer | None:
-            first = _first_states(problem, options) if name == "auto" else None
-            return None if first is None or first.end in (End.STATES, End.MEMORY) else first
-
-        return explore(problem, options, progress, storage, if_small)
-
-    return Engine("native", on_disk, _auto_runs)
+def with_storage(chosen: Engine, storage: Storage) -> Engine:
+    """An engine with the same answers, which moves its states to disk if necessary. Raises SpecError (Q0713)."""
+    if Accepts.DISK not in chosen.accepts:
+        message = f"`--disk` does not work with `--engine {chosen.name}`"
+        raise SpecError([Diagnostic("Q0713", message, hint="remove `--engine`")])
+    return replace(_NATIVE, explore=partial(_on_disk, storage, trial=chosen.name == "auto"))
 
 
-def _first_states(problem: Problem, options: Options) -> Answer:
-    """The answer of the interpreter, which stops after as many states as are not worth compiling for."""
-    answer = interpret(problem, options, states=max(1, min(SMALL, PATIENCE // work(problem))))
-    return replace(answer, engine="interpreter")
+def first_of(name: str, engines: Sequence[Engine]) -> Engine:
+    """An engine that tries others in order, first those that suit the problem.
 
+    It goes on to the next one if an engine is not available or stops at a number of states. Neither depends on time, so
+    the choice is reproducible.
+    """
 
-def _native(problem: Problem, options: Options, progress: Callable[[Progress], None] | None = None) -> Answer:
-    from quorate.native.engine import Unavailable, explore
-
-    try:
-        return explore(problem, options, progress)
-    except Unavailable as reason:
+    def explore(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+        spent, obstacle = 0.0, ""
+        for each in sorted(engines, key=lambda each: not each.suits(problem, options)):
+            try:
+                answer = each.answer(problem, options.after(spent), progress)
+            except Unavailable as reason:
+                obstacle = str(reason)
+                continue
+            spent += answer.seconds
+            if answer.end is not End.STATES:
+                slow = f"explored by the interpreter, which is about 100 times slower than compiled code: {obstacle}"
+                return replace(answer, seconds=spent, notes=(slow, *answer.notes) if obstacle else answer.notes)
         hint = "use `--engine auto`, which falls back to the interpreter"
-        raise SpecError([Diagnostic("Q0714", f"`--engine native`: {reason}", hint=hint)]) from None
+        raise SpecError([Diagnostic("Q0714", f"`--engine {name}`: {obstacle}", hint=hint)])
+
+    return replace(_NATIVE, name=name, explore=explore)
 
 
-def _auto(problem: Problem, options: Options, progress: Callable[[Progress], None] | None = None) -> Answer:
-    """Explore with the interpreter up to a number of states, and start again in compiled code if there are more.
+def _trial(problem: Problem, options: Options, _: OnProgress) -> Answer:
+    """The answer of the interpreter, which stops after as many states as are not worth compiling for."""
+    return up_to(max(1, min(SMALL, PATIENCE // work(problem)))).explore(problem, options, None)
 
-    The number depends only on the problem, not on time, so the choice is reproducible.
+
+def _native(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+    from quorate.native.engine import explore
+
+    return explore(problem, options, progress)
+
+
+def _on_disk(storage: Storage, problem: Problem, options: Options, progress: OnProgress, *, trial: bool) -> Answer:
+    from quorate.native.disk.engine import explore
+
+    def if_small() -> Answer | None:
+        first = _TRIAL.answer(problem, options) if trial and _TRIAL.suits(problem, options) else None
+        return None if first is None or first.end in (End.STATES, End.MEMORY) else first
+
+    return explore(problem, options, progress, storage, if_small)
+
+
+def _fair_runs(steps: FairSteps, options: Options, progress: OnProgress, answer: Answer) -> FairRuns:
+    """The fair runs in compiled code, unless the interpreter did the search or something is not supported there.
+
+    Symmetry reduction is used if the search has used it.
     """
-    first = _first_states(problem, options)
-    if first.end is not End.STATES:
-        return first
-    from quorate.native.engine import Unavailable, explore
-
-    rest = options if options.timeout is None else replace(options, timeout=max(0.01, options.timeout - first.seconds))
-    try:
-        answer = replace(explore(problem, rest, progress), engine="native")
-    except Unavailable as reason:
-        note = f"explored by the interpreter, which is about 100 times slower than compiled code: {reason}"
-        answer = replace(interpret(problem, rest, progress), engine="interpreter", notes=(note,))
-    return replace(answer, seconds=answer.seconds + first.seconds)
-
-
-def _native_runs(
-    fair_steps: FairSteps, options: Options, progress: Callable[[Progress], None] | None, answer: Answer
-) -> FairRuns:
-    """The fair runs in compiled code, or as the interpreter finds them if something is not supported there.
-
-    Symmetry reduction is used if the search for the other properties has used it.
-    """
-    from quorate.native.engine import Unavailable
+    if answer.engine == INTERPRETER.name:
+        return reference_runs(steps, options, progress)
     from quorate.native.fair_runs import native_runs
 
     try:
-        return native_runs(
-            fair_steps.interpreter, replace(options, symmetry=bool(answer.symmetry)), progress, answer.states
-        )
+        return native_runs(steps.interpreter, replace(options, symmetry=bool(answer.symmetry)), progress, answer.states)
     except Unavailable as reason:
-        runs = reference_runs(fair_steps, options, progress)
+        runs = reference_runs(steps, options, progress)
         runs.notes = (f"liveness was checked by the interpreter, which is slower than compiled code: {reason}",)
         return runs
 
 
-def _auto_runs(
-    fair_steps: FairSteps, options: Options, progress: Callable[[Progress], None] | None, answer: Answer
-) -> FairRuns:
-    """The fair runs in compiled code, unless the interpreter has explored the instance."""
-    return (reference_runs if answer.engine == "interpreter" else _native_runs)(fair_steps, options, progress, answer)
+_TRIAL = replace(INTERPRETER, explore=_trial)
+_NATIVE = Engine("native", _native, Preserves.EVERYTHING, Accepts.EVERYTHING, _fair_runs)
 
 
 def work(problem: Problem) -> int:

@@ -6,7 +6,9 @@ from textwrap import dedent
 from typing import Any
 
 from quorate.explore.check import check
+from quorate.explore.engine import Engine
 from quorate.explore.problem import Options
+from quorate.explore.reference import INTERPRETER
 from quorate.interpret.instance import default_instance, instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.ir import InstanceDecl, Spec
@@ -31,10 +33,10 @@ def interpreter_of(text: str) -> Interpreter:
     return Interpreter(instantiate(for_instance(spec, first(spec)), first(spec)))
 
 
-def verdict_of(text: str, **options: Any) -> Verdict:
+def verdict_of(text: str, engine: Engine = INTERPRETER, **options: Any) -> Verdict:
     """The verdict on the first instance of a spec."""
     spec = spec_of(text)
-    return check(spec, first(spec), Options(**options))
+    return check(spec, first(spec), Options(**options), engine=engine)
 
 
 def codes_of(text: str) -> list[str]:

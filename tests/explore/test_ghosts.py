@@ -63,7 +63,7 @@ def by_exploring(spec: Spec) -> Verdict:
 
 
 def by_bounded_runs(spec: Spec) -> Verdict:
-    return check(spec, first(spec), Options(engine=ENGINE, depth=3, deadlock=False))
+    return check(spec, first(spec), Options(depth=3, deadlock=False), engine=ENGINE)
 
 
 # Regression: a ghost update past the end of its order disabled the step, so `Small` held depending on the lemma.

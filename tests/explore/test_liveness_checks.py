@@ -12,7 +12,8 @@ from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.liveness.check import LivenessResults, check_liveness
 from quorate.explore.liveness.fair_steps import FairSteps
-from quorate.explore.problem import Options, reference_runs
+from quorate.explore.problem import Options
+from quorate.explore.reference import reference_runs
 from quorate.language.load import load_source
 from quorate.native.fair_runs import NativeRuns, native_runs
 from quorate.report.results import PLAIN
@@ -335,7 +336,7 @@ liveness SomeoneIsOutside
 def extended(name: str, text: str, engine_name: Literal["interpreter", "native"]) -> PropertyResult:
     """Return the answer for a spec that extends one of the repository."""
     spec = load_source(Source(f"{name}_liveness.spec", f"spec Liveness extends {name}\n{text}"), read=read).spec
-    return liveness(check(spec, spec.instances[-1], Options(engine=engine(engine_name), stop_at_first=False)))
+    return liveness(check(spec, spec.instances[-1], Options(stop_at_first=False), engine=engine(engine_name)))
 
 
 TICKET_LOCK = """

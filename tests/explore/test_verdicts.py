@@ -7,8 +7,11 @@ from typing import Any, Literal
 
 import pytest
 from quorate.engines import engine
+from quorate.explore.capabilities import Preserves
 from quorate.explore.check import check
-from quorate.explore.problem import Engine, Options, Problem, explore
+from quorate.explore.engine import Engine
+from quorate.explore.problem import Options, Problem
+from quorate.explore.reference import explore
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found
 from quorate.interpret.replay import NotARun
 from quorate.native.build import find_compiler
@@ -150,7 +153,7 @@ def answering(end: End) -> Engine:
         answer = explore(problem, options)
         return Answer(end, *(getattr(answer, name) for name in list(answer.__dataclass_fields__)[1:10]))
 
-    return Engine("test", engine)
+    return Engine("test", engine, Preserves.EVERYTHING)
 
 
 @pytest.mark.parametrize("end", [End.TIME, End.MEMORY, End.INTERRUPTED])
@@ -351,7 +354,7 @@ def claiming(*found: Found) -> Engine:
     def engine(problem: Problem, options: Options, progress: Any) -> Answer:
         return Answer(End.FOUND, 1, 0, 0, 0, (0, 0), (0, 0), {}, found)
 
-    return Engine("claims", engine)
+    return Engine("claims", engine, Preserves.EVERYTHING)
 
 
 @pytest.mark.parametrize(
@@ -367,13 +370,13 @@ def claiming(*found: Found) -> Engine:
 def test_invalid_run_of_an_engine_is_rejected(found: Found) -> None:
     spec = spec_of(COUNTER + "invariant Low\n    x < 3\n")
     with pytest.raises(NotARun):
-        check(spec, first(spec), Options(engine=claiming(found)))
+        check(spec, first(spec), engine=claiming(found))
 
 
 def test_valid_run_of_an_engine_is_accepted() -> None:
     spec = spec_of(COUNTER + "invariant Low\n    x < 3\n")
     run = tuple((i, 0) for i in range(4))
-    verdict = check(spec, first(spec), Options(engine=claiming(Found(0, run))))
+    verdict = check(spec, first(spec), engine=claiming(Found(0, run)))
     assert statuses(verdict)["Low"] is Status.VIOLATED
 
 

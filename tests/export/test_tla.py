@@ -18,7 +18,7 @@ from quorate.source import Source, SpecError
 from tests.export.tla_evaluator import Module, configuration
 from tests.export.tla_syntax import first_error, parse, redefined
 from tests.export.tla_values import Undefined
-from tests.fuzz.compare import FEW
+from tests.fuzz.compare import check_few
 from tests.fuzz.generate import spec_text
 
 BY_NAME = {path.stem: path for path in SPECS}
@@ -100,7 +100,7 @@ def test_modules_of_random_specs_have_the_same_states(numbers: range) -> None:
     for number in numbers:
         try:
             of = load_source(Source("random.spec", spec_text(77, number))).spec
-            verdict = check(of, of.instances[0], FEW)  # some random specs have millions of states
+            verdict = check_few(of, of.instances[0])  # some random specs have millions of states
             module = checked(exported(of))
         except SpecError:
             continue

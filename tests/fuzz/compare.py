@@ -13,9 +13,10 @@ from functools import cached_property
 from random import Random
 
 from quorate.explore.check import check
-from quorate.explore.problem import Engine, Options, Problem, problem
-from quorate.explore.problem import explore as interpreted
-from quorate.explore.search import FAULT, Answer, End
+from quorate.explore.problem import Options, problem
+from quorate.explore.reference import explore as interpreted
+from quorate.explore.reference import up_to
+from quorate.explore.search import FAULT, End
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State, Taken
@@ -64,11 +65,12 @@ class Finding:
     said: str
 
 
-def few_states(problem: Problem, options: Options, progress: object = None) -> Answer:
-    return interpreted(problem, options, None, states=STATES)
+ALL_FINDINGS = Options(stop_at_first=False)
 
 
-FEW = Options(Engine("interpreter", few_states), stop_at_first=False)
+def check_few(spec: ir.Spec, decl: ir.InstanceDecl) -> Verdict:
+    """The verdict of the interpreter about the first states."""
+    return check(spec, decl, ALL_FINDINGS, engine=up_to(STATES))
 
 
 @dataclass(frozen=True)
@@ -132,7 +134,7 @@ class Case:
                 try:
                     decl = with_overrides(self.spec, self.decl, change)
                     changed = " ".join(f"--set {name}={size}" for name, size in change.items())
-                    yield Explored(decl, changed, check(self.spec, decl, FEW))
+                    yield Explored(decl, changed, check_few(self.spec, decl))
                 except SpecError:
                     continue  # quorums or constants do not fit the sizes
 
@@ -177,7 +179,7 @@ def history_changes_nothing(case: Case) -> Finding | None:
     if not ghosts or not names:
         return None
     for each in case.sizes:
-        alone = replace(each, verdict=check(case.spec, replace(each.decl, only=tuple(names)), FEW))
+        alone = replace(each, verdict=check_few(case.spec, replace(each.decl, only=tuple(names))))
         ends = {name for name, _ in each.verdict.census.bounds} - {name for name, _ in alone.verdict.census.bounds}
         if ends and alone.complete:
             return Finding("history", "ends", f"history cuts off steps at the {', '.join(sorted(ends))} {each.changed}")
@@ -212,7 +214,7 @@ def bounded_runs_agree(case: Case) -> Finding | None:
     depth = STEPS if case.depth is None else min(STEPS, case.depth)
     options = Options(depth=depth, stop_at_first=False, deadlock=False)
     reference = check(case.spec, case.decl, options)
-    bounded = check(case.spec, case.decl, replace(options, engine=BOUNDED))
+    bounded = check(case.spec, case.decl, options, engine=BOUNDED)
     expected, found = _lengths(reference), _lengths(bounded)
     if expected != found:
         kinds = {p.name: p.kind for p in (*reference.properties, *bounded.properties)}
@@ -339,7 +341,7 @@ def _contradiction(engine: str, claimed: Verdict, explored: Iterable[Explored], 
             if p.status is Status.HOLDS and p.name in each.false:
                 said = f"{engine}: `{p.name}` holds\ninterpreter: it is violated {each.changed}"
                 return Finding(engine, f"{p.kind} holds", said)
-        faults = each.faults and replace(each, verdict=check(covered, each.decl, FEW)).faults
+        faults = each.faults and replace(each, verdict=check_few(covered, each.decl)).faults
         if claimed.assurance in (Assurance.PROVED, Assurance.INDUCTIVE) and faults:
             fault = faults[0]
             said = f"{engine}: everything is defined\ninterpreter: {fault.message} {each.changed}"
@@ -370,9 +372,9 @@ def _false_anywhere(spec: ir.Spec, decl: ir.InstanceDecl, depth: int) -> set[str
     interpreter = Interpreter(instance)
     kept = {state[-1]: _is_true(interpreter, assumed, state) for state in interpreter.initial()}
     worlds = tuple(world for i, world in enumerate(instance.worlds) if kept.get(i))
-    options = replace(FEW, depth=depth)
+    options = replace(ALL_FINDINGS, depth=depth)
     question = problem(Interpreter(replace(instance, worlds=worlds)), options)
-    answer = few_states(question, options)
+    answer = interpreted(question, options, states=STATES)
     if answer.end not in (End.COMPLETE, End.DEPTH) or any(found.subject == FAULT for found in answer.found):
         return None
     goals = [question.goals[found.subject] for found in answer.found if found.subject >= 0]

@@ -5,7 +5,6 @@ from __future__ import annotations
 import random
 import re
 from collections.abc import Sequence
-from functools import partial
 from pathlib import Path
 
 import pytest
@@ -14,7 +13,8 @@ from effort import counted
 from mutate import ALL, SMALL, Damage, mutated
 from pages import read
 from quorate.explore.check import check
-from quorate.explore.problem import Engine, Options, explore
+from quorate.explore.problem import Options
+from quorate.explore.reference import up_to
 from quorate.interpret.instance import default_instance
 from quorate.language.load import Loaded, load_source
 from quorate.report.formats.json import document, read_document
@@ -28,7 +28,7 @@ BATCHES = 8
 READ_EACH, EXPLORED_EACH = 190, 60
 """The number of damaged specs that a batch reads, and of others that it explores if they have no errors."""
 
-BRIEF = Engine("interpreter", partial(explore, states=300))
+BRIEF = up_to(300)
 
 TEXTS = [path.read_text(encoding="utf-8") for path in SPECS]
 WEIGHTS = [1 / len(text) ** 2 for text in TEXTS]  # short texts are chosen more often, since only the damage matters
@@ -75,7 +75,7 @@ def test_damaged_specs_are_explored_or_refused(batch: int) -> None:
             continue
         instances = loaded.spec.instances or (default_instance(loaded.spec),)
         try:
-            verdict = check(loaded.spec, instances[0], Options(engine=BRIEF, depth=3))
+            verdict = check(loaded.spec, instances[0], Options(depth=3), engine=BRIEF)
         except SpecError as error:
             assert error.diagnostics
             continue

@@ -27,7 +27,7 @@ def test_mutant_is_killed(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec
     (decl,) = spec.instances
     assert all(isinstance(expected, ir.ExpectViolated) and expected.steps for expected in decl.expected)
-    verdict = check(spec, decl, Options(engine=engine("auto"), threads=1))
+    verdict = check(spec, decl, Options(threads=1), engine=engine("auto"))
     assert [(e.text, e.met) for e in verdict.expectations] == [(e.text, True) for e in verdict.expectations] != []
 
 

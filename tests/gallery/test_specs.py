@@ -102,7 +102,7 @@ def test_quorums_that_do_not_intersect_are_refused() -> None:
     text = (SPECS / "flexible_paxos.spec").read_text(encoding="ascii")
     spec = load_source(Source("flexible_paxos.spec", text.replace("Promisers = 3 of", "Promisers = 2 of"))).spec
     with pytest.raises(SpecError) as error:
-        check(spec, spec.instances[0], Options(engine=engine("auto")))
+        check(spec, spec.instances[0], engine=engine("auto"))
     assert [d.code for d in error.value.diagnostics] == ["Q0510"]
 
 
@@ -139,7 +139,7 @@ def test_larger_paxos_equals_the_independent_model(acceptors: int, ballots: int)
     spec = loaded(SPECS / "paxos.spec").spec
     sizes = (("Acceptor", acceptors), ("Ballot", ballots), ("Value", 2))
     decl = replace(spec.instances[0], sizes=sizes, expected=())
-    verdict = check(spec, decl, Options(engine=engine("auto"), symmetry=False))
+    verdict = check(spec, decl, Options(symmetry=False), engine=engine("auto"))
     assert verdict.assurance is Assurance.EXHAUSTIVE
     assert verdict.census.states == count(paxos(acceptors, ballots, values=2))
     assert f"{verdict.census.states}" in (SPECS / "paxos.spec").read_text(encoding="ascii")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.explore.problem import shallow
+from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import default_instance, find_instance, instantiate
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError

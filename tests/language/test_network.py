@@ -7,7 +7,6 @@ from typing import Literal
 import pytest
 from quorate.engines import engine
 from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.language import ir
 from quorate.language.types import show
 from typed import action, body, shown, spec, variable
@@ -290,7 +289,5 @@ instance two
 def test_a_crash_loses_messages_in_transit(name: Literal["interpreter", "native"], flags: str, steps: int) -> None:
     """Without `breaking`, the listener must first receive the first word and then crash itself."""
     of = spec(CRASH.replace("{network}", flags))
-    (result,) = [
-        p for p in check(of, of.instances[0], Options(engine=engine(name))).properties if p.kind == "reachable"
-    ]
+    (result,) = [p for p in check(of, of.instances[0], engine=engine(name)).properties if p.kind == "reachable"]
     assert result.trace is not None and len(result.trace.steps) == steps

@@ -7,7 +7,6 @@ from typing import Literal
 import pytest
 from quorate.engines import engine
 from quorate.explore.check import check
-from quorate.explore.problem import Options
 from quorate.language.types import show
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
@@ -158,7 +157,7 @@ def test_delivery_during_partitions(name: Literal["interpreter", "native"], flag
     """A queue waits, unless it breaks. In a synchronous network, a message that does not arrive in its round is
     lost."""
     of = spec(TALK.replace("{network}", flags))
-    found = check(of, of.instances[0], Options(engine=engine(name))).properties
+    found = check(of, of.instances[0], engine=engine(name)).properties
     assert {p.name for p in found if p.status is Status.REACHED} == reached
     assert {p.status for p in found if p.kind == "step"} == {Status.HOLDS}
 

@@ -77,7 +77,7 @@ def test_byzantine_nodes_can_send_any_message_in_each_round() -> None:
     )
     for remembered in ("", "\ninvariant I\n    forall n in Node: sent Word from n => n in faulty"):
         of = spec(liars(asks=asks + remembered))
-        found = check(of, of.instances[0], Options(engine=engine("auto"))).properties
+        found = check(of, of.instances[0], engine=engine("auto")).properties
         assert {p.status for p in found if p.kind == "reachable"} == {Status.REACHED}, remembered
 
 

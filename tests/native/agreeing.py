@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from quorate.explore.problem import Options, Problem, problem
-from quorate.explore.problem import explore as interpreted
+from quorate.explore.reference import explore as interpreted
 from quorate.explore.search import FAULT, Answer, End
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quorate.explore.problem import Options, Problem, Storage
+from quorate.explore.problem import Options, Problem
 from quorate.explore.search import Answer
 from quorate.interpret.overrides import with_overrides
 from quorate.language.load import load
@@ -29,6 +29,7 @@ from quorate.native.disk.directory import CHECKPOINT
 from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.operations import DiskOperations
 from quorate.native.disk.shards import Shards
+from quorate.native.disk.storage import Storage
 
 from tests import loopback
 from tests.native.agreeing import question_of

@@ -14,7 +14,7 @@ import pytest
 from catalogue import SPECS, instance, names, spec_of
 from pages import BLOCKS, read
 from quorate.explore.problem import Options
-from quorate.explore.problem import explore as interpreted
+from quorate.explore.reference import explore as interpreted
 from quorate.explore.search import End
 from quorate.language.ir import ExpectStates, Spec
 from quorate.language.syntax.parser import read_source

@@ -10,7 +10,7 @@ from textwrap import indent
 import pytest
 from catalogue import one_in
 from quorate.explore.problem import Options
-from quorate.explore.problem import explore as interpreted
+from quorate.explore.reference import explore as interpreted
 from quorate.native.build import find_compiler
 from quorate.native.engine import explore
 

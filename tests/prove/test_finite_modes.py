@@ -9,7 +9,8 @@ from catalogue import one_in
 from mutants import MUTANTS, load_mutant
 from proving import SPECS, spec
 from quorate.explore.check import check
-from quorate.explore.problem import INTERPRETER, Options
+from quorate.explore.problem import Options
+from quorate.explore.reference import INTERPRETER
 from quorate.language.load import load, load_source
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
@@ -29,21 +30,21 @@ def lengths(verdict: Verdict) -> dict[str, int]:
 @pytest.mark.parametrize("path", one_in(4, BOUNDED), ids=lambda path: path.stem)
 def test_bounded_check_and_exploration_find_the_same_shortest_violation(path: Path) -> None:
     mutant = load_source(load_mutant(path).source).spec
-    explored = check(mutant, mutant.instances[0], Options(engine=INTERPRETER, deadlock=False))
+    explored = check(mutant, mutant.instances[0], Options(deadlock=False), engine=INTERPRETER)
     violated = {p.name: len(p.trace.steps) for p in explored.violations if p.trace is not None}
     depth = max(violated.values())
-    bounded = check(mutant, mutant.instances[0], Options(engine=ENGINE, depth=depth, deadlock=False))
+    bounded = check(mutant, mutant.instances[0], Options(depth=depth, deadlock=False), engine=ENGINE)
     assert {p.name: len(p.trace.steps) for p in bounded.violations if p.trace is not None} == violated
     assert bounded.assurance is Assurance.VIOLATED
     if depth > 1:
-        short = check(mutant, mutant.instances[0], Options(engine=ENGINE, depth=depth - 1, deadlock=False))
+        short = check(mutant, mutant.instances[0], Options(depth=depth - 1, deadlock=False), engine=ENGINE)
         assert short.assurance is Assurance.BOUNDED and short.depth_bound == depth - 1
 
 
 def test_bounded_check_finds_shortest_witnesses() -> None:
     two_phase = load(SPECS / "two_phase_commit.spec").spec
-    explored = check(two_phase, two_phase.instances[0], Options(engine=INTERPRETER, deadlock=False))
-    bounded = check(two_phase, two_phase.instances[0], Options(engine=ENGINE, depth=10, deadlock=False))
+    explored = check(two_phase, two_phase.instances[0], Options(deadlock=False), engine=INTERPRETER)
+    bounded = check(two_phase, two_phase.instances[0], Options(depth=10, deadlock=False), engine=ENGINE)
     assert lengths(bounded) == lengths(explored)
 
 
@@ -62,7 +63,7 @@ invariant Fine
 instance one
     Node = 1
 """)
-    found = check(partial, partial.instances[0], Options(engine=ENGINE, depth=2, deadlock=False))
+    found = check(partial, partial.instances[0], Options(depth=2, deadlock=False), engine=ENGINE)
     assert [p.kind for p in found.properties if p.status is Status.VIOLATED] == ["undefined"]
 
 

@@ -6,12 +6,11 @@ Each spec here once had a wrong or unhelpful result.
 from __future__ import annotations
 
 import threading
-from dataclasses import replace
 
 import pytest
 from proving import failed, spec, verdict
 from quorate.explore.check import check
-from quorate.explore.problem import INTERPRETER, Options
+from quorate.explore.problem import Options
 from quorate.language.ir import Spec
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
@@ -34,9 +33,9 @@ def lengths(verdict: Verdict) -> Found:
 
 def explored(read: Spec, depth: int = 4) -> Found:
     """The findings of the interpreter, after a check that bounded model checking has the same."""
-    options = Options(engine=INTERPRETER, depth=depth, deadlock=False)
+    options = Options(depth=depth, deadlock=False)
     expected = lengths(check(read, read.instances[0], options))
-    assert lengths(check(read, read.instances[0], replace(options, engine=ENGINE))) == expected
+    assert lengths(check(read, read.instances[0], options, engine=ENGINE)) == expected
     return expected
 
 
@@ -166,7 +165,7 @@ instance i
     allow deadlock
 """)
     with pytest.raises(SpecError, match="too many integers"):
-        check(read, read.instances[0], Options(engine=ENGINE, depth=2, deadlock=False))
+        check(read, read.instances[0], Options(depth=2, deadlock=False), engine=ENGINE)
 
 
 def test_undefined_operation_before_the_end_of_an_order_is_found() -> None:
@@ -335,7 +334,7 @@ instance i
     Node = 2
 """)
     with pytest.raises(SpecError) as error:
-        check(read, read.instances[0], Options(engine=ENGINE, depth=2, deadlock=False))
+        check(read, read.instances[0], Options(depth=2, deadlock=False), engine=ENGINE)
     assert [d.code for d in error.value.diagnostics] == ["Q0902"]
 
 
@@ -375,12 +374,12 @@ instance i
     allow deadlock
 """)
     with pytest.raises(SpecError, match="inside elements or keys"):
-        check(read, read.instances[0], Options(engine=ENGINE, depth=2, deadlock=False))
+        check(read, read.instances[0], Options(depth=2, deadlock=False), engine=ENGINE)
 
 
 def test_default_depth_is_reported() -> None:
     read = spec("spec S\nstate x: Bool = false\naction a\n    x := true\ninvariant P\n    x or not x\ninstance i\n")
-    assert check(read, read.instances[0], Options(engine=ENGINE, deadlock=False)).depth_bound == 10
+    assert check(read, read.instances[0], Options(deadlock=False), engine=ENGINE).depth_bound == 10
 
 
 # --- results of proofs ------------------------------------------------------------------------------

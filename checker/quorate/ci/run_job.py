@@ -47,10 +47,8 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
     from quorate.explore.problem import Options
     from quorate.interpret.instance import find_instance
 
-    options = Options(
-        engine("auto"), limits.depth, limits.memory, limits.timeout, known=_known(spec, job), threads=threads
-    )
-    return check(spec, find_instance(spec, job.name), options, progress)
+    options = Options(limits.depth, limits.memory, limits.timeout, known=_known(spec, job), threads=threads)
+    return check(spec, find_instance(spec, job.name), options, progress, engine=engine("auto"))
 
 
 def _known(spec: Spec, job: Job) -> frozenset[str]:

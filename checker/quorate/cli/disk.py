@@ -18,7 +18,7 @@ from quorate.cli.options import duration, memory
 if TYPE_CHECKING:
     from quorate.cli.exit_codes import Exit
     from quorate.cli.output.console import Console
-    from quorate.explore.problem import Storage
+    from quorate.native.disk.storage import Storage
     from quorate.verdict import Verdict
 
 _FLAGS = {
@@ -53,7 +53,7 @@ def disk_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
 
 
 def _storage(directory: str | None, given: dict[str, Any]) -> Storage | None:
-    from quorate.explore.problem import Storage
+    from quorate.native.disk.storage import Storage
 
     if directory is None:
         for name in given:

@@ -5,13 +5,16 @@ The interpreter replays each run that an engine reports. A verdict never claims 
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import replace
 
+from quorate.explore.capabilities import Preserves
+from quorate.explore.engine import Engine
 from quorate.explore.expectations import expectations, notes
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
-from quorate.explore.problem import Goal, Options, Problem, problem, shallow
-from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, Progress
+from quorate.explore.problem import Goal, Options, Problem, problem
+from quorate.explore.reference import INTERPRETER
+from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, OnProgress
+from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
@@ -27,9 +30,11 @@ def check(
     spec: ir.Spec,
     decl: ir.InstanceDecl,
     options: Options | None = None,
-    progress: Callable[[Progress], None] | None = None,
+    progress: OnProgress = None,
+    *,
+    engine: Engine = INTERPRETER,
 ) -> Verdict:
-    """Explore one instance of a spec with the engine given in the options.
+    """Explore one instance of a spec.
 
     Raises SpecError if the instance cannot be explored. Raises NotARun if the interpreter cannot replay a run that the
     engine reports, which is a bug in the engine.
@@ -37,10 +42,16 @@ def check(
     options = options or Options()
     with shallow(spec):
         safety = for_instance(without_liveness(spec), decl)
-        question = problem(Interpreter(instantiate(safety, decl)), options, whole=bool(_liveness(spec, decl)))
-        answer = options.engine.explore(question, options, progress)
-        found = _liveness_results(spec, decl, answer, options, progress)
-        verdict = to_verdict(question, answer, answer.engine or options.engine.name, extent(answer, options), found)
+        interpreter, whole = Interpreter(instantiate(safety, decl)), bool(_liveness(spec, decl))
+        question = wanted = problem(interpreter, options, whole=whole)
+        if Preserves.DEADLOCKS not in engine.preserves:
+            question = problem(interpreter, replace(options, deadlock=False), whole=whole)
+        answer = engine.answer(question, options, progress)
+        if wanted.deadlock and Preserves.DEADLOCKS not in answer.preserves:
+            unchecked = f"deadlocks are not checked: the engine `{answer.engine}` does not find them"
+            question, answer = replace(question, deadlock=False), replace(answer, notes=(unchecked, *answer.notes))
+        found = _liveness_results(spec, decl, engine, answer, options.after(answer.seconds), progress)
+        verdict = to_verdict(question, answer, extent(answer, options), found)
     return replace(verdict, notes=(*notes(spec, decl), *answer.notes, *found.notes))
 
 
@@ -53,17 +64,19 @@ def _liveness(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Liveness, ...]:
 
 
 def _liveness_results(
-    spec: ir.Spec, decl: ir.InstanceDecl, answer: Answer, options: Options, progress: Callable[[Progress], None] | None
+    spec: ir.Spec, decl: ir.InstanceDecl, engine: Engine, answer: Answer, options: Options, progress: OnProgress
 ) -> LivenessResults:
     """The results for liveness properties. They can only be decided if the search covered all states."""
     wanted = _liveness(spec, decl)
     if not wanted:
         return LivenessResults(())
-    if answer.end is not End.COMPLETE or any(found.subject == FAULT for found in answer.found):
-        return LivenessResults(tuple(unknown(p, "not checked: the search did not cover all states") for p in wanted))
-    left = None if options.timeout is None else max(0.0, options.timeout - answer.seconds)
-    rest = replace(options, timeout=left)
-    return check_liveness(spec, decl, lambda steps: options.engine.fair_runs(steps, rest, progress, answer))
+    if (runs := engine.fair_runs) is None or Preserves.FAIRNESS not in answer.preserves:
+        why = f"the engine `{answer.engine}` does not check liveness"
+    elif answer.end is not End.COMPLETE or any(found.subject == FAULT for found in answer.found):
+        why = "the search did not cover all states"
+    else:
+        return check_liveness(spec, decl, lambda steps: runs(steps, options, progress, answer))
+    return LivenessResults(tuple(unknown(p, f"not checked: {why}") for p in wanted))
 
 
 # --- coverage ---------------------------------------------------------------------------------------
@@ -110,9 +123,7 @@ def extent(answer: Answer, options: Options) -> Extent:
 # --- verdicts ---------------------------------------------------------------------------------------
 
 
-def to_verdict(
-    question: Problem, answer: Answer, engine: str, reach: Extent, liveness: LivenessResults | None = None
-) -> Verdict:
+def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: LivenessResults | None = None) -> Verdict:
     """The verdict that follows from an engine's answer. Raises NotARun if a reported run is not a run of the spec."""
     liveness = liveness or LivenessResults(())
     instance = question.interpreter.instance
@@ -124,12 +135,12 @@ def to_verdict(
     verdict = Verdict(
         instance.spec.name,
         instance.decl.name,
-        engine,
+        answer.engine,
         reach.assurance,
         results,
         instance.sizes,
         replace(census, vacuous=(*census.vacuous, *liveness.vacuous)),
-        expectations(instance.decl, results, answer.states, reach.assurance is Assurance.EXHAUSTIVE),
+        expectations(instance.decl, results, answer.states, reach.assurance is Assurance.EXHAUSTIVE, answer.preserves),
         reach.reason,
         reach.depth,
         answer.seconds + liveness.seconds,

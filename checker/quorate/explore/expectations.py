@@ -8,26 +8,36 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import assert_never
 
+from quorate.explore.capabilities import Preserves
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.verdict import Expectation, PropertyResult, Status
 
 
 def expectations(
-    decl: ir.InstanceDecl, results: Iterable[PropertyResult], states: int, complete: bool
+    decl: ir.InstanceDecl,
+    results: Iterable[PropertyResult],
+    states: int,
+    complete: bool,
+    preserves: Preserves = Preserves.EVERYTHING,
 ) -> tuple[Expectation, ...]:
     """All expectations of the instance, in order. `complete`: the search covered all states."""
     by_name = {result.name: result for result in results}
-    return tuple(_expectation(expected, by_name, states, complete) for expected in decl.expected)
+    return tuple(_expectation(expected, by_name, states, complete, preserves) for expected in decl.expected)
 
 
-def _expectation(expected: ir.Expected, results: dict[str, PropertyResult], states: int, complete: bool) -> Expectation:
+def _expectation(
+    expected: ir.Expected, results: dict[str, PropertyResult], states: int, complete: bool, preserves: Preserves
+) -> Expectation:
     match expected:
         case ir.ExpectStates(count=count):
             met = states == count if complete else False if states > count else None
             found = f"{states:,} states" if complete else f"{states:,} states so far"
+            if Preserves.COUNTS not in preserves:
+                met, found = None, "this engine does not count states"
             return Expectation(f"states {count}", met, found, place(expected.span))
-        case ir.ExpectViolated(name=name, steps=steps):
+        case ir.ExpectViolated(name=name):
+            steps = expected.steps if Preserves.SHORTEST_RUNS in preserves else None
             after = "" if steps is None else f" after {steps} steps"
             met, found = _violated(results.get(name), steps, complete)
             return Expectation(f"violated {name}{after}", met, found, place(expected.span), name)

@@ -1,21 +1,13 @@
-"""The search problem that all engines solve: an instance, the goals to look for, and the options.
-
-The result of an engine is a `search.Answer`.
-"""
+"""The input of a search: an instance, the goals to look for, and the limits. Its result is a `search.Answer`."""
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
-from pathlib import Path
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Literal
 
-from quorate.explore.liveness.fair_steps import FairSteps
-from quorate.explore.liveness.questions import FairRuns
-from quorate.explore.liveness.reference import ReferenceRuns
-from quorate.explore.liveness.state_space import SearchBudget
-from quorate.explore.search import DEADLOCK, FAULT, Answer, Limits, Progress, Watch, search
+from quorate.explore.capabilities import Preserves
+from quorate.explore.search import DEADLOCK, FAULT
 from quorate.explore.vacuity import probes
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
@@ -47,7 +39,8 @@ class Problem:
     """The input of one search. A *subject* is something to find: an index into `goals`, `DEADLOCK` or `FAULT`.
 
     The search ends when it finds any subject in `stop_on`. It also ends when it has found all subjects in `enough`,
-    unless that set is empty. `exact`: states must be counted without symmetry reduction.
+    unless that set is empty. `exact`: states must be counted without symmetry reduction. `whole`: liveness is checked
+    after the search.
     """
 
     interpreter: Interpreter
@@ -56,6 +49,19 @@ class Problem:
     stop_on: frozenset[int]
     enough: frozenset[int]
     exact: bool
+    whole: bool = False
+
+    @property
+    def needs(self) -> Preserves:
+        """What an engine must preserve to decide all properties and expectations."""
+        expected = self.interpreter.instance.decl.expected
+        needed = {
+            Preserves.COUNTS: self.exact,
+            Preserves.SHORTEST_RUNS: any(isinstance(e, ir.ExpectViolated) and e.steps is not None for e in expected),
+            Preserves.DEADLOCKS: self.deadlock,
+            Preserves.FAIRNESS: self.whole,
+        }
+        return Preserves(sum(each.value for each in needed if needed[each]))
 
     def last_level(self, found: Mapping[int, Sequence[object]]) -> int | None:
         """The last level of a search that has found these subjects, each with its run; None if the search continues."""
@@ -65,74 +71,15 @@ class Problem:
         return min(levels, default=None)
 
 
-def reference_runs(
-    fair_steps: FairSteps,
-    options: Options,
-    progress: Callable[[Progress], None] | None = None,
-    _: Answer | None = None,
-) -> FairRuns:
-    """The fair runs as the interpreter finds them."""
-    end = None if options.timeout is None else time.monotonic() + options.timeout
-    return ReferenceRuns(fair_steps, SearchBudget(end, options.memory), progress)
-
-
-@frozen
-class Engine:
-    """An exploration engine: its name, and the function that solves a problem.
-
-    The function obeys the options that apply to it, and reports its progress from time to time. `fair_runs` does the
-    same for the fair runs of an instance. Its last argument is the answer of the search.
-    """
-
-    name: str
-    explore: Callable[[Problem, Options, Callable[[Progress], None] | None], Answer]
-    fair_runs: Callable[[FairSteps, Options, Callable[[Progress], None] | None, Answer], FairRuns] = reference_runs
-
-
-def explore(
-    problem: Problem,
-    options: Options,
-    progress: Callable[[Progress], None] | None = None,
-    states: int | None = None,
-) -> Answer:
-    """The reference engine: breadth-first search with the interpreter, on one core, up to a number of `states`."""
-    interpreter = problem.interpreter
-    limits = Limits(
-        options.depth,
-        options.memory,
-        options.timeout,
-        problem.stop_on,
-        problem.deadlock,
-        states,
-        enough=problem.enough,
-    )
-    watches = [watch(interpreter, goal) for goal in problem.goals]
-    return search(interpreter, len(interpreter.spec.actions), watches, limits, progress)
-
-
-def watch(interpreter: Interpreter, goal: Goal) -> Watch:
-    """The predicate on states or steps that detects a goal."""
-    if goal.kind == "step":
-        keeps = interpreter.step_predicate(goal.clauses)
-        return Watch(on_step=lambda before, after: not keeps(before, after))
-    holds = interpreter.predicate(goal.clauses)
-    return Watch(on_state=(lambda state: not holds(state)) if goal.is_violation else holds)
-
-
-INTERPRETER = Engine("interpreter", explore)
-"""The reference engine. It is always available, and all others must agree with it."""
-
-
 @frozen
 class Options:
-    """The engine and its limits: `depth` in steps, `memory` in bytes, `timeout` in seconds.
+    """The limits of a search: `depth` in steps, `memory` in bytes, `timeout` in seconds, `threads` (None: all cores).
 
     `stop_at_first`: end after the level of the first violation that is neither expected by the instance nor in `known`;
-    otherwise continue and find a violation of each property. `deadlock`: look for deadlocks. `threads` (None: all
-    cores), `symmetry` and `hash_compact` (store hashes instead of states) apply to engines that support them.
+    otherwise continue and find a violation of each property. `deadlock`: look for deadlocks. `symmetry`: use symmetry
+    reduction or say why not; with None, an engine uses it if it can. `hash_compact`: store hashes instead of states.
     """
 
-    engine: Engine = INTERPRETER
     depth: int | None = None
     memory: int | None = None
     timeout: float | None = None
@@ -140,21 +87,12 @@ class Options:
     known: frozenset[str] = frozenset()
     deadlock: bool = True
     threads: int | None = None
-    symmetry: bool = True
+    symmetry: bool | None = None
     hash_compact: bool = False
 
-
-@frozen
-class Storage:
-    """The options of a search on disk. `space`: the most bytes on each machine. `interval`: the seconds between two
-    checkpoints. `cluster`: the address of a Ray cluster, with a number of `shards` (None: one on each machine)."""
-
-    directory: Path
-    space: int | None = None
-    resume: bool = False
-    interval: float = 600.0
-    cluster: str | None = None
-    shards: int | None = None
+    def after(self, seconds: float) -> Options:
+        """The options for the rest of the work, after a part that took this long."""
+        return self if self.timeout is None else replace(self, timeout=max(0.0, self.timeout - seconds))
 
 
 def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) -> Problem:
@@ -169,7 +107,7 @@ def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) 
     deadlock = options.deadlock and wanted and not decl.allow_deadlock
     exact = any(isinstance(expected, ir.ExpectStates) for expected in decl.expected)
     if not options.stop_at_first:
-        return Problem(interpreter, tuple(goals), deadlock, frozenset(), frozenset(), exact)
+        return Problem(interpreter, tuple(goals), deadlock, frozenset(), frozenset(), exact, whole)
     violations = {goal.name: i for i, goal in enumerate(goals) if goal.is_violation}
     if deadlock:
         violations["Deadlock"] = DEADLOCK
@@ -179,7 +117,7 @@ def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) 
     witnesses = (i for i, goal in enumerate(goals) if goal.kind == "reachable")
     continues = unexpected or exact or whole or not violations
     enough = frozenset() if continues else frozenset((*violations.values(), *witnesses))
-    return Problem(interpreter, tuple(goals), deadlock, unexpected | {FAULT}, enough, exact)
+    return Problem(interpreter, tuple(goals), deadlock, unexpected | {FAULT}, enough, exact, whole)
 
 
 def first_state(interpreter: Interpreter) -> State:
@@ -190,17 +128,6 @@ def first_state(interpreter: Interpreter) -> State:
     empty = next((v for v in spec.variables if v.initial is None), spec)
     message = f"`{spec.name}` has no initial state in `{name}`: a variable has no possible initial value"
     raise SpecError([Diagnostic("Q0512", message, empty.span, "change the type or the sizes that it depends on")])
-
-
-@contextmanager
-def shallow(spec: ir.Spec) -> Iterator[None]:
-    """Turn a RecursionError during evaluation into a SpecError. Long chains of definitions can cause one."""
-    try:
-        yield
-    except RecursionError:
-        message = "expressions are nested too deeply, through definitions that use other definitions"
-        hint = "shorten the chain of definitions"
-        raise SpecError([Diagnostic("Q0508", message, spec.span, hint)]) from None
 
 
 def _goal(property_: ir.Property) -> Goal:

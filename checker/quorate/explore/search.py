@@ -11,9 +11,10 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import Any, Protocol
+from typing import Any, Protocol, TypeAlias
 
 from quorate.bounds import Bound
+from quorate.explore.capabilities import Preserves
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.expansion import Expansion
 from quorate.support.frozen import frozen
@@ -97,6 +98,8 @@ class Progress:
     disk: DiskProgress | None = None
 
 
+OnProgress: TypeAlias = Callable[[Progress], None] | None
+
 # Subjects other than watches, whose subject is their position.
 DEADLOCK = -1
 FAULT = -2
@@ -104,7 +107,7 @@ FAULT = -2
 
 @frozen
 class Found:
-    """A finding. `subject` is the position of a watch, `DEADLOCK` or `FAULT`; `run` is a shortest run that shows it.
+    """A finding. `subject` is the position of a watch, `DEADLOCK` or `FAULT`; `run` shows it.
 
     For a watch on steps, the last two states of the run are the step. For a fault, an expression or a step property is
     undefined in the last state.
@@ -120,8 +123,8 @@ class Answer:
 
     `taken`: the steps of each action. `discovered`: the new states of each action; a state counts for the action with
     the lowest number that leads to it from the previous level. `bounds`: the states in which each bound disables a
-    step. `engine`: the engine that did the search, if the requested one chose another. `notes`: sentences to show with
-    the result. `symmetry`: the sorts that symmetry reduction was applied to.
+    step. `engine`: the engine that did the search, with what it `preserves`. `notes`: sentences to show with the
+    result. `symmetry`: the sorts that symmetry reduction was applied to.
     """
 
     end: End
@@ -137,6 +140,7 @@ class Answer:
     engine: str = ""
     notes: tuple[str, ...] = ()
     symmetry: tuple[str, ...] = ()
+    preserves: Preserves = Preserves.NOTHING
 
 
 _MEMORY_EVERY = 256  # states between two checks of the memory in use
@@ -158,7 +162,7 @@ class _Search:
     model: Model
     watches: Sequence[Watch]
     limits: Limits
-    report: Callable[[Progress], None] | None
+    report: OnProgress
     taken: list[int]
     discovered: list[int]
     start: float = field(default_factory=time.monotonic)
@@ -329,7 +333,7 @@ def search(
     actions: int,
     watches: Sequence[Watch],
     limits: Limits,
-    progress: Callable[[Progress], None] | None = None,
+    progress: OnProgress = None,
 ) -> Answer:
     """Visit all states of the model, level by level, within the limits.
 

@@ -7,15 +7,16 @@ from __future__ import annotations
 
 import random
 import time
-from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
 from quorate.bounds import Bound
+from quorate.explore.capabilities import Preserves
 from quorate.explore.check import Extent, to_verdict
-from quorate.explore.problem import Options, Problem, problem, shallow, watch
-from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Ended, Found, Progress, Watch, memory_used
+from quorate.explore.problem import Options, Problem, problem
+from quorate.explore.reference import watch
+from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Ended, Found, OnProgress, Progress, Watch, memory_used
 from quorate.explore.unchecked import with_unchecked_liveness
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import Fault, shallow
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
@@ -48,7 +49,7 @@ def simulate(
     decl: ir.InstanceDecl,
     walks: Walks,
     options: Options | None = None,
-    progress: Callable[[Progress], None] | None = None,
+    progress: OnProgress = None,
 ) -> Verdict:
     """Take random walks through one instance. A walk ends at its full length, or when no step changes the state.
 
@@ -57,19 +58,13 @@ def simulate(
     SpecError if the instance cannot be made finite.
     """
     options = options or Options()
-    decl = replace(decl, expected=tuple(map(_without_steps, decl.expected)))
     with shallow(spec):
         question = problem(Interpreter(instantiate(for_instance(spec, decl), decl)), options)
         walker = _Walker(question, walks, options, progress)
         answer = walker.run()
-        verdict = to_verdict(question, answer, "simulation", _extent(answer, walks, walker.taken))
+        verdict = to_verdict(question, answer, _extent(answer, walks, walker.taken))
         verdict = with_unchecked_liveness(verdict, question.interpreter.spec)
     return replace(verdict, expectations=tuple(e for e in verdict.expectations if e.met is not None))
-
-
-def _without_steps(expected: ir.Expected) -> ir.Expected:
-    """The expectation without its number of steps, since walks do not find shortest runs."""
-    return replace(expected, steps=None) if isinstance(expected, ir.ExpectViolated) else expected
 
 
 def _extent(answer: Answer, walks: Walks, taken: int) -> Extent:
@@ -93,7 +88,7 @@ class _Walker:
     question: Problem
     walks: Walks
     options: Options
-    report: Callable[[Progress], None] | None
+    report: OnProgress
     seen: set[State] = field(default_factory=set)
     found: dict[int, tuple[State, ...]] = field(default_factory=dict)
     bounds: dict[Bound, set[State]] = field(default_factory=dict)
@@ -224,6 +219,8 @@ class _Walker:
             {bound: len(states) for bound, states in self.bounds.items()},
             tuple(Found(subject, run) for subject, run in order),
             time.monotonic() - self.start,
+            engine="simulation",
+            preserves=Preserves.COUNTS | Preserves.DEADLOCKS,
         )
 
 

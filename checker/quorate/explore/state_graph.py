@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from quorate.explore.problem import Goal, Options, problem, shallow
+from quorate.explore.problem import Goal, Options, problem
 from quorate.explore.search import Progress
-from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.evaluation_errors import Fault, shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import TraceWriter

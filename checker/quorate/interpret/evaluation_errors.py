@@ -5,10 +5,13 @@ The explorer turns both into results, so they never reach the user as exceptions
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Literal
 
 from quorate.bounds import Bound
-from quorate.source import Diagnostic, Span
+from quorate.language import ir
+from quorate.source import Diagnostic, Span, SpecError
 
 
 class Fault(Exception):
@@ -36,3 +39,14 @@ class CutOff(Exception):
         """The corresponding error for an expression outside of steps, such as a property."""
         message = f"`{self.span.text}` goes past the {self.bound}: orders are finite in an instance"
         return Fault("Q0607", message, self.span)
+
+
+@contextmanager
+def shallow(spec: ir.Spec) -> Iterator[None]:
+    """Turn a RecursionError during evaluation into a SpecError. Long chains of definitions can cause one."""
+    try:
+        yield
+    except RecursionError:
+        message = "expressions are nested too deeply, through definitions that use other definitions"
+        hint = "shorten the chain of definitions"
+        raise SpecError([Diagnostic("Q0508", message, spec.span, hint)]) from None

@@ -13,6 +13,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Protocol
 
+from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options, Problem
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, Progress, memory_used
 from quorate.interpret.interpreter import State
@@ -53,10 +54,6 @@ ENDS = {
 }
 
 
-class Unavailable(Exception):
-    """The native engine cannot solve the problem. The message gives the reason in one clause."""
-
-
 class SearchResults(Protocol):
     """The results of a search that has ended; see `Search`."""
 
@@ -92,7 +89,7 @@ def explore(
     room = FIRST_ROOM
     while room <= MOST_ROOM:
         try:
-            program = generate(problem, room, options.symmetry and not problem.exact)
+            program = generate(problem, room, options.symmetry is not False and not problem.exact)
             work = Work(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
             library, better = libraries(work)
         except (Unsupported, BuildError) as reason:
@@ -103,7 +100,8 @@ def explore(
             return nothing(problem, End.INTERRUPTED)
         answer = (searcher or _search)(problem, options, program, library, SearchWatch(progress, start, better))
         if answer is not None:
-            return replace(answer, seconds=time.monotonic() - start)
+            unreduced = program.unreduced if options.symmetry else ()
+            return replace(answer, seconds=time.monotonic() - start, notes=(*answer.notes, *unreduced))
         room *= 2
     raise Unavailable(f"a collection may have more than {MOST_ROOM} items")
 

@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from quorate.explore.engine import Unavailable
 from quorate.explore.liveness.questions import FoundRun, OutOfBudget, Question
 from quorate.explore.problem import Goal, Options, Problem
 from quorate.explore.search import Progress
@@ -24,7 +25,7 @@ from quorate.native.compiler.lower.actions import FAULT, FIRST_GOAL
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.shapes import Unsupported, bits
-from quorate.native.engine import FIRST_ROOM, MOST_ROOM, QUICK, THOROUGH, Unavailable, settings, state_of
+from quorate.native.engine import FIRST_ROOM, MOST_ROOM, QUICK, THOROUGH, settings, state_of
 from quorate.native.library import (
     FairStatus,
     Library,
@@ -181,7 +182,7 @@ def native_runs(
         try:
             goals = _Goals(interpreter)
             problem = Problem(interpreter, tuple(goals.goals), False, frozenset(), frozenset(), True)
-            program = generate(problem, room, options.symmetry, fairness=True)
+            program = generate(problem, room, options.symmetry is not False, fairness=True)
             library = Library(build(Work(program.text, (), THOROUGH if states > LARGE else QUICK)))
         except (Unsupported, BuildError) as reason:
             raise Unavailable(str(reason)) from None

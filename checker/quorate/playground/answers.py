@@ -5,11 +5,10 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
-from functools import partial
 from typing import Any, Literal
 
 from quorate.explore.check import check
-from quorate.explore.problem import Engine, Options, explore
+from quorate.explore.reference import up_to
 from quorate.explore.search import Progress
 from quorate.interpret.instance import default_instance
 from quorate.language import ir
@@ -99,7 +98,7 @@ def _check(spec: ir.Spec, request: Request, notify: Notify) -> Verdict:
     def progress(now: Progress) -> None:
         notify({"line": f"{count(now.states, 'state')}, depth {now.depth}"})
 
-    return check(spec, decl, Options(Engine("interpreter", partial(explore, states=MOST_STATES))), progress)
+    return check(spec, decl, progress=progress, engine=up_to(MOST_STATES))
 
 
 def _prove(spec: ir.Spec, notify: Notify) -> Verdict:

@@ -15,8 +15,8 @@ from quorate.cli.output.report_files import output_file
 
 if TYPE_CHECKING:
     from quorate.cli.exploration import Exploration
-    from quorate.explore.problem import Storage
     from quorate.language.ir import InstanceDecl, Spec
+    from quorate.native.disk.storage import Storage
     from quorate.verdict import Verdict
 
 
@@ -41,7 +41,11 @@ def _threads(_: click.Context, __: click.Parameter, value: str) -> int | None:
 @click.option(
     "--threads", callback=_threads, default="auto", metavar="N", help="Number of threads; default: all cores."
 )
-@click.option("--symmetry/--no-symmetry", default=True, help="Use symmetry reduction.")
+@click.option(
+    "--symmetry/--no-symmetry",
+    default=None,
+    help="Use symmetry reduction, or say why not; default: only in instances that are not small.",
+)
 @click.option(
     "--hash-compact",
     is_flag=True,
@@ -66,28 +70,24 @@ def command(
 
     Prints a verdict for each instance, with a shortest counterexample if a property is violated.
     """
-    from quorate.engines import disk_engine
     from quorate.engines import engine as by_name
+    from quorate.engines import with_storage
     from quorate.explore.check import check
     from quorate.explore.problem import Options
 
     if by is not None and not (dot or graph):
         raise usage("Q0713", "`--by` needs `--dot` or `--graph`", "add one of them, to write a state graph")
     wanted = Graphs(dot, graph, by)
-    if storage is not None:
-        if engine == "bmc" or engine == "interpreter":
-            raise usage("Q0713", f"`--disk` does not work with `--engine {engine}`", "remove `--engine`")
-        chosen = Options(disk_engine(engine, storage), stop_at_first=not go_on, deadlock=run.deadlock, **options)
-    elif engine == "bmc":
-        from quorate.prove.instance.bounded_check import ENGINE
-
-        # bounded model checking does not find deadlocks
-        chosen = Options(engine=ENGINE, stop_at_first=not go_on, deadlock=False, **options)
+    if engine == "bmc":
+        from quorate.prove.instance.bounded_check import ENGINE as chosen
     else:
-        chosen = Options(engine=by_name(engine), stop_at_first=not go_on, deadlock=run.deadlock, **options)
+        chosen = by_name(engine)
+    if storage is not None:
+        chosen = with_storage(chosen, storage)
+    limits = Options(stop_at_first=not go_on, deadlock=run.deadlock, **options)
 
     def explore(spec: Spec, decl: InstanceDecl, progress: Any) -> Verdict:
-        verdict = check(spec, decl, chosen, progress)
+        verdict = check(spec, decl, limits, progress, engine=chosen)
         explored.append((spec, decl, verdict))
         return verdict
 

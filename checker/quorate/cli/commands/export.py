@@ -28,8 +28,8 @@ def command(
     """
     from quorate.cli.load_specs import read
     from quorate.cli.output.output_files import save_text
-    from quorate.explore.problem import shallow
     from quorate.export.tla import export
+    from quorate.interpret.evaluation_errors import shallow
     from quorate.interpret.instance import selected_instances
 
     found = read([spec])

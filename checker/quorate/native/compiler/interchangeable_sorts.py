@@ -39,18 +39,43 @@ class Permuted:
 def permuted_sorts(encoding: Encoding) -> tuple[Permuted, ...]:
     """The sorts that symmetry reduction permutes, in order of declaration."""
     found = []
+    for name, size in _in_states(encoding):
+        if not _distinguishing(encoding, name) and size <= MOST_ELEMENTS:
+            found.append(Permuted(name, size, None))
+        elif size <= MOST_LISTED:
+            rows = tuple(row for row in itertools.permutations(range(size)) if _keeps(encoding, name, row))
+            if len(rows) > 1:
+                found.append(Permuted(name, size, None if len(rows) == factorial(size) else rows))
+    return tuple(found[:MOST_SORTS])
+
+
+def why_unreduced(encoding: Encoding, sorts: Iterable[Permuted]) -> Iterator[str]:
+    """A sentence for each sort that is not among the permuted ones, although it could make a difference."""
+    permuted, relevant = [sort.name for sort in sorts], [*_in_states(encoding)]
+    if not relevant:
+        yield "symmetry reduction is not used: no sort with several elements is part of the state"
+    for name, size in relevant:
+        if name in permuted:
+            continue
+        lists = ", ".join(f"`{each}`" for each in _distinguishing(encoding, name))
+        most = MOST_LISTED if lists else MOST_ELEMENTS
+        if len(permuted) == MOST_SORTS:
+            why = f"it supports at most {MOST_SORTS} sorts"
+        elif size > most:
+            why = f"it supports at most {most} elements" + (f" of a sort that occurs in {lists}" if lists else "")
+        elif len(encoding.instance.worlds) > 1:
+            why = f"a renaming must keep each possible value of {lists}; an instance with one value may allow it"
+        else:
+            why = f"every renaming changes {lists}"
+        yield f"symmetry reduction is not used for `{name}`: {why}"
+
+
+def _in_states(encoding: Encoding) -> Iterator[tuple[str, int]]:
+    """The names and sizes of the sorts that have several elements and occur in states."""
     for decl in encoding.analysis.spec.sorts:
         size = encoding.domains.sizes[decl.name]
-        mentioned = any(mentions(encoding, field.shape, {decl.name}) for field in encoding.layout.fields)
-        if not 2 <= size <= MOST_ELEMENTS or not mentioned:
-            continue
-        if _is_untouched(encoding, decl.name):
-            found.append(Permuted(decl.name, size, None))
-        elif size <= MOST_LISTED:
-            rows = tuple(row for row in itertools.permutations(range(size)) if _keeps(encoding, decl.name, row))
-            if len(rows) > 1:
-                found.append(Permuted(decl.name, size, None if len(rows) == factorial(size) else rows))
-    return tuple(found[:MOST_SORTS])
+        if size > 1 and any(mentions(encoding, field.shape, {decl.name}) for field in encoding.layout.fields):
+            yield decl.name, size
 
 
 def for_liveness(sorts: Iterable[Permuted], spec: ir.Spec) -> Iterator[Permuted]:
@@ -85,16 +110,12 @@ def _elements(encoding: Encoding, quorum: str) -> str:
     return of.name
 
 
-def _is_untouched(encoding: Encoding, sort: str) -> bool:
-    """Whether no list of the instance can distinguish elements of the sort."""
-    families = dict(encoding.instance.decl.quorums)
-    listed = any(
-        _elements(encoding, q.name) == sort and isinstance(families.get(q.name), ir.Listed)
-        for q in encoding.analysis.spec.quorums
-    )
-    return not listed and not any(
-        mentions(encoding, encoding.constant(c.name)[0], {sort}) for c in encoding.analysis.spec.constants
-    )
+def _distinguishing(encoding: Encoding, sort: str) -> list[str]:
+    """The listed quorums and the constants that can distinguish elements of the sort."""
+    spec, families = encoding.analysis.spec, dict(encoding.instance.decl.quorums)
+    listed = [q.name for q in spec.quorums if isinstance(families.get(q.name), ir.Listed)]
+    constants = [c.name for c in spec.constants if mentions(encoding, encoding.constant(c.name)[0], {sort})]
+    return [name for name in listed if _elements(encoding, name) == sort] + constants
 
 
 def _keeps(encoding: Encoding, sort: str, row: tuple[int, ...]) -> bool:

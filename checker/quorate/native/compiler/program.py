@@ -10,7 +10,7 @@ from quorate.explore.problem import Problem
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import NODE_AT, SHARED_BIT, Touch
 from quorate.native.compiler.footprints import footprints
-from quorate.native.compiler.interchangeable_sorts import Permuted, for_liveness, permuted_sorts
+from quorate.native.compiler.interchangeable_sorts import Permuted, for_liveness, permuted_sorts, why_unreduced
 from quorate.native.compiler.lower import symmetry
 from quorate.native.compiler.lower.actions import FIRST_GOAL, action_function
 from quorate.native.compiler.lower.encoding import WORLD, Encoding, encoding_of
@@ -43,13 +43,14 @@ TOUCHED = c.Name("touched", c.WORD)
 @frozen
 class Program:
     """C source text, with the layout of its states, its bounds, the sorts that it permutes, and the
-    capacity of its lists."""
+    capacity of its lists. `unreduced` explains why other sorts are not permuted, if symmetry was asked for."""
 
     text: str
     layout: Layout
     bounds: tuple[Bound, ...]
     sorts: tuple[Permuted, ...]
     room: int
+    unreduced: tuple[str, ...]
 
     @property
     def has_world(self) -> bool:
@@ -92,7 +93,8 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     text, bounds = program_text([title, *fields], macros, functions, sorts, footprints(encoding, touch, lasting))
     if len(bounds) > MOST_BOUNDS:
         raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
-    return Program(text, encoding.layout, bounds, sorts, room)
+    unreduced = tuple(why_unreduced(encoding, sorts)) if symmetric and not fairness else ()
+    return Program(text, encoding.layout, bounds, sorts, room, unreduced)
 
 
 def _functions(

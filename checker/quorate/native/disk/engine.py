@@ -9,7 +9,8 @@ from collections.abc import Callable
 from contextlib import ExitStack, closing, nullcontext
 from dataclasses import dataclass, field, replace
 
-from quorate.explore.problem import Options, Problem, Storage
+from quorate.explore.engine import Unavailable
+from quorate.explore.problem import Options, Problem
 from quorate.explore.search import Answer, Progress
 from quorate.native import engine as native
 from quorate.native.build import BuildError
@@ -19,6 +20,7 @@ from quorate.native.disk.errors import DiskError, ShardLost, Suspended, no_clust
 from quorate.native.disk.session import DiskSession
 from quorate.native.disk.shard import Shard, ShardSettings
 from quorate.native.disk.shards import Member, Shards
+from quorate.native.disk.storage import Storage
 from quorate.source import Diagnostic, SpecError
 
 MOST_LOSSES = 5
@@ -47,7 +49,7 @@ def explore(
         return native.nothing(problem, reason.end)
     except DiskError as error:
         code, message, hint = error.args
-    except (native.Unavailable, BuildError) as reason:
+    except (Unavailable, BuildError) as reason:
         code, message, hint = "Q0714", f"`--disk` needs compiled code: {reason}", "remove `--disk`"
     raise SpecError([Diagnostic(code, message, hint=hint)])
 

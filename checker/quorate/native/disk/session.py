@@ -6,7 +6,7 @@ import time
 from contextlib import closing, suppress
 from dataclasses import replace
 
-from quorate.explore.problem import Options, Problem, Storage
+from quorate.explore.problem import Options, Problem
 from quorate.explore.search import Answer, End
 from quorate.native import engine as native
 from quorate.native.compiler.program import Program
@@ -17,6 +17,7 @@ from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.progress import Estimator
 from quorate.native.disk.results import DiskResults
 from quorate.native.disk.shards import Shards
+from quorate.native.disk.storage import Storage
 from quorate.native.library import Library, OutOfMemory, SearchEnd, in_thread
 from quorate.support.frozen import frozen
 
@@ -136,7 +137,7 @@ class DiskSession:
 def _identity(task: _Task) -> SearchIdentity:
     problem, options = task.problem, task.options
     flags = {
-        "--no-symmetry": not options.symmetry,
+        "--no-symmetry": options.symmetry is False,
         "--no-deadlock": not options.deadlock,
         "--continue": not options.stop_at_first,
     }

@@ -8,7 +8,9 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 
-from quorate.explore.problem import Engine, Options, Problem
+from quorate.explore.capabilities import Preserves
+from quorate.explore.engine import Engine
+from quorate.explore.problem import Options, Problem
 from quorate.explore.search import FAULT, Answer, End, Found, Progress
 from quorate.interpret.interpreter import State
 from quorate.prove.instance.unrolling import Unrolling
@@ -39,7 +41,7 @@ def explore(problem: Problem, options: Options, progress: Callable[[Progress], N
     return Answer(reached, 0, 0, search.depth, 0, zeros, zeros, {}, found, time.monotonic() - start)
 
 
-ENGINE = Engine("bmc", explore)
+ENGINE = Engine("bmc", explore, Preserves.SHORTEST_RUNS)
 
 
 class _BoundedSearch:

@@ -1,0 +1,29 @@
+"""What an engine preserves of the semantics of a spec, and which options it accepts.
+
+The choice of an engine and the wording of its verdicts follow from these values.
+"""
+
+from __future__ import annotations
+
+from enum import Flag, auto
+
+
+class Preserves(Flag):
+    """What the answers of an engine can be relied on for, besides the violations that they show."""
+
+    NOTHING = 0
+    COUNTS = auto()  # it can count distinct reachable states, without any reduction
+    SHORTEST_RUNS = auto()  # no shorter run shows the same finding
+    DEADLOCKS = auto()
+    FAIRNESS = auto()  # it finds the fair runs, which decide liveness properties
+    EVERYTHING = COUNTS | SHORTEST_RUNS | DEADLOCKS | FAIRNESS
+
+
+class Accepts(Flag):
+    """The options that only some engines support."""
+
+    NOTHING = 0
+    SYMMETRY = auto()
+    HASH_COMPACT = auto()
+    DISK = auto()
+    EVERYTHING = SYMMETRY | HASH_COMPACT | DISK

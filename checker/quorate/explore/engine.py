@@ -1,0 +1,53 @@
+"""The interface of engines. `quorate.engines` has the engines by name."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from quorate.explore.capabilities import Accepts, Preserves
+from quorate.explore.liveness.fair_steps import FairSteps
+from quorate.explore.liveness.questions import FairRuns
+from quorate.explore.problem import Options, Problem
+from quorate.explore.search import Answer, OnProgress
+from quorate.support.frozen import frozen
+
+
+class Unavailable(Exception):
+    """An engine cannot solve a problem. The message gives the reason in one clause."""
+
+
+@frozen
+class Engine:
+    """An engine. `explore` solves a problem within the limits of the options, and reports progress from time to time.
+
+    An engine that preserves fairness also has `fair_runs`, whose last argument is the answer of `explore`.
+    """
+
+    name: str
+    explore: Callable[[Problem, Options, OnProgress], Answer]
+    preserves: Preserves
+    accepts: Accepts = Accepts.NOTHING
+    fair_runs: Callable[[FairSteps, Options, OnProgress, Answer], FairRuns] | None = None
+
+    def suits(self, problem: Problem, options: Options) -> bool:
+        """Whether the engine gives everything that was asked for. Without hash compaction, no result is lost."""
+        reduces = options.symmetry and not problem.exact
+        return problem.needs in self.preserves and (not reduces or Accepts.SYMMETRY in self.accepts)
+
+    def answer(self, problem: Problem, options: Options, progress: OnProgress = None) -> Answer:
+        """The result of `explore`, with the engine that did the search. This engine may have chosen another one."""
+        found = self.explore(problem, options, progress)
+        if found.engine:
+            return found
+        return replace(
+            found, engine=self.name, preserves=self.preserves, notes=(*found.notes, *self._ignored(problem, options))
+        )
+
+    def _ignored(self, problem: Problem, options: Options) -> tuple[str, ...]:
+        """The reason why symmetry reduction was asked for in vain."""
+        if options.symmetry and problem.exact:
+            return ("symmetry reduction is not used: `expect states` is the number of states without it",)
+        if options.symmetry and Accepts.SYMMETRY not in self.accepts:
+            return (f"symmetry reduction is not used: the engine `{self.name}` does not support it",)
+        return ()

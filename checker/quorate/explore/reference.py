@@ -1,0 +1,52 @@
+"""The reference engine: breadth-first search with the interpreter. All other engines must agree with it."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import replace
+from functools import partial
+
+from quorate.explore.capabilities import Preserves
+from quorate.explore.engine import Engine
+from quorate.explore.liveness.fair_steps import FairSteps
+from quorate.explore.liveness.questions import FairRuns
+from quorate.explore.liveness.reference import ReferenceRuns
+from quorate.explore.liveness.state_space import SearchBudget
+from quorate.explore.problem import Goal, Options, Problem
+from quorate.explore.search import Answer, Limits, OnProgress, Watch, search
+from quorate.interpret.interpreter import Interpreter
+
+
+def explore(problem: Problem, options: Options, progress: OnProgress = None, states: int | None = None) -> Answer:
+    """Solve a problem, or stop after a number of `states`."""
+    interpreter = problem.interpreter
+    limits = Limits(
+        options.depth, options.memory, options.timeout, problem.stop_on, problem.deadlock, states, enough=problem.enough
+    )
+    watches = [watch(interpreter, goal) for goal in problem.goals]
+    return search(interpreter, len(interpreter.spec.actions), watches, limits, progress)
+
+
+def watch(interpreter: Interpreter, goal: Goal) -> Watch:
+    """The predicate on states or steps that detects a goal."""
+    if goal.kind == "step":
+        keeps = interpreter.step_predicate(goal.clauses)
+        return Watch(on_step=lambda before, after: not keeps(before, after))
+    holds = interpreter.predicate(goal.clauses)
+    return Watch(on_state=(lambda state: not holds(state)) if goal.is_violation else holds)
+
+
+def reference_runs(
+    steps: FairSteps, options: Options, progress: OnProgress = None, _: Answer | None = None
+) -> FairRuns:
+    """The fair runs as the interpreter finds them."""
+    end = None if options.timeout is None else time.monotonic() + options.timeout
+    return ReferenceRuns(steps, SearchBudget(end, options.memory), progress)
+
+
+INTERPRETER = Engine("interpreter", explore, Preserves.EVERYTHING, fair_runs=reference_runs)
+
+
+def up_to(states: int) -> Engine:
+    """The reference engine, which stops after about this number of states."""
+    return replace(INTERPRETER, explore=partial(explore, states=states))

@@ -1,0 +1,20 @@
+"""The options of a search on disk."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Storage:
+    """`space`: the most bytes on each machine. `interval`: the seconds between two checkpoints. `cluster`: the address
+    of a Ray cluster, with a number of `shards` (None: one on each machine)."""
+
+    directory: Path
+    space: int | None = None
+    resume: bool = False
+    interval: float = 600.0
+    cluster: str | None = None
+    shards: int | None = None
