@@ -7,6 +7,7 @@ tests in `test_html.py` need no browser and always run.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -122,6 +123,23 @@ def test_the_page_is_not_wider_than_the_window(browser: Any, raft: Path, size: t
     assert reader.ask("document.documentElement.scrollWidth") <= size[0]
     assert reader.ask("document.querySelector('#r1 .words').getBoundingClientRect().width") > 150
     assert reader.complaints() == []
+
+
+@pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
+def test_the_headings_of_lanes_do_not_overlap(browser: Any, tmp_path: Path, size: tuple[int, int]) -> None:
+    spec, page = tmp_path / "long.spec", tmp_path / "long.html"
+    sizes = {"TransactionManager": 1, "Coordinatorsubstitute": 1, "ResourceManager": 3}
+    roles = "".join(f"sort {role}\nrole {role}\n    durable up: Bool = false\n" for role in sizes)
+    instance = "".join(f"    {role} = {nodes}\n" for role, nodes in sizes.items())
+    spec.write_text(f"spec Long\n{roles}invariant Never\n    false\ninstance one\n{instance}")
+    assert run(["check", "-q", str(spec), "--html", str(page)]) == 1
+    reader = Reader(browser, page, size)
+    assert reader.ask("[...document.querySelectorAll('.role')].map(h => h.textContent)") == list(sizes)
+    for heading in ("role", "name"):
+        boxes = reader.ask(f"[...document.querySelectorAll('.{heading}')].map(h => h.getBoundingClientRect())")
+        assert all(left["right"] <= right["left"] for left, right in pairwise(boxes))
+    inside = "h.scrollWidth <= h.clientWidth || getComputedStyle(h).overflow === 'hidden'"
+    assert reader.ask(f"[...document.querySelectorAll('.heads span')].every(h => {inside})")
 
 
 def test_light_and_dark(browser: Any, raft: Path) -> None:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from itertools import groupby
 from typing import Literal, TypeAlias
 
 from quorate.report.text.style import printable
@@ -108,6 +109,11 @@ class Diagram:
     colors: tuple[tuple[str, int], ...]
     fates: tuple[Fate, ...]
     kinds: tuple[str, ...]
+
+    @property
+    def roles(self) -> list[tuple[str, int]]:
+        """The headings above the lanes: a role, and the number of adjacent lanes that have it."""
+        return [(role, len(list(lanes))) for role, lanes in groupby(lane.role for lane in self.lanes)]
 
 
 def diagram(trace: Trace, clauses: Sequence[Clause] = (), handled: frozenset[str] | None = None) -> Diagram:

@@ -183,6 +183,7 @@ def _environment() -> Environment:
     environment.filters["plain"] = printable
     environment.filters["value"] = lambda value: printable(brief(value))
     environment.filters["at"] = exploration.location
+    environment.filters["words"] = re.compile(r"(?<=[a-z_])(?=[A-Z])").split  # where a name can wrap
     environment.filters["with_code"] = _with_code
     return environment
 
