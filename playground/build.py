@@ -14,6 +14,8 @@ from importlib.metadata import distribution
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from quorate.bundle.gallery import examples
+from quorate.bundle.manual import ManualPage
 from quorate.highlighting.rules import rules
 
 HERE = Path(__file__).parent
@@ -43,7 +45,7 @@ def _run(work: Path, *command: str | Path) -> bytes:
 
 
 def _collect_checker(target: Path) -> None:
-    ignored = shutil.ignore_patterns("__pycache__", "*.so", "*.c", "*.md", "cli", "native")
+    ignored = shutil.ignore_patterns("__pycache__", "*.so", "*.c", "*.md", "bundle", "cli", "native")
     shutil.copytree(ROOT / "checker" / "quorate", target / "quorate", ignore=ignored)
     for name in _LIBRARIES:
         shutil.copytree(str(distribution(name).locate_file(name)), target / name, ignore=ignored)
@@ -61,13 +63,12 @@ def _collect_solver(work: Path) -> None:
 def _write_page(work: Path, target: Path) -> None:
     checker = [work / "node_modules" / "pyodide" / name for name in _RUNTIME]
     checker += [work / "python_stdlib.zip", work / "checker.zip", work / "src" / "worker.js"]
-    specs = ROOT / "specs"
     data = {
         "parts": {
             "checker": [_compressed(path, target) for path in checker],
             "solver": [_compressed(work / "solver.zip", target)],
         },
-        "gallery": {p.relative_to(specs).as_posix(): p.read_text("utf-8") for p in sorted(specs.rglob("*.spec"))},
+        **_examples(),
         "rules": [asdict(rule) for rule in rules()],
     }
     (work / "src" / "generated.json").write_text(json.dumps(data), encoding="utf-8")
@@ -77,6 +78,15 @@ def _write_page(work: Path, target: Path) -> None:
         page = page.replace(f'"{name}"', f'"{_publish(name, bundle, target)}"')
     (target / "index.html").write_text(page, encoding="utf-8")
     shutil.copy(work / "src" / "offline.js", target)
+
+
+def _examples() -> dict[str, object]:
+    """The texts of the examples by file name, and their menu. The page opens with the first, the lock of the README."""
+    lock = {"name": "lock.spec", "group": "Start here", "summary": "A lock service with a bug. Press Check to find it."}
+    return {
+        "gallery": {lock["name"]: ManualPage("README.md").listing("lock.spec")} | {e.file: e.text for e in examples()},
+        "menu": [lock, *({"name": e.file, "group": e.group, "summary": e.summary} for e in examples())],
+    }
 
 
 def _compressed(path: Path, target: Path) -> dict[str, object]:

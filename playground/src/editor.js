@@ -15,6 +15,7 @@ export function createEditor(parent, edited) {
     highlighting,
     highlightActiveLine(),
     highlightSpecialChars(),
+    EditorView.lineWrapping,
     indentUnit.of("    "),
     keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap, ...lintKeymap]),
     EditorState.languageData.of(() => [{ commentTokens: { line: "#" } }]),

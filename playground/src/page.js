@@ -2,11 +2,11 @@
 import { Checker } from "./checker.js";
 import { download, keepForOffline } from "./downloads.js";
 import { createEditor } from "./editor.js";
-import { gallery } from "./generated.json";
+import { gallery, menu } from "./generated.json";
 import { example, fromFragment, toFragment } from "./link.js";
 import { element, reportWidth, showAdvice, showResult, showStatus, showView } from "./results.js";
 
-const FIRST_EXAMPLE = "naive/raft_same_term.spec";
+const LABEL_LENGTH = 90; // characters of an entry in the menu of examples
 const PAUSE = 400; // milliseconds after the last key, before the link and the errors are updated
 const ELSEWHERE = "Download the spec and run:";
 const TOO_LARGE = `This is too large for the playground (Q0735). ${ELSEWHERE}`;
@@ -27,6 +27,7 @@ function open(opened) {
   spec = { ...opened, text: editor.text() };
   showInstances(spec.instance ? [spec.instance] : []);
   showResult({ line: "Not checked yet." });
+  if (gallery[spec.name] === spec.text) showAdvice(menu.find(entry => entry.name === spec.name).summary);
   showView("spec");
   showControls();
   lint();
@@ -35,7 +36,7 @@ function open(opened) {
 async function openLink() {
   clearTimeout(pause);
   try {
-    open((await fromFragment(location.hash)) ?? example(FIRST_EXAMPLE));
+    open((await fromFragment(location.hash)) ?? example(menu[0].name));
   } catch (error) {
     open({ name: "new.spec", text: "", files: {}, instance: "" });
     showStatus(`error[Q0736]: the link cannot be read: ${error.message}`, "bad");
@@ -185,6 +186,17 @@ function showControls() {
   document.title = `${fileName(spec)} · Quorate playground`;
 }
 
+function showExamples() {
+  for (const label of new Set(menu.map(entry => entry.group))) {
+    const group = Object.assign(document.createElement("optgroup"), { label });
+    for (const { name, summary } of menu.filter(entry => entry.group === label)) {
+      const text = `${name.replace(/\.spec$/, "")} – ${summary}`;
+      group.append(new Option(text.length > LABEL_LENGTH ? text.slice(0, LABEL_LENGTH).replace(/\W*\w*$/, "…") : text, name));
+    }
+    element("example").append(group);
+  }
+}
+
 function shortcut(event) {
   if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
   event.preventDefault();
@@ -192,7 +204,7 @@ function shortcut(event) {
   run(event.shiftKey ? "prove" : "check");
 }
 
-element("example").append(...Object.keys(gallery).map(name => new Option(name.replace(/\.spec$/, ""), name)));
+showExamples();
 element("example").onchange = event => openExample(event.target.value);
 element("instance").onchange = event => changed({ instance: event.target.value });
 element("check").onclick = () => run("check");

@@ -42,6 +42,11 @@ def test_the_answer_names_the_instance_that_was_checked(asked: str, checked: str
     assert answer["counterexample"] and "Small is violated after 8 steps" in answer["page"]
 
 
+def test_an_expected_violation_has_the_colour_of_its_trace() -> None:
+    answer = ask("check", COUNTER.replace("expect states 10", "allow deadlock\n    expect violated Small"))
+    assert answer["line"].startswith("violated as expected") and answer["tone"] == "bad"
+
+
 def test_too_many_states_are_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(answers, "MOST_STATES", 3)
     answer = ask("check", COUNTER)

@@ -148,6 +148,18 @@ def test_paxos_without_a_guard_and_lemmas_violates_agreement(page: Visitor) -> N
         assert page.text("#count") == "12 / 12"
 
 
+def test_the_page_opens_with_the_lock_and_a_laptop_shows_its_whole_run(page: Visitor) -> None:
+    page.emulate((1366, 768), "light")
+    page.follow("#nothing")
+    assert page.text(".cm-line") == "spec Lock" and "bug" in page.text("#advice")
+    assert page.count("#example optgroup") > 5
+    assert page.text("[value='paxos.spec']").startswith("paxos – Single-decree Paxos")  # noqa: RUF001
+    assert page.result("#check") == "violated: OneHolder after 5 steps"
+    with page.in_trace():
+        last, bar = (page.ask(f"document.querySelector('{s}').getBoundingClientRect()") for s in ("#r1-5", ".bar"))
+        assert last["bottom"] <= bar["top"] and page.ask("slider.offsetWidth") > 120
+
+
 def test_paxos_is_proved(page: Visitor) -> None:
     page.follow("#example=paxos")
     assert page.result("#prove") == "holds: proved for every size"

@@ -117,7 +117,7 @@ def _result(verdict: Verdict, warnings: Iterable[Diagnostic], width: int) -> dic
     counterexample = any(p.trace for p in verdict.violations) or any(o.failure for o in verdict.obligations)
     return {
         "line": line,
-        "tone": tone,
+        "tone": "bad" if counterexample and tone == "good" else tone,  # an expected violation is red in its trace too
         "report": "\n\n".join([report, *(warning.render() for warning in warnings)]),
         "page": html.page([verdict]) if counterexample or any(p.trace for p in verdict.properties) else "",
         "counterexample": counterexample,
