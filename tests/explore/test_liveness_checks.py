@@ -85,13 +85,19 @@ def test_with_weak_fairness_a_process_waits_forever() -> None:
     assert "write `strongly fair` instead of `fair`" in found.message
 
 
+def test_the_advice_about_fairness_repairs_the_spec() -> None:
+    unfair = LOCK.replace("    fair\n    require phase[p] == inside", "    require phase[p] == inside")
+    assert liveness(verdict_of(unfair + "fair leave\n")).status is Status.HOLDS
+    assert "weaken the condition after" in liveness(verdict_of(unfair + "fair leave where false\n")).message
+
+
 def test_a_run_can_stop_where_no_enabled_step_is_fair() -> None:
     verdict = verdict_of(LOCK.replace("    fair\n    require phase[p] == inside", "    require phase[p] == inside"))
     found = liveness(verdict)
     assert loop(found) == (3, 0)
-    assert (
-        found.message
-        == "`leave(p1)` is enabled in the last state, but not fair; if it must happen, add the line `fair`"
+    assert found.message == (
+        "`leave(p1)` is enabled in the last state, but not fair; "
+        "if it must happen, add the line `fair leave` at the end of the spec"
     )
     text = render_result(found, verdict, PLAIN)
     assert "EachEnters is violated if the run stops after 3 steps" in text and "with p = p0" in text

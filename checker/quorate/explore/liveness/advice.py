@@ -5,6 +5,7 @@ from __future__ import annotations
 from quorate.explore.liveness.replay import Loop
 from quorate.interpret.display import to_value
 from quorate.interpret.interpreter import Interpreter, Taken
+from quorate.language import ir
 from quorate.verdict import show
 
 _MOST = 3  # steps that a text names
@@ -24,10 +25,18 @@ def advice(interpreter: Interpreter, loop: Loop) -> str:
     if useful := [step for step in unfair if interpreter.spec.actions[step.action].kind not in _FAULTS]:
         names, verb, it = _names(interpreter, loop, useful)
         where = "in the last state" if stops else "in the loop"
-        return f"{names} {verb} enabled {where}, but not fair; if {it} must happen, add the line `fair`"
+        fix = _fix(interpreter.spec.actions[useful[0].action], alone=it == "it")
+        return f"{names} {verb} enabled {where}, but not fair; if {it} must happen, {fix}"
     if stops:
         return f"{'only faults are' if unfair else 'no step is'} enabled in the last state"
     return ""
+
+
+def _fix(action: ir.ActionDecl, *, alone: bool) -> str:
+    """How to make an action fair. The line outside of the step also works for a step of a base, and for `heal`."""
+    if action.fairness is not None:
+        return f"weaken the condition after `fair where` for `{action.qualified}`"
+    return f"add {'the line' if alone else 'a line such as'} `fair {action.qualified}` at the end of the spec"
 
 
 def _names(interpreter: Interpreter, loop: Loop, steps: list[Taken]) -> tuple[str, str, str]:
