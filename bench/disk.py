@@ -1,4 +1,4 @@
-"""`python -m bench.disk DIR`: compares searches on disk with the search in memory, for docs/scaling.md. Needs Linux.
+"""`python -m bench.disk DIR`: compares searches on disk and in memory, for docs/performance.md. Linux only.
 
 Each row is one whole `quorate check` with one thread and compiled code from the cache. Memory is the peak of the
 private memory of the process, which includes Python. Twenty times a second, all files are written and removed from the

@@ -1,1 +1,25 @@
-"""The search in compiled C: a compiler, its runtime, and states on disk. The entry point is `engine`."""
+"""The search in compiled C: a compiler, its runtime, and states on disk. The entry point is `engine`.
+
+An instance becomes one C file, which is compiled with the hot path of the search. The rest of the runtime is compiled
+once. The key of each cached object is a digest of all that it depends on. Each module describes its own technique.
+These span several:
+
+* States are packed into bits, and have one size. Large sets are lists with a fixed capacity. If one overflows, the
+  search starts again with a larger capacity, so no state is truncated.
+* The search collects successors and prefetches their slots and states before it compares them, so that cache misses
+  overlap. Once the table exceeds the processor's cache, these two misses for each lookup are the main cost.
+* A step that changes nothing ends early: only the words that it writes are compared. Such steps are common, because a
+  message can be sent or handled again.
+* A condition is tested as soon as its names are bound, and a conclusion before a premise that needs a loop. Conditions
+  that can be undefined keep their order. A guard such as `m.to == self` replaces the loop over all receivers.
+* Threads share a level in chunks and insert states by compare-and-swap. One thread handles short levels, without atomic
+  instructions. A table that is three quarters full is freed, and rebuilt from the array of states.
+* The verdict, the counts and the counterexample do not depend on the number of threads. A level is always completed,
+  and its least violating state is reported. A link has only some bits of the parent's hash, so a trace accepts a parent
+  only if a step from it leads to the state. A new state counts for the first declared action that reaches it.
+* With symmetry, a property of each node is evaluated for all nodes, because a stored state has other names for them.
+* Hash compaction keeps complete states only for two levels.
+* A search starts in code that compiles quickly, and a long one switches to optimised code while it runs.
+
+Engines can differ in which shortest counterexample they show, and in the counts of a search that stopped early.
+"""
