@@ -7,6 +7,7 @@ from itertools import product
 from random import Random
 
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import Stored, Uninterpreted
 from quorate.prove.solver.finite_scope import Core, FiniteCheck
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.support import processes
@@ -29,7 +30,7 @@ def test_each_literal_of_a_circuit_is_satisfiable_exactly_where_its_formula_is_t
 
 
 def test_clauses_are_sent_again_if_another_query_lost_the_process() -> None:
-    p = t.app("p", (), t.BOOL)
+    p = t.app(Uninterpreted(Stored("p")), (), t.BOOL)
     with closing(FiniteCheck(FiniteScope({}, ()), 10.0)) as check:
         check.grounder.require(p)
         assert isinstance(check.decide((), p), Core) and check.child.process is not None

@@ -21,6 +21,7 @@ from quorate.prove.instance.unrolling import Seeding
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 from quorate.prove.logic.operations import OPERATIONS, SETTING
+from quorate.prove.logic.symbols import Membership, Stored, Uninterpreted, instance_sorts
 from quorate.prove.obligations import plan
 from quorate.prove.solver.grounding import NO, YES, FiniteScope, Grounder
 from quorate.source import SpecError
@@ -137,24 +138,26 @@ class Logic:
     def __init__(self, of: ir.Spec, expr: ir.Expr) -> None:
         self.domains, self.e = domains(of), SymbolicEvaluator(of)
         self.types = {v.name: v.type for v in of.variables}
-        env = Environment({}, self.state("after"), self.state("before"))
+        env = Environment({}, self.state(1), self.state(0))
         self.has_value, self.truth = has_value(expr, env, self.e), self.e.truth(expr, env)
 
-    def state(self, moment: str) -> Callable[[str], Any]:
-        return lambda name: self.e.signature.symbol(self.types[name], f"{moment} {name}")
+    def state(self, moment: int) -> Callable[[str], Any]:
+        return lambda name: self.e.signature.symbol(self.types[name], Stored(name, moment))
 
     def value(self, before: Values, after: Values) -> bool | None:
         """The value, or None if it is undefined."""
         families = self.domains.families["Quorum"]
-        grounder = Grounder(FiniteScope({**SIZES, "Quorum": len(families), "Colour": 2}, INTEGERS))
+        sizes = {sort: SIZES[sort.name] for sort in instance_sorts(self.e.spec)}
+        grounder = Grounder(FiniteScope({**sizes, ty.Quorum("Quorum"): len(families), ty.Enum("Colour"): 2}, INTEGERS))
         grounder.truths = Closed()
         for member, elements in enumerate(families):
             for a in elements:
-                grounder.truths["in Quorum", (a, member)] = YES
-        grounder.scalars["size Node", (), "Int"] = {SIZES["Node"]: YES}
-        for moment, values in (("before", before), ("after", after)):
+                grounder.truths[Membership(ty.Quorum("Quorum")), (a, member)] = YES
+        for moment, values in enumerate((before, after)):
             for name, value in values.items():
-                Seeding(self.e, self.domains, grounder).fix(self.types[name], f"{moment} {name}", (), value)
+                Seeding(self.e, self.domains, grounder).fix(
+                    self.types[name], Uninterpreted(Stored(name, moment)), (), value
+                )
         if grounder.literal(self.has_value) == NO:
             return None
         return {YES: True, NO: False}[grounder.literal(self.truth)]

@@ -17,13 +17,11 @@ from processes import ends, runs
 from proving import SPECS, failed, spec, verdict, without_lemma
 from quorate.explain import page
 from quorate.language.load import load
-from quorate.prove.logic import terms as t
 from quorate.prove.obligations import plan
 from quorate.prove.prove import growing, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import Hint, HintCache
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
-from quorate.prove.solver.smtlib import Style, Vocabulary, Writer
 from quorate.prove.solver.worker_pool import CannotStart, Child, end_idle_solvers
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
@@ -297,29 +295,6 @@ reachable Moved
     x != zero
 """)
     assert failed(found) == ["Stays by step"]
-
-
-@pytest.mark.parametrize("style", [Style("free"), Style("int")], ids=["free", "int"])
-def test_the_next_element_is_greater_in_every_style(style: Style) -> None:
-    x = t.app("x", (), "Index")
-    after = t.app("order next", (x,), "Index")
-    goes_on = [("guard", t.app("order goes on", (x,), t.BOOL))]
-    vocabulary = Vocabulary({"Index": True}, {}, frozenset({"Index"}))
-    answers = []
-    for goal in (t.lt(x, after), t.lt(after, x)):
-        solver = z3.Solver()
-        solver.from_string(Writer(vocabulary, style).script(goes_on, goal).text)
-        answers.append(solver.check() == z3.unsat)
-    assert answers == [True, False]
-
-
-def test_facts_with_the_same_name_have_different_witnesses() -> None:
-    x = t.var("x", "Node")
-    red = t.app("red", (x,), t.BOOL)
-    facts = [("guard 1", t.exists((x,), red)), ("guard 1", t.exists((x,), t.not_(red)))]
-    solver = z3.Solver()
-    solver.from_string(Writer(Vocabulary({}, {}, frozenset()), Style()).script(facts, t.FALSE).text)
-    assert solver.check() == z3.sat
 
 
 def test_proofs_use_a_monotonic_message_set() -> None:

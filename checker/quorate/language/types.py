@@ -5,6 +5,7 @@ The classes are defined in `ir`, because the bounds of a `Range` are expressions
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import assert_never
 
 from quorate.language.ir import (
@@ -23,13 +24,48 @@ from quorate.language.ir import (
     Seq,
     Set,
     Sort,
+    Spec,
     Type,
 )
 
 __all__ = [
     "Bag", "Bool", "Enum", "Int", "Map", "Message", "Option", "Order", "Queue", "Quorum", "Range", "Record", "Seq",
-    "Set", "Sort", "Type", "erased", "is_ordered", "show",
+    "Set", "Sort", "Type", "component_types", "erased", "fields", "is_ordered", "show", "types_in",
 ]  # fmt: skip
+
+
+def fields(spec: Spec, type_: Record | Message) -> tuple[tuple[str, Type], ...]:
+    """The fields of a record, or the layout of a message."""
+    if isinstance(type_, Record):
+        return next(r.fields for r in spec.records if r.name == type_.name)
+    return next(m.layout for m in spec.messages if m.name == type_.name)
+
+
+def component_types(type_: Type, spec: Spec | None = None) -> tuple[Type, ...]:
+    """The types that a type is directly made of: those of its items, keys or positions, and with a spec its fields.
+
+    A walk over types uses this or ends in `assert_never`, so that it cannot silently skip a new kind of type.
+    """
+    match type_:
+        case Bool() | Int() | Range() | Sort() | Order() | Quorum() | Enum():
+            return ()
+        case Option(item) | Set(item) | Bag(item):
+            return (item,)
+        case Map(first, second) | Seq(first, second):
+            return first, second
+        case Record() | Message():
+            return () if spec is None else tuple(field for _, field in fields(spec, type_))
+        case Queue(kinds):
+            return tuple(map(Message, kinds))
+        case _:
+            assert_never(type_)
+
+
+def types_in(type_: Type, spec: Spec | None = None) -> Iterator[Type]:
+    """The type and all types that it is made of, outermost first. Without a spec, fields are left out."""
+    yield type_
+    for component in component_types(type_, spec):
+        yield from types_in(component, spec)
 
 
 def is_ordered(type_: Type) -> bool:
@@ -39,8 +75,10 @@ def is_ordered(type_: Type) -> bool:
             return True
         case Option(item):
             return is_ordered(item)
-        case _:
+        case Bool() | Sort() | Quorum() | Enum() | Record() | Message() | Map() | Set() | Seq() | Bag() | Queue():
             return False
+        case _:
+            assert_never(type_)
 
 
 def erased(type_: Type) -> Type:

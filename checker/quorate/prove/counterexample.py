@@ -24,6 +24,7 @@ from quorate.prove.liveness.counterexample import RankingInState
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.state_facts import FactWriter
 from quorate.prove.logic.structure import Decoder, Structure
+from quorate.prove.logic.symbols import Sort, instance_sorts
 from quorate.prove.obligations import Obligation, ProofPlan, stated
 from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
@@ -162,7 +163,7 @@ def failure(
     states = [found.before] if found.after is None else [found.before, found.after]
     trace = trace_from_states(found.interpreter, states, _clauses(plan, o), from_anywhere=True)
     reachable, run = classify(plan, o, found, budget.explore)
-    sizes = tuple((d.name, str(scope.sizes[d.name])) for d in (*plan.spec.sorts, *plan.spec.orders))
+    sizes = tuple((sort.name, str(scope.sizes[sort])) for sort in instance_sorts(plan.spec))
     proposed: tuple[str, ...] = ()
     if budget.suggest > 0 and reachable is not True and o.kind in ("kept", "step", "derived"):
         proposed = suggestions(plan.spec, scope, [fact.general for fact in relevant], budget.suggest)
@@ -186,9 +187,9 @@ def _unnamed(plan: ProofPlan, o: Obligation, found: Counterexample) -> Iterator[
                     yield p.name
 
 
-def _reduced(scope: FiniteScope, name: str) -> FiniteScope:
+def _reduced(scope: FiniteScope, sort: Sort) -> FiniteScope:
     """The scope with one element of a sort less."""
-    return replace(scope, sizes={**scope.sizes, name: scope.sizes[name] - 1})
+    return replace(scope, sizes={**scope.sizes, sort: scope.sizes[sort] - 1})
 
 
 def _fewest(
@@ -241,12 +242,13 @@ def _is_abstract(plan: ProofPlan) -> bool:
     return plan.spec.network is not None and plan.spec.network.abstract
 
 
-def _objects(plan: ProofPlan, model: FiniteModel, check: FiniteCheck) -> dict[tuple[str, int], str]:
+def _objects(plan: ProofPlan, model: FiniteModel, check: FiniteCheck) -> dict[tuple[Sort, int], str]:
     """The text of the sets, maps and sequences that are represented by elements, by sort and element."""
     decoder = Decoder(plan.spec, plan.evaluator, Structure(model, check.grounder))
     domains = decoder.instance().worlds[0].domains
-    found = {}
-    for sort, type_ in plan.evaluator.signature.reified.items():
+    found: dict[tuple[Sort, int], str] = {}
+    for sort in plan.evaluator.signature.reified:
+        type_ = sort.type
         (shape,) = plan.evaluator.signature.shapes(type_)
         for value in check.scope.elements(sort):
             concrete = decoder.decode(domains, type_, shape.value, {shape.variables[0].name: value})
@@ -256,15 +258,15 @@ def _objects(plan: ProofPlan, model: FiniteModel, check: FiniteCheck) -> dict[tu
 
 def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> tuple[StateFact, ...]:
     """The facts about the state that enable the step and make the goal false."""
-    words = FactWriter(plan.spec, check.scope, objects=_objects(plan, model, check))
-    general = FactWriter(plan.spec, check.scope, general=True)
+    words = FactWriter(plan.spec, objects=_objects(plan, model, check))
+    general = FactWriter(plan.spec, general=True)
     grounder = check.grounder
     names: dict[int, StateFact] = {}
     fixed: list[int] = []
     for (name, values), literal in grounder.truths.items():
         held = literal if literal in model.literals else -literal
         sorts = grounder.sorts.get(name, ())
-        shown, bound = (w.truth(name, sorts, values, held > 0) for w in (words, general))
+        shown, bound = (w.fact(name, sorts, values, t.BOOL, held > 0) for w in (words, general))
         fixed.append(held)
         names[held] = StateFact(shown, bound)
     for (name, values, sort), cases in grounder.scalars.items():
@@ -272,7 +274,7 @@ def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
         for value, literal in cases.items():
             held = literal in model.literals if literal > 0 else -literal not in model.literals
             if held and len(cases) > 1:
-                shown, bound = (w.scalar(name, sorts, values, sort, value) for w in (words, general))
+                shown, bound = (w.fact(name, sorts, values, sort, value) for w in (words, general))
                 fixed.append(literal)
                 names[literal] = StateFact(shown, bound)
     fixed.sort(key=lambda x: bool(names[x].text))  # facts without text are not shown, so they are dropped last

@@ -17,6 +17,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.load import reload
 from quorate.prove.logic.state_facts import FactWriter
+from quorate.prove.logic.symbols import instance_sorts
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.source import SpecError
 
@@ -83,11 +84,11 @@ class _Search:
 
     def names(self, facts: Sequence[str]) -> dict[str, list[str]]:
         """The variables of each sort that occur in the facts."""
-        words, text = FactWriter(self.spec, self.scope, general=True), " ".join(facts)
+        words, text = FactWriter(self.spec, general=True), " ".join(facts)
         found = {}
-        for d in (*self.spec.sorts, *self.spec.orders):
-            names = [words.variable(d.name, i) for i in range(self.scope.sizes[d.name])]
-            found[d.name] = [name for name in names if re.search(rf"\b{name}\b", text)]
+        for sort in instance_sorts(self.spec):
+            names = [words.variable(sort, i) for i in self.scope.elements(sort)]
+            found[sort.name] = [name for name in names if re.search(rf"\b{name}\b", text)]
         return found
 
     def needed(self, facts: Sequence[str]) -> dict[str, int]:

@@ -18,9 +18,9 @@ from quorate.language.traverse import everything
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
+from quorate.prove.logic.symbols import BuiltIn, Stored, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue, has_range
-from quorate.prove.solver.smtlib import Vocabulary
 from quorate.prove.transitions import (
     DEFINEDNESS,
     Assumption,
@@ -126,7 +126,7 @@ class _Planner:
         self.state: dict[str, SymbolicValue] = {}
         for v in spec.variables:
             with placed(v.span):
-                self.state[v.name] = self.e.signature.symbol(v.type, v.name)
+                self.state[v.name] = self.e.signature.symbol(v.type, Stored(v.name))
         for kind in whole_kinds(spec):
             self.e.signature.sort(kind)
         self.here = Environment({}, self.state.__getitem__)
@@ -150,7 +150,7 @@ class _Planner:
         self.clause_definedness()
         return ProofPlan(
             self.spec,
-            self.vocabulary(),
+            self.e.vocabulary(),
             self.axioms,
             tuple(self.found),
             transitions,
@@ -162,25 +162,20 @@ class _Planner:
             self.start,
         )
 
-    def vocabulary(self) -> Vocabulary:
-        orders = {o.name: o.from_zero for o in self.spec.orders}
-        enums = {e.name: len(e.values) for e in self.spec.enums}
-        return Vocabulary(orders, enums, self.e.stepped, frozenset(q.name for q in self.spec.quorums))
-
     # --- facts
 
     def quorum_axioms(self) -> Iterable[Assumption]:
         for family in self.spec.quorums:
             for other in family.meets:
-                p, q = self.e.signature.fresh(family.name), self.e.signature.fresh(other)
+                p, q = self.e.signature.fresh(ty.Quorum(family.name)), self.e.signature.fresh(ty.Quorum(other))
                 a = self.e.signature.fresh(self.e.signature.sort(family.of))
-                both = t.and_(t.app(f"in {family.name}", (a, p), t.BOOL), t.app(f"in {other}", (a, q), t.BOOL))
+                both = t.and_(t.in_quorum(a, p), t.in_quorum(a, q))
                 yield Assumption(f"{family.name} meets {other}", t.forall((p, q), t.exists((a,), both)))
 
     def sizes(self) -> Iterable[Assumption]:
         """Every type whose size the spec mentions has an element."""
         for of in dict.fromkeys(part.of for part in everything(self.spec) if isinstance(part, ir.SizeOf)):
-            size = t.app(f"size {ty.show(of)}", (), t.INT)
+            size = t.built_in("size", self.e.signature.sort(of))
             yield Assumption(f"size of {ty.show(of)}", t.le(t.integer(1), size))
 
     def constant_ranges(self) -> Iterable[Assumption]:
@@ -330,22 +325,22 @@ def _is_settled(formula: Term) -> bool:
     depend on how the solver represents orders. Other undefined values, such as the value in `none`, are arbitrary but
     fixed.
     """
-    return not any(x.op == "the" or x.name in ("order next", "order previous") for x in t.subterms(formula))
+    return not any(
+        x.op == "the" or (isinstance(x.name, BuiltIn) and x.name.kind in ("next", "previous"))
+        for x in t.subterms(formula)
+    )
 
 
 def whole_kinds(spec: ir.Spec) -> Iterable[ty.Type]:
     """The types of sets, maps and sequences inside messages or sets. Proofs represent their values by elements."""
     fields = [t_ for m in spec.messages for _, t_ in m.layout]
     fields += [v.type.item for v in spec.variables if isinstance(v.type, ty.Set)]
-    records = {r.name: [t_ for _, t_ in r.fields] for r in spec.records}
     while fields:
-        match fields.pop():
-            case ty.Record(name):
-                fields += records[name]
-            case ty.Option(item):
-                fields.append(item)
-            case ty.Set() | ty.Map() | ty.Seq() as whole:
-                yield whole
+        type_ = fields.pop()
+        if isinstance(type_, ty.Set | ty.Map | ty.Seq):
+            yield type_
+        else:
+            fields += ty.component_types(type_, spec)
 
 
 def clause_name(p: ir.Property, i: int) -> str:

@@ -7,6 +7,7 @@ from functools import cache
 
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.normal_forms import negation_normal
+from quorate.prove.logic.symbols import BuiltIn, Symbol
 from quorate.prove.logic.terms import Term
 from quorate.prove.transitions import Assumption
 
@@ -33,10 +34,10 @@ class Relevance:
         )
 
 
-def _symbols(formula: Term) -> frozenset[str]:
+def _symbols(formula: Term) -> frozenset[Symbol]:
     """The functions and relations of the spec in a formula."""
     return frozenset(
-        x.name for x in t.subterms(formula) if x.op == "app" and x.args and not x.name.startswith("order ")
+        x.symbol for x in t.subterms(formula) if x.op == "app" and x.args and not isinstance(x.name, BuiltIn)
     )
 
 

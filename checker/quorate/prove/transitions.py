@@ -16,6 +16,7 @@ from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, 
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import defined, inside
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, Witness
+from quorate.prove.logic.symbols import Parameter
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
 from quorate.source import Diagnostic, Span, SpecError
@@ -87,9 +88,11 @@ class placed:
             raise SpecError([Diagnostic("Q0902", str(error), self.span, hint)]) from error
 
 
-def transition(e: SymbolicEvaluator, path: Path, state: Mapping[str, SymbolicValue], tag: str = "step") -> Transition:
-    """The transition for a path from a state. Its parameters and choices are constants with the prefix `tag`."""
-    taking = _Taking(e, tag, Environment({}, state.__getitem__))
+def transition(
+    e: SymbolicEvaluator, path: Path, state: Mapping[str, SymbolicValue], moment: int | None = None
+) -> Transition:
+    """The transition for a path from a state. Its parameters and choices are constants of the `moment` in a run."""
+    taking = _Taking(e, moment, Environment({}, state.__getitem__))
     for binder in path.parameters:
         taking.parameter(binder)
     for item in path.items:
@@ -108,11 +111,12 @@ class _Taking:
     """Translates a path item by item. `latest` has the expression last assigned to each variable, and its value."""
 
     e: SymbolicEvaluator
-    tag: str
+    moment: int | None
     env: Environment
     facts: list[Assumption] = field(default_factory=list)
     checks: list[Condition] = field(default_factory=list)
     named: Counter[str] = field(default_factory=Counter)
+    parameters: Counter[str] = field(default_factory=Counter)
     latest: dict[str, tuple[ir.Expr, SymbolicValue]] = field(default_factory=dict)
 
     def item(self, item: Item) -> None:
@@ -171,10 +175,10 @@ class _Taking:
     def parameter(self, binder: ir.Binder) -> None:
         if binder.domain is not None:
             self.must_be_defined(binder.domain, binder.span)
-        self.named[binder.name] += 1  # several choices of a path may have the same name
-        count = self.named[binder.name]
+        self.parameters[binder.name] += 1  # several choices of a path may have the same name
+        count = self.parameters[binder.name]
         name = binder.name if count == 1 else f"{binder.name} {count}"
-        value = self.e.signature.symbol(binder.type, f"{self.tag} {name}")
+        value = self.e.signature.symbol(binder.type, Parameter(binder.name, count, self.moment))
         member = self.e.member(binder, value, self.env)
         self.facts.append(Assumption(f"domain of {name}", member, _rests_on(member)))
         self.env = self.env.bind(binder.uid, value)

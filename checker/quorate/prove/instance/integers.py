@@ -10,6 +10,7 @@ import operator
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import product
 from math import prod
+from typing import assert_never
 
 from quorate.interpret.domains import Domains, Value
 from quorate.language import ir
@@ -152,8 +153,13 @@ class _Names:
                 count = 1 + self.most(item, values)
             case ty.Record() | ty.Message():
                 count = prod(self.most(field, values) for _, field in self.domains.fields(type_))
-            case _:
+            case (
+                ty.Bool() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum() | ty.Set() | ty.Map() | ty.Seq()
+                | ty.Bag() | ty.Queue()
+            ):  # fmt: skip
                 count = self.domains.size(type_)
+            case _:
+                assert_never(type_)
         if count > _MOST_NAMED:
             raise NotInLogic(f"`{ty.show(type_)}` has too many values for `size` in formulas about an instance")
         return count
@@ -163,20 +169,12 @@ class _Names:
         return frozenset(value for low, high in self.ranges(type_) for value in range(low, high + 1))
 
     def ranges(self, type_: ty.Type) -> Iterator[tuple[int, int]]:
-        match type_:
-            case ty.Range():
-                low, high = self.domains.bounds(type_)
+        for part in ty.types_in(type_, self.spec):
+            if isinstance(part, ty.Range):
+                low, high = self.domains.bounds(part)
                 if high - low > _MOST_NAMED:
-                    raise NotInLogic(f"`{ty.show(type_)}` has too many integers for formulas about an instance")
+                    raise NotInLogic(f"`{ty.show(part)}` has too many integers for formulas about an instance")
                 yield low, high
-            case ty.Option(item) | ty.Set(item):
-                yield from self.ranges(item)
-            case ty.Map(first, second) | ty.Seq(first, second):
-                yield from self.ranges(first)
-                yield from self.ranges(second)
-            case ty.Record() | ty.Message():
-                for _, field in self.domains.fields(type_):
-                    yield from self.ranges(field)
 
 
 def _computed(sign: str, left: Integers, right: Integers) -> Integers:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Sequence
 from functools import partial
+from typing import assert_never
 
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter, State
@@ -20,8 +21,18 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, item_type
 from quorate.prove.logic.structure import Decoder, Structure
+from quorate.prove.logic.symbols import (
+    Element,
+    FieldName,
+    Membership,
+    Sort,
+    Stored,
+    Uninterpreted,
+    instance_sorts,
+    show_sort,
+)
 from quorate.prove.logic.terms import Term
-from quorate.prove.logic.values import NotInLogic, SymbolicValue
+from quorate.prove.logic.values import NotInLogic, Options, SymbolicValue
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import NO, YES, FiniteScope, Grounder
 from quorate.prove.transitions import Transition, outside_formulas, placed, transition
@@ -50,15 +61,15 @@ class InstanceEvaluator(SymbolicEvaluator):
     def nothing_whole(self) -> None:
         """Raise Unsupported if there are sets, maps or sequences inside elements, keys or messages."""
         if self.signature.reified:
-            kinds = ", ".join(f"`{kind}`" for kind in sorted(self.signature.reified))
+            kinds = ", ".join(f"`{kind}`" for kind in sorted(map(show_sort, self.signature.reified)))
             raise NotInLogic(f"formulas about an instance do not support {kinds} inside elements, keys or messages")
 
     def member_of(self, collection: ir.Expr, env: Environment, value: SymbolicValue) -> Term:
         return self.contains(collection, env)(value)
 
 
-def _element(sort: str, number: int) -> Term:
-    return t.integer(number) if sort == t.INT else t.app(f"value {number}", (), sort)
+def _element(sort: Sort, number: int) -> Term:
+    return t.integer(number) if sort == t.INT else t.app(Element(number, sort), (), sort)
 
 
 def _sum(terms: Sequence[Term]) -> Term:
@@ -85,10 +96,10 @@ class Unrolling:
         self.taken: list[list[Transition]] = []
         self.seed()
 
-    def sizes(self) -> dict[str, int]:
-        sizes = {d.name: self.domains.sizes[d.name] for d in (*self.spec.sorts, *self.spec.orders)}
-        sizes |= {q.name: len(self.domains.families[q.name]) for q in self.spec.quorums}
-        return sizes | {e.name: len(e.values) for e in self.spec.enums}
+    def sizes(self) -> dict[Sort, int]:
+        sizes: dict[Sort, int] = {sort: self.domains.sizes[sort.name] for sort in instance_sorts(self.spec)}
+        sizes |= {ty.Quorum(q.name): len(self.domains.families[q.name]) for q in self.spec.quorums}
+        return sizes | {ty.Enum(e.name): len(e.values) for e in self.spec.enums}
 
     # --- constants and quorums of the instance
 
@@ -98,10 +109,10 @@ class Unrolling:
             assert isinstance(q.of, ty.Sort | ty.Order)
             for member, elements in enumerate(self.domains.families[q.name]):
                 for a in range(self.domains.sizes[q.of.name]):
-                    grounder.truths[(f"in {q.name}", (a, member))] = YES if a in elements else NO
+                    grounder.truths[Membership(ty.Quorum(q.name)), (a, member)] = YES if a in elements else NO
         values = self.interpreter.instance.worlds[self.world].constants
         for c in self.spec.constants:
-            Seeding(self.e, self.domains, grounder).fix(c.type, c.name, (), values[c.name])
+            Seeding(self.e, self.domains, grounder).fix(c.type, Uninterpreted(Stored(c.name)), (), values[c.name])
             grounder.require(self.e.signature.well_typed(c.type, self.e.constants[c.name]))
 
     # --- states and steps
@@ -110,14 +121,14 @@ class Unrolling:
         """Add a state, and the steps that lead to it from the previous one."""
         number = len(self.states)
         with placed(self.spec.span):
-            state = {v.name: self.e.signature.symbol(v.type, f"{number} {v.name}") for v in self.spec.variables}
+            state = {v.name: self.e.signature.symbol(v.type, Stored(v.name, number)) for v in self.spec.variables}
         self.states.append(state)
         if number:
             before = self.states[-2]
             self.taken.append([self.transition(path, before, number) for path in self.paths])
 
     def transition(self, path: Path, before: dict[str, SymbolicValue], number: int) -> Transition:
-        return transition(self.e, path, before, f"{number} step")
+        return transition(self.e, path, before, number)
 
     def initial(self) -> Term:
         """The formula stating that state 0 is an initial state."""
@@ -196,39 +207,43 @@ class Unrolling:
 
 
 class Seeding:
-    """Fixes the symbols of a constant in a grounder to its value. The names match those of `Signature.symbol`."""
+    """Fixes the symbols of a constant in a grounder to its value. They are the symbols of `Signature.symbol`."""
 
     def __init__(self, e: SymbolicEvaluator, domains: Domains, grounder: Grounder) -> None:
         self.e, self.domains, self.grounder = e, domains, grounder
 
-    def fix(self, type_: ty.Type, name: str, args: tuple[int, ...], value: Value) -> None:
+    def fix(self, type_: ty.Type, name: Uninterpreted, args: tuple[int, ...], value: Value) -> None:
         match type_:
             case ty.Bool():
                 self.grounder.truths[(name, args)] = YES if value else NO
             case ty.Record() | ty.Message():
                 for (field, field_type), part in zip(self.e.signature.fields(type_), value, strict=True):
-                    self.fix(field_type, f"{name}.{field}", args, part)
+                    self.fix(field_type, name.part(FieldName(field)), args, part)
             case ty.Option(item):
-                self.grounder.truths[(f"{name}?", args)] = YES if value is not None else NO
+                self.grounder.truths[(name.part("flag"), args)] = YES if value is not None else NO
                 if value is not None:
-                    self.fix(item, name, args, value)
+                    self.fix(item, name.part("value"), args, value)
             case ty.Map(key, item):
                 for k, part in zip(self.domains.values(key, self.e.spec.span), value, strict=True):
-                    suffix, more = self.flat(key, k)
-                    self.fix(item, name + suffix, args + more, part)
+                    options, more = self.flat(key, k)
+                    self.fix(item, name.part(*options), args + more, part)
             case ty.Set(item):
                 for x in self.domains.values(item, self.e.spec.span):
-                    suffix, more = self.flat(item, x)
-                    self.grounder.truths[(name + suffix, args + more)] = YES if x in value else NO
+                    options, more = self.flat(item, x)
+                    self.grounder.truths[(name.part(*options), args + more)] = YES if x in value else NO
             case ty.Seq(index, item):
                 sort = self.e.signature.sort(index)
-                self.grounder.scalars[(f"{name}.length", args, sort)] = {len(value): YES}
+                self.grounder.scalars[(name.part("length"), args, sort)] = {len(value): YES}
                 for position, part in enumerate(value, start=1):
-                    self.fix(item, f"{name}.at", (*args, position), part)
-            case _:
+                    self.fix(item, name.part("item"), (*args, position), part)
+            case ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 self.grounder.scalars[(name, args, self.e.signature.sort(type_))] = {value: YES}
+            case ty.Bag() | ty.Queue():
+                raise TypeError(f"{ty.show(type_)} has no symbols")
+            case _:
+                assert_never(type_)
 
-    def flat(self, type_: ty.Type, value: Value) -> tuple[str, tuple[int, ...]]:
+    def flat(self, type_: ty.Type, value: Value) -> tuple[Options, tuple[int, ...]]:
         """The pattern of options and the scalars of a value, in the order of `Signature.split`."""
         match type_:
             case ty.Record() | ty.Message():
@@ -236,15 +251,17 @@ class Seeding:
                     self.flat(field_type, part)
                     for (_, field_type), part in zip(self.e.signature.fields(type_), value, strict=True)
                 ]
-                return "".join(s for s, _ in parts), tuple(itertools.chain.from_iterable(a for _, a in parts))
+                return tuple(o for options, _ in parts for o in options), tuple(a for _, args in parts for a in args)
             case ty.Option(item):
                 if value is None:
-                    return "-", ()
-                suffix, args = self.flat(item, value)
-                return f"+{suffix}", args
-            case ty.Set() | ty.Map() | ty.Seq():
+                    return ("absent",), ()
+                options, args = self.flat(item, value)
+                return ("present", *options), args
+            case ty.Set() | ty.Map() | ty.Seq() | ty.Bag() | ty.Queue():
                 raise NotInLogic(
                     f"formulas about an instance do not support `{ty.show(type_)}` inside elements or keys"
                 )
+            case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+                return (), (int(value),)
             case _:
-                return "", (int(value),)
+                assert_never(type_)

@@ -110,7 +110,7 @@ class _Course:
 
     e: SymbolicEvaluator
     every: bool
-    chosen: set[str] = field(default_factory=set)
+    chosen: set[t.Name] = field(default_factory=set)
     results: list[Term] = field(default_factory=list)
     bounded: bool = False
 

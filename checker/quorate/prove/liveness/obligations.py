@@ -21,6 +21,7 @@ from quorate.prove.liveness.simplify import simplified
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment
+from quorate.prove.logic.symbols import FairParameter, Parameter, Quantified, SampleElement
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue, ValuePattern
 from quorate.prove.obligations import Obligation, ProofPlan
@@ -43,7 +44,7 @@ class RankingObligations:
         self.found: list[Obligation] = []
 
     def symbol(self, binder: ir.Binder) -> SymbolicValue:
-        return self.e.signature.symbol(binder.type, f"{self.claim.liveness.name} {binder.name}")
+        return self.e.signature.symbol(binder.type, Quantified(self.claim.liveness.name, binder.name))
 
     def all(self) -> tuple[Obligation, ...]:
         self.definedness()
@@ -201,7 +202,7 @@ class RankingObligations:
             some = self.e.over("exists", others, env, member) if others else member(env)
             return t.exists((limit,), t.forall(shape.variables, t.implies(some, within)))
 
-        if variable.sort == t.INT or variable.sort in self.e.stepped:
+        if variable.sort == t.INT or variable.sort in self.plan.vocabulary.stepped:
             yield "an upper bound", every(t.le(variable, limit))
         if variable.sort == t.INT:
             yield "a lower bound", every(t.le(limit, variable))
@@ -213,7 +214,7 @@ class RankingObligations:
             def before(a: SymbolicValue, b: SymbolicValue, hint: ir.Least = hint) -> Term:
                 return self.truth(hint.order, self.here.bind(hint.least.uid, a).bind(hint.other.uid, b))
 
-            values = [self.e.signature.symbol(hint.least.type, f"element {i}") for i in range(3)]
+            values = [self.e.signature.symbol(hint.least.type, SampleElement(i)) for i in range(3)]
             members = [
                 Assumption(f"element {i}", self.sets.member(hint.least, self.here.bind(hint.least.uid, value)))
                 for i, value in enumerate(values)
@@ -291,7 +292,7 @@ class RankingObligations:
         sets = self.claim.ranking.sets
         ranked = frozenset[str]().union(self.e.analysis.reads(self.claim.clause.goal), *map(self.sets.reads, sets))
         for step in self.fair_steps:
-            names = {b.uid: self.e.signature.symbol(b.type, f"fair {b.name}") for b in step.action.parameters}
+            names = {b.uid: self.e.signature.symbol(b.type, FairParameter(b.name)) for b in step.action.parameters}
             here = replace(self.here, locals={**self.here.locals, **names})
             before = self.helpful.condition(step, here)
             if before.op == "false":
@@ -326,7 +327,7 @@ class RankingObligations:
             text = f"assumption {i} of {strong.source} is true"
             self.add("strong", text, place, self.truth(formula, self.here), self.situation)
         for b in free:
-            env = env.bind(b.uid, self.e.signature.symbol(b.type, f"{strong.source} {b.name}"))
+            env = env.bind(b.uid, self.e.signature.symbol(b.type, Quantified(strong.source, b.name)))
         reached = (
             *(Assumption(f"domain of {b.name} in {strong.source}", self.sets.member(b, env)) for b in free),
             Assumption(f"goal of {strong.source}", self.truth(other.clause.goal, env), strong.source),
@@ -342,7 +343,7 @@ class RankingObligations:
         """The strongly fair step reaches the goal or makes the ranking smaller whenever it is taken."""
         same = []
         for binder, argument in zip(path.parameters, strong.arguments, strict=True):
-            actual = self.e.signature.symbol(binder.type, f"step {binder.name}")  # as `transition` names it
+            actual = self.e.signature.symbol(binder.type, Parameter(binder.name))
             equal = self.e.signature.equal(ty.erased(binder.type), actual, self.e.value(argument, self.here))
             same.append(Assumption(f"argument {binder.name}", equal))
         smaller = [self.sets.loses(each, self.here, after, path.writes) for each in self.claim.ranking.sets]

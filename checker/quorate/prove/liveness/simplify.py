@@ -7,7 +7,9 @@ from __future__ import annotations
 
 from typing import Literal
 
+from quorate.language import types as ty
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import Objects
 from quorate.prove.logic.terms import Term
 
 
@@ -47,7 +49,8 @@ def _quantified(exists: bool, v: Term, body: Term) -> Term:
         if value is not None:
             rest = _joined("and" if exists else "or", [other for other in parts if other is not part])
             return t.substitute(rest, {v.name: value})
-    if v.sort.startswith("Map[") and (known := _without_map(exists, v, parts)) is not None:
+    is_map = isinstance(v.sort, Objects) and isinstance(v.sort.type, ty.Map)
+    if is_map and (known := _without_map(exists, v, parts)) is not None:
         return known
     inside = [part for part in parts if v.name in part.free]
     outside = [part for part in parts if v.name not in part.free]

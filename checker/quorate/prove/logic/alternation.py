@@ -12,6 +12,7 @@ from itertools import pairwise
 
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.normal_forms import negation_normal
+from quorate.prove.logic.symbols import BuiltIn, FieldName, Stored, Symbol, Uninterpreted, show_sort
 from quorate.prove.logic.terms import Term
 
 Edges = dict[tuple[str, str], str]
@@ -38,13 +39,24 @@ def _collect(f: Term, universal: tuple[Term, ...], name: str, edges: Edges) -> N
     elif f.op in ("exists", "the"):
         for outer in universal:
             for inner in f.bound:
-                edges.setdefault((outer.sort, inner.sort), name)
+                edges.setdefault((show_sort(outer.sort), show_sort(inner.sort)), name)
     elif f.op == "app" and f.sort != t.BOOL and f.free:
         for a in f.args:
             if a.sort not in (t.BOOL, t.INT) and f.sort != t.INT:
-                edges.setdefault((a.sort, f.sort), f.name)
+                edges.setdefault((show_sort(a.sort), show_sort(f.sort)), _function(f.symbol) or name)
     for a in f.args:
         _collect(a, universal, name, edges)
+
+
+def _function(symbol: Symbol) -> str:
+    """The name of a function in the spec; empty if it has none."""
+    match symbol:
+        case Uninterpreted(Stored(name), path):
+            return ".".join([name, *(part.name for part in path if isinstance(part, FieldName))])
+        case BuiltIn(kind):
+            return kind
+        case _:
+            return ""
 
 
 def _path(edges: Edges, start: str) -> list[str]:

@@ -202,11 +202,11 @@ def _extreme_exists(expr: ir.Extreme, env: Environment, e: SymbolicEvaluator) ->
 
 
 def _not_last(value: Term) -> Term:
-    return t.app("order goes on", (value,), t.BOOL)
+    return t.built_in("continues", value.sort, value)
 
 
 def _is_zero(value: Term) -> Term:
-    return t.eq(value, t.app("order zero", (), value.sort))
+    return t.eq(value, t.built_in("zero", value.sort))
 
 
 # --- positions --------------------------------------------------------------------------------------

@@ -16,6 +16,7 @@ from quorate.language.analysis import Analysis
 from quorate.language.ir import Binder, Expr
 from quorate.language.traverse import everything
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import Element, Sort, Stored, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import (
     MapV,
@@ -69,11 +70,16 @@ class SymbolicEvaluator:
         self.spec = spec
         self.analysis = Analysis(spec)
         self.signature = Signature(spec)
-        self.constants = {c.name: self.signature.symbol(c.type, c.name) for c in spec.constants}
+        self.constants = {c.name: self.signature.symbol(c.type, Stored(c.name)) for c in spec.constants}
         nowhere = Environment({}, _no_state)
         self.signature.bound = lambda e: self.scalar(e, nowhere)
         self.stepped = frozenset(_stepped(spec))
         self.witnesses: list[Witness] = []
+
+    def vocabulary(self) -> Vocabulary:
+        orders: dict[Sort, bool] = {ty.Order(o.name): o.from_zero for o in self.spec.orders}
+        enums: dict[Sort, int] = {ty.Enum(e.name): len(e.values) for e in self.spec.enums}
+        return Vocabulary(orders, enums, frozenset(map(ty.Order, self.stepped)))
 
     # --- truth
 
@@ -193,12 +199,12 @@ class SymbolicEvaluator:
                 return self.extreme(expr, env)
             case ir.Next():
                 operand = self.scalar(expr.operand, env)
-                return t.app("order next", (operand,), operand.sort)
+                return t.built_in("next", operand.sort, operand)
             case ir.Previous():
                 operand = self.scalar(expr.operand, env)
-                return t.app("order previous", (operand,), operand.sort)
+                return t.built_in("previous", operand.sort, operand)
             case ir.SizeOf():
-                return t.app(f"size {ty.show(expr.of)}", (), t.INT)
+                return t.built_in("size", self.signature.sort(expr.of))
             case ir.SentMatch():
                 return self.sent(expr, env)
             case ir.Size():
@@ -244,12 +250,14 @@ class SymbolicEvaluator:
         match expr.type:
             case ty.Bool():
                 return t.truth(bool(expr.value))
-            case ty.Order(name):
-                return t.app("order zero", (), name)
-            case ty.Enum(name):
-                return t.app(f"value {int(expr.value)}", (), name)
-            case _:
+            case ty.Order():
+                return t.built_in("zero", expr.type)
+            case ty.Enum():
+                return t.app(Element(int(expr.value), expr.type), (), expr.type)
+            case ty.Int() | ty.Range():
                 return t.integer(int(expr.value))
+            case _:
+                raise TypeError(f"there are no literals of {ty.show(expr.type)}")
 
     def call(self, expr: ir.Call, env: Environment) -> SymbolicValue:
         definition = self.analysis.definitions[expr.name]
@@ -399,7 +407,7 @@ class SymbolicEvaluator:
                 if isinstance(value, SetV):
                     return value.contains
                 quorum = as_term(value)
-                return lambda v: t.app(f"in {quorum.sort}", (as_term(v), quorum), t.BOOL)
+                return lambda v: t.in_quorum(as_term(v), quorum)
 
     def in_comprehension(self, expr: ir.SetOf, env: Environment, value: SymbolicValue) -> Term:
         binder = expr.binders[0]

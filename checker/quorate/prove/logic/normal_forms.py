@@ -5,9 +5,11 @@ A solver can choose triggers that cover all variables of a flat clause, but not 
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable
 
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import Origin, Skolem, Sort
 from quorate.prove.logic.terms import Term
 
 _MOST_CLAUSES = 24  # a disjunction that would distribute into more clauses is left as it is
@@ -34,7 +36,7 @@ def negation_normal(term: Term, positive: bool = True) -> Term:
             return term if positive else t.not_(term)
 
 
-def skolemized(term: Term, constant: Callable[[Term], Term]) -> Term:
+def skolemized(term: Term, constant: Callable[[Sort], Term]) -> Term:
     """A formula in negation normal form, with constants for existential variables outside of all universal ones."""
     match term.op:
         case "and":
@@ -42,31 +44,24 @@ def skolemized(term: Term, constant: Callable[[Term], Term]) -> Term:
         case "or":
             return t.or_(*(skolemized(a, constant) for a in term.args))
         case "exists":
-            values = {v.name: constant(v) for v in term.bound}
+            values = {v.name: constant(v.sort) for v in term.bound}
             return skolemized(t.substitute(term.args[0], values), constant)
         case _:
             return term
 
 
-def clauses(formula: Term, hint: str) -> tuple[Term, ...]:
+def clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
     """Formulas whose conjunction is equisatisfiable with `formula`, as flat universal clauses where possible.
 
-    Skolem constants get names that start with `hint`.
+    The new constants belong to `origin`, so they differ from those of other formulas.
     """
-    count = 0
+    numbers = itertools.count(1)
 
-    def constant(v: Term) -> Term:
-        nonlocal count
-        count += 1
-        return t.app(f"{hint} #{count}", (), v.sort)
-
-    def name() -> Term:
-        nonlocal count
-        count += 1
-        return t.app(f"{hint} case {count}", (), t.BOOL)
+    def constant(sort: Sort) -> Term:
+        return t.app(Skolem(origin, next(numbers)), (), sort)
 
     apart = t.renamed(formula, "u")  # siblings may share variables, which would clash in one flat clause
-    named = _cases(skolemized(negation_normal(apart), constant), name)
+    named = _cases(skolemized(negation_normal(apart), constant), lambda: constant(t.BOOL))
     return tuple(t.forall(bound, body) for part in named for bound, body in _flat(part))
 
 

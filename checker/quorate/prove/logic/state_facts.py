@@ -1,18 +1,19 @@
 """Facts about a finite structure in the syntax of the spec: `a0.promised == 1`, `sent Accept(0, v1)`, `r0 in heard`.
 
-The text is derived from the names of symbols. Symbols that are not part of the state have no text.
+The text follows the path of a symbol through the type of its variable. Symbols outside the state have no text.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field
+from typing import assert_never
 
 from quorate.interpret.display import element
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.prove.logic import terms as t
-from quorate.prove.solver.grounding import FiniteScope
+from quorate.prove.logic.symbols import FieldName, Objects, Part, Sort, Stored, Uninterpreted
+from quorate.prove.logic.terms import Name
 from quorate.support.frozen import frozen
 
 
@@ -24,90 +25,102 @@ class FactWriter:
     """
 
     spec: ir.Spec
-    scope: FiniteScope
     general: bool = False
-    objects: Mapping[tuple[str, int], str] = field(default_factory=dict)
+    objects: Mapping[tuple[Sort, int], str] = field(default_factory=dict)
 
-    def truth(self, name: str, sorts: Sequence[str], values: Sequence[int], holds: bool) -> str:
-        """The text for a relation that holds or does not hold; empty if it is not part of the state."""
-        args = [self.element(sort, value) for sort, value in zip(sorts, values, strict=True)]
-        text = self._state(name, args)
-        if not text:
+    def fact(self, name: Name, sorts: Sequence[Sort], values: Sequence[int], sort: Sort, value: int) -> str:
+        """The text for the value of a symbol at some arguments; empty if the symbol is not part of the state."""
+        if not isinstance(name, Uninterpreted) or not isinstance(name.owner, Stored):
             return ""
-        if text.endswith(" != none"):
-            return text if holds else text.removesuffix(" != none") + " == none"
-        return text if holds else f"not {text}"
+        v = next((v for v in self.spec.variables if v.name == name.owner.name), None)
+        if v is None:
+            return ""
+        args = (self.element(*argument) for argument in zip(sorts, values, strict=True))
+        entry = _Entry(self.spec, iter(name.path), args)
+        if v.kind == "cut":
+            return _literal(f"{next(args)}.reaches({next(args)})", not value)
+        text = entry.variable(v)
+        if name.path[-1:] == ("flag",):
+            return f"{text} {'!=' if value else '=='} none"
+        return _literal(text, bool(value)) if isinstance(sort, ty.Bool) else f"{text} == {self.element(sort, value)}"
 
-    def scalar(self, name: str, sorts: Sequence[str], values: Sequence[int], sort: str, value: int) -> str:
-        """The text for the value of a function; empty if it is not part of the state."""
-        args = [self.element(s, v) for s, v in zip(sorts, values, strict=True)]
-        text = self._state(name, args)
-        return f"{text} == {self.element(sort, value)}" if text else ""
-
-    def element(self, sort: str, value: int) -> str:
-        if sort == t.BOOL:
-            return "true" if value else "false"
-        enum = next((e for e in self.spec.enums if e.name == sort), None)
-        if enum is not None:
-            return enum.values[value]
-        if self.general and any(d.name == sort for d in (*self.spec.sorts, *self.spec.orders)):
-            return self.variable(sort, value)
-        if any(s.name == sort for s in self.spec.sorts):
-            return element(self.spec, ty.Sort(sort), value)
-        return self.objects.get((sort, value), str(value))
-
-    def variable(self, sort: str, value: int) -> str:
-        """The variable for an element of a sort or order. The least element of an order from zero is `zero`."""
-        if value == 0 and any(d.name == sort and d.from_zero for d in self.spec.orders):
-            return "zero"
-        return f"{sort[0].lower()}{sort[1:]}_{value}"
-
-    def _state(self, name: str, args: list[str]) -> str:
-        for v in sorted(self.spec.variables, key=lambda v: -len(v.name)):
-            if name == v.name or (name.startswith(v.name) and name[len(v.name)] in "?.+-"):
-                return self._part(v, name[len(v.name) :], args)
-        return ""
-
-    def _part(self, v: ir.VariableDecl, rest: str, args: list[str]) -> str:
-        if v.message is not None:
-            return self._message(v.kind, v.message, rest, args)
-        text, type_ = v.name, v.type
-        if v.kind == "moved" and args:
-            return f"{args[0]}.moved"
-        if v.kind == "cut" and len(args) == 2:
-            return f"not {args[0]}.reaches({args[1]})"
-        if v.role is not None and isinstance(type_, ty.Map) and args:
-            text = f"{args[0]}.{v.short_name}"
-            args, type_ = args[1:], type_.value
-        while isinstance(type_, ty.Map) and args:
-            text, args, type_ = f"{text}[{args[0]}]", args[1:], type_.value
-        if isinstance(type_, ty.Set) and args:
-            inside = ", ".join(args)
-            return f"{inside if len(args) == 1 else f'({inside})'} in {text}"
-        if isinstance(type_, ty.Seq):
-            if rest.startswith(".length"):
-                return f"length({text})"
-            if rest.startswith(".at") and args:
-                text, rest = f"{text}[{args[0]}]", rest.removeprefix(".at")
-        if rest.endswith("?"):
-            return f"{text}{rest.removesuffix('?')} != none"
-        return f"{text}{rest}"
-
-    def _message(self, word: str, kind: str, pattern: str, args: list[str]) -> str:
-        """`sent M(…) from a to b`, or `flying M(…)`. The pattern shows which options have a value."""
-        decl = next(m for m in self.spec.messages if m.name == kind)
-        marks, rest = iter(pattern), iter(args)
-        shown = {name: self._field(field_type, marks, rest) for name, field_type in decl.layout}
-        inside = ", ".join(shown[name] for name, _ in decl.fields)
-        ways = "".join(f" {way} {shown[way]}" for way in ("from", "to") if way in shown)
-        return f"{word} {kind}({inside}){ways}"
-
-    def _field(self, type_: ty.Type, marks: Iterator[str], rest: Iterator[str]) -> str:
-        match type_:
-            case ty.Option(item):
-                return "none" if next(marks, "-") == "-" else self._field(item, marks, rest)
-            case ty.Record(name):
-                fields = next(r.fields for r in self.spec.records if r.name == name)
-                return f"{name}({', '.join(self._field(ft, marks, rest) for _, ft in fields)})"
+    def element(self, sort: Sort, value: int) -> str:
+        match sort:
+            case ty.Bool():
+                return "true" if value else "false"
+            case ty.Enum(name):
+                return next(e.values[value] for e in self.spec.enums if e.name == name)
+            case ty.Sort():
+                return self.variable(sort, value) if self.general else element(self.spec, sort, value)
+            case ty.Order():
+                return self.variable(sort, value) if self.general else str(value)
+            case ty.Int() | ty.Quorum() | Objects():
+                return self.objects.get((sort, value), str(value))
             case _:
-                return str(next(rest, "_"))
+                assert_never(sort)
+
+    def variable(self, sort: ty.Sort | ty.Order, value: int) -> str:
+        """The variable for an element of a sort or order. The least element of an order from zero is `zero`."""
+        if value == 0 and any(d.name == sort.name and d.from_zero for d in self.spec.orders):
+            return "zero"
+        return f"{sort.name[0].lower()}{sort.name[1:]}_{value}"
+
+
+def _literal(text: str, holds: bool) -> str:
+    return text if holds else f"not {text}"
+
+
+@frozen
+class _Entry:
+    """Writes one scalar inside a variable. It consumes the path of the symbol and the texts of its arguments."""
+
+    spec: ir.Spec
+    path: Iterator[Part]
+    args: Iterator[str]
+
+    def variable(self, v: ir.VariableDecl) -> str:
+        if v.message is not None:
+            return f"{v.kind} {self.message(v.message)}"
+        if v.kind == "moved":
+            return f"{next(self.args)}.moved"
+        if v.role is not None and isinstance(v.type, ty.Map):
+            return self.inside(f"{next(self.args)}.{v.short_name}", v.type.value)
+        return self.inside(v.name, v.type)
+
+    def inside(self, text: str, type_: ty.Type) -> str:
+        """The expression for the scalar inside `text`; for a flag, that for its option."""
+        match type_:
+            case ty.Map(key, value):
+                return self.inside(f"{text}[{self.argument(key)}]", value)
+            case ty.Set(item):
+                return f"{self.argument(item)} in {text}"
+            case ty.Seq(_, item):
+                is_length = next(self.path) == "length"
+                return f"length({text})" if is_length else self.inside(f"{text}[{next(self.args)}]", item)
+            case ty.Option(item):
+                return text if next(self.path) == "flag" else self.inside(text, item)
+            case ty.Record() | ty.Message():
+                part = next(self.path)
+                assert isinstance(part, FieldName)
+                return self.inside(f"{text}.{part.name}", dict(ty.fields(self.spec, type_))[part.name])
+            case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+                return text
+            case ty.Bag() | ty.Queue():
+                raise TypeError(f"{ty.show(type_)} has no symbols")
+            case _:
+                assert_never(type_)
+
+    def argument(self, type_: ty.Type) -> str:
+        """A key or an element. Only options, records and messages are split into several arguments."""
+        if isinstance(type_, ty.Option):
+            return "none" if next(self.path) == "absent" else self.argument(type_.item)
+        if isinstance(type_, ty.Record):
+            return f"{type_.name}({', '.join(self.argument(ft) for _, ft in ty.fields(self.spec, type_))})"
+        return self.message(type_.name) if isinstance(type_, ty.Message) else next(self.args)
+
+    def message(self, kind: str) -> str:
+        """`M(…) from a to b`."""
+        decl = next(m for m in self.spec.messages if m.name == kind)
+        shown = {name: self.argument(field_type) for name, field_type in decl.layout}
+        ways = "".join(f" {way} {shown[way]}" for way in ("from", "to") if way in shown)
+        return f"{kind}({', '.join(shown[name] for name, _ in decl.fields)}){ways}"

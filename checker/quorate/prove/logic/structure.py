@@ -15,7 +15,8 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.evaluate import SymbolicEvaluator
-from quorate.prove.logic.terms import Term
+from quorate.prove.logic.symbols import BuiltIn, Element, Membership, Sort, instance_sorts
+from quorate.prove.logic.terms import Name, Term
 from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import Grounder
@@ -30,13 +31,13 @@ class Structure:
         self.true = model.literals
         self.grounder = grounder
 
-    def value(self, x: Term, env: Mapping[str, int]) -> int:
+    def value(self, x: Term, env: Mapping[Name, int]) -> int:
         """The element that a scalar denotes, or 0 or 1 for a formula. `env` has the elements of bound variables."""
         match x.op:
             case "var":
                 return env[x.name] if x.name in env else self.known(x.name, (), x.sort)
             case "int":
-                return int(x.name)
+                return x.number
             case "app":
                 return self.application(x, tuple(self.value(a, env) for a in x.args))
             case "ite":
@@ -47,7 +48,7 @@ class Structure:
             case _:
                 return int(self.truth(x, env))
 
-    def truth(self, f: Term, env: Mapping[str, int]) -> bool:
+    def truth(self, f: Term, env: Mapping[Name, int]) -> bool:
         match f.op:
             case "true" | "false":
                 return f.op == "true"
@@ -68,27 +69,18 @@ class Structure:
             case _:
                 return bool(self.value(f, env))
 
-    def choices(self, f: Term, env: Mapping[str, int]) -> list[dict[str, int]]:
+    def choices(self, f: Term, env: Mapping[Name, int]) -> list[dict[Name, int]]:
         names = [v.name for v in f.bound]
         elements = [self.scope.elements(v.sort) for v in f.bound]
         return [{**env, **dict(zip(names, values, strict=True))} for values in itertools.product(*elements)]
 
     def application(self, x: Term, values: tuple[int, ...]) -> int:
-        if x.name == "order zero":
-            return 0
-        if x.name == "order goes on":
-            return int(values[0] < self.scope.sizes[x.args[0].sort] - 1)
-        if x.name.startswith("value "):
-            return int(x.name.removeprefix("value "))
-        if x.name.startswith("size "):
-            return self.scope.sizes[x.name.removeprefix("size ")]
-        if x.name in ("order next", "order previous"):
-            shifted = values[0] + (1 if x.name == "order next" else -1)
-            return min(self.scope.sizes[x.sort] - 1, max(0, shifted))
+        if isinstance(x.name, BuiltIn | Element):
+            return self.scope.value(x.name, values)
         return self.known(x.name, values, x.sort)
 
-    def known(self, name: str, values: tuple[int, ...], sort: str) -> int:
-        if sort == t.BOOL:
+    def known(self, name: Name, values: tuple[int, ...], sort: Sort) -> int:
+        if isinstance(sort, ty.Bool):
             return int(self.grounder.truths.get((name, values), 0) in self.true)
         cases = self.grounder.scalars.get((name, values, sort), {})
         first = self.scope.elements(sort)[0]
@@ -108,7 +100,7 @@ class Decoder:
 
     def instance(self) -> Instance:
         """An instance with one world that has the sizes, quorums and constants of the structure."""
-        sizes = {d.name: self.structure.scope.sizes[d.name] for d in (*self.spec.sorts, *self.spec.orders)}
+        sizes = {sort.name: self.structure.scope.sizes[sort] for sort in instance_sorts(self.spec)}
         domains = Domains(self.spec, sizes, self.families(), self.bounds)
         constants = {
             c.name: self.decode(domains, c.type, self.evaluator.constants[c.name]) for c in self.spec.constants
@@ -120,11 +112,11 @@ class Decoder:
         found = {}
         for q in self.spec.quorums:
             assert isinstance(q.of, ty.Sort | ty.Order)
-            elements = self.structure.scope.elements(q.of.name)
-            name = f"in {q.name}"
+            elements = self.structure.scope.elements(q.of)
+            family = ty.Quorum(q.name)
             found[q.name] = tuple(
-                frozenset(a for a in elements if self.structure.known(name, (a, member), t.BOOL))
-                for member in self.structure.scope.elements(q.name)
+                frozenset(a for a in elements if self.structure.known(Membership(family), (a, member), t.BOOL))
+                for member in self.structure.scope.elements(family)
             )
         return found
 
@@ -138,7 +130,7 @@ class Decoder:
         return (*(self.decode(domains, v.type, values[v.name]) for v in self.spec.variables), 0)
 
     def decode(
-        self, domains: Domains, type_: ty.Type, value: SymbolicValue, env: Mapping[str, int] | None = None
+        self, domains: Domains, type_: ty.Type, value: SymbolicValue, env: Mapping[Name, int] | None = None
     ) -> Value:
         env = env or {}
         match type_, value:
@@ -170,7 +162,7 @@ class Decoder:
                 raise TypeError(f"not a value of {ty.show(type_)}: {value}")
 
     def members(
-        self, domains: Domains, item: ty.Type, contains: Callable[[SymbolicValue], Term], env: Mapping[str, int]
+        self, domains: Domains, item: ty.Type, contains: Callable[[SymbolicValue], Term], env: Mapping[Name, int]
     ) -> Iterator[Value]:
         for shape in self.evaluator.signature.shapes(item):
             member = contains(shape.value)
@@ -181,8 +173,8 @@ class Decoder:
                     yield self.decode(domains, item, shape.value, inner)
 
     def encode(
-        self, domains: Domains, type_: ty.Type, value: Value, env: dict[str, int]
-    ) -> tuple[SymbolicValue, dict[str, int]]:
+        self, domains: Domains, type_: ty.Type, value: Value, env: dict[Name, int]
+    ) -> tuple[SymbolicValue, dict[Name, int]]:
         """An interpreter value as a value over variables, and the elements of these variables."""
         match type_:
             case ty.Bool():

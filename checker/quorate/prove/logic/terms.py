@@ -7,20 +7,25 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Literal
+from typing import Literal, TypeAlias
+
+from quorate.language import types as ty
+from quorate.prove.logic.symbols import BuiltIn, BuiltInKind, LogicVariable, Membership, Sort, Symbol
 
 Op = Literal[
     "var", "app", "int", "true", "false", "not", "and", "or", "iff", "eq", "ite", "le", "add", "sub", "mul",
     "forall", "exists", "the",
 ]  # fmt: skip
 
-BOOL = "Bool"
-INT = "Int"
+BOOL = ty.Bool()
+INT = ty.Int()
+
+Name: TypeAlias = LogicVariable | Symbol | int | None
 
 
 @dataclass(eq=False, slots=True)  # not frozen, because a proof makes a million of them: it would take twice as long
 class Term:
-    """A term of sort `sort`. `name` is the name of a variable or symbol, or the digits of an integer.
+    """A term of sort `sort`. `name` is the variable, the applied symbol or the integer, and None for other terms.
 
     `bound` are the variables of a quantifier, whose body is the last argument. `the` binds variables that its first
     argument determines uniquely; a separate obligation proves that they exist. The readings "exists … and" and "forall
@@ -30,13 +35,25 @@ class Term:
     """
 
     op: Op
-    sort: str
-    name: str
+    sort: Sort
+    name: Name
     args: tuple[Term, ...]
     bound: tuple[Term, ...]
-    free: frozenset[str]
+    free: frozenset[Name]
     quantified: bool
     digest: int
+
+    @property
+    def symbol(self) -> Symbol:
+        """The symbol of an application."""
+        assert self.name is not None and not isinstance(self.name, int | LogicVariable)
+        return self.name
+
+    @property
+    def number(self) -> int:
+        """The value of an integer."""
+        assert isinstance(self.name, int)
+        return self.name
 
     def __hash__(self) -> int:
         return self.digest
@@ -55,10 +72,10 @@ class Term:
         )
 
 
-_NONE = frozenset[str]()
+_NONE = frozenset[Name]()
 
 
-def _make(op: Op, sort: str, name: str = "", args: tuple[Term, ...] = (), bound: tuple[Term, ...] = ()) -> Term:
+def _make(op: Op, sort: Sort, name: Name = None, args: tuple[Term, ...] = (), bound: tuple[Term, ...] = ()) -> Term:
     free = _NONE if op != "var" else frozenset((name,))
     quantified, digests = bool(bound), []
     for a in args:
@@ -68,7 +85,7 @@ def _make(op: Op, sort: str, name: str = "", args: tuple[Term, ...] = (), bound:
             free = free | a.free if free else a.free
     if bound:
         free = free - {v.name for v in bound}
-    return Term(op, sort, name, args, bound, free, quantified, hash((op, sort, name, bound, *digests)))
+    return Term(op, sort, name, args, bound, free, quantified, hash((op, name, bound, *digests)))
 
 
 TRUE = _make("true", BOOL)
@@ -79,17 +96,26 @@ def truth(value: bool) -> Term:
     return TRUE if value else FALSE
 
 
-def var(name: str, sort: str) -> Term:
+def var(name: LogicVariable, sort: Sort) -> Term:
     return _make("var", sort, name)
 
 
-def app(name: str, args: tuple[Term, ...], sort: str) -> Term:
-    """An uninterpreted function or relation applied to arguments, or a constant without arguments."""
+def app(name: Symbol, args: tuple[Term, ...], sort: Sort) -> Term:
+    """A function or relation applied to arguments, or a constant without arguments."""
     return _make("app", sort, name, args)
 
 
+def built_in(kind: BuiltInKind, sort: Sort, *args: Term) -> Term:
+    """A built-in symbol of a sort, applied to its arguments."""
+    return app(BuiltIn(kind, sort), args, BOOL if kind == "continues" else INT if kind == "size" else sort)
+
+
+def in_quorum(element: Term, quorum: Term) -> Term:
+    return app(Membership(quorum.sort), (element, quorum), BOOL)
+
+
 def integer(value: int) -> Term:
-    return _make("int", INT, str(value))
+    return _make("int", INT, value)
 
 
 def not_(a: Term) -> Term:
@@ -136,7 +162,7 @@ def iff(a: Term, b: Term) -> Term:
 
 
 def eq(a: Term, b: Term) -> Term:
-    if a.sort == BOOL:
+    if isinstance(a.sort, ty.Bool):
         return iff(a, b)
     if a == b:
         return TRUE
@@ -150,7 +176,7 @@ def ite(c: Term, a: Term, b: Term) -> Term:
         return a
     if c.op == "false":
         return b
-    if a.sort == BOOL:
+    if isinstance(a.sort, ty.Bool):
         return and_(implies(c, a), or_(c, b))
     return _make("ite", a.sort, args=(c, a, b))
 
@@ -160,7 +186,7 @@ def le(a: Term, b: Term) -> Term:
     if a == b:
         return TRUE
     if a.op == "int" and b.op == "int":
-        return truth(int(a.name) <= int(b.name))
+        return truth(a.number <= b.number)
     return _make("le", BOOL, args=(a, b))
 
 
@@ -170,9 +196,9 @@ def lt(a: Term, b: Term) -> Term:
 
 def arithmetic(op: Literal["add", "sub", "mul"], a: Term, b: Term) -> Term:
     if a.op == "int" and b.op == "int":
-        x, y = int(a.name), int(b.name)
+        x, y = a.number, b.number
         return integer(x + y if op == "add" else x - y if op == "sub" else x * y)
-    if b.op == "int" and int(b.name) == 0 and op != "mul":
+    if b.op == "int" and b.number == 0 and op != "mul":
         return a
     return _make(op, INT, args=(a, b))
 
@@ -209,7 +235,7 @@ def rebuild(term: Term, args: tuple[Term, ...]) -> Term:
         case "var" | "int" | "true" | "false":
             return term
         case "app":
-            return app(term.name, args, term.sort)
+            return app(term.symbol, args, term.sort)
         case "not":
             return not_(args[0])
         case "and":
@@ -230,7 +256,7 @@ def rebuild(term: Term, args: tuple[Term, ...]) -> Term:
             return the(term.bound, args[0], args[1])
 
 
-def substitute(term: Term, values: Mapping[str, Term]) -> Term:
+def substitute(term: Term, values: Mapping[Name, Term]) -> Term:
     """The term with free variables replaced by the terms given for their names."""
     memo: dict[Term, Term] = {}
 
@@ -259,18 +285,18 @@ def subterms(term: Term) -> Iterator[Term]:
                 stack.append(a)
 
 
-def renamed(term: Term, prefix: str = "x") -> Term:
+def renamed(term: Term, series: Literal["u", "x"] = "x") -> Term:
     """The term with its bound variables numbered from zero. Formulas that differ only in their names become equal."""
     count = 0
 
-    def walk(t: Term, names: Mapping[str, Term]) -> Term:
+    def walk(t: Term, names: Mapping[Name, Term]) -> Term:
         nonlocal count
         if t.op == "var":
             return names.get(t.name, t)
         if not t.free and not t.quantified:
             return t
         if t.bound:
-            fresh = tuple(var(f"{prefix}{count + i}", v.sort) for i, v in enumerate(t.bound))
+            fresh = tuple(var(LogicVariable(series, count + i), v.sort) for i, v in enumerate(t.bound))
             count += len(fresh)
             names = {**names, **{v.name: f for v, f in zip(t.bound, fresh, strict=True)}}
             args = tuple(walk(a, names) for a in t.args)

@@ -14,6 +14,17 @@ from typing import TypeAlias, assert_never
 from quorate.language import types as ty
 from quorate.language.ir import Expr, Spec
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import (
+    Arbitrary,
+    FieldName,
+    LogicVariable,
+    Objects,
+    Owner,
+    Presence,
+    Sort,
+    Uninterpreted,
+    show_sort,
+)
 from quorate.prove.logic.terms import Term
 from quorate.support.frozen import frozen, frozen_by_identity
 
@@ -71,6 +82,11 @@ class ValuePattern:
     value: SymbolicValue
 
 
+Options: TypeAlias = tuple[Presence, ...]
+_Case: TypeAlias = tuple[Term, Options, tuple[Term, ...]]
+"""A case of a composite value: its condition, the pattern of its options, and its scalars."""
+
+
 class Signature:
     """Translates the types of one spec to sorts, symbols and quantifiers.
 
@@ -82,36 +98,38 @@ class Signature:
         self.records = {r.name: r.fields for r in spec.records}
         self.messages = {m.name: m.layout for m in spec.messages}
         self.counter: Iterator[int] = itertools.count()
-        self.reified: dict[str, ty.Type] = {}
+        self.reified: list[Objects] = []
         self.bound: Callable[[Expr], Term] = _no_bounds
 
-    def fresh(self, sort: str) -> Term:
-        return t.var(f"v{next(self.counter)}", sort)
+    def fresh(self, sort: Sort) -> Term:
+        return t.var(LogicVariable("v", next(self.counter)), sort)
 
     # --- sorts
 
-    def sort(self, type_: ty.Type) -> str:
+    def sort(self, type_: ty.Type) -> Sort:
         """The sort of a scalar type, or of the elements that represent sets, maps or sequences."""
         match type_:
             case ty.Bool():
                 return t.BOOL
             case ty.Int() | ty.Range():
                 return t.INT
-            case ty.Sort(name) | ty.Order(name) | ty.Quorum(name) | ty.Enum(name):
-                return name
+            case ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+                return type_
             case ty.Set() | ty.Map() | ty.Seq():
-                return self.objects(ty.erased(type_))
+                return self.objects(type_)
             case ty.Record() | ty.Message() | ty.Option() | ty.Bag() | ty.Queue():
                 raise TypeError(f"{ty.show(type_)} is not a scalar type")
             case _:
                 assert_never(type_)
 
-    def objects(self, type_: ty.Type) -> str:
+    def objects(self, type_: ty.Set | ty.Map | ty.Seq) -> Objects:
         """The sort whose elements represent the values of a set, map or sequence type. Ranges do not matter."""
-        known = next((name for name, other in self.reified.items() if other == type_), None)
+        erased = ty.erased(type_)
+        assert isinstance(erased, ty.Set | ty.Map | ty.Seq)
+        known = next((sort for sort in self.reified if sort.type == erased), None)
         if known is None:
-            known = ty.show(type_)
-            self.reified[known] = type_
+            known = Objects(erased, len(self.reified))
+            self.reified.append(known)
         return known
 
     def fields(self, type_: ty.Record | ty.Message) -> tuple[tuple[str, ty.Type], ...]:
@@ -119,34 +137,40 @@ class Signature:
 
     # --- symbols
 
-    def symbol(self, type_: ty.Type, name: str, args: tuple[Term, ...] = ()) -> SymbolicValue:
+    def symbol(self, type_: ty.Type, owner: Owner) -> SymbolicValue:
+        """An unknown value of the type."""
+        return self._unknown(type_, Uninterpreted(owner), ())
+
+    def _unknown(self, type_: ty.Type, name: Uninterpreted, args: tuple[Term, ...]) -> SymbolicValue:
         """An unknown value of the type, as a function of `args`."""
         match type_:
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return t.app(name, args, self.sort(type_))
             case ty.Record() | ty.Message():
-                return RecordV({f: self.symbol(ft, f"{name}.{f}", args) for f, ft in self.fields(type_)})
+                return RecordV({f: self._unknown(ft, name.part(FieldName(f)), args) for f, ft in self.fields(type_)})
             case ty.Option(item):
-                return OptionV(t.app(f"{name}?", args, t.BOOL), self.symbol(item, name, args))
+                return OptionV(t.app(name.part("flag"), args, t.BOOL), self._unknown(item, name.part("value"), args))
             case ty.Set(item):
                 return SetV(lambda v: self._member(item, name, args, v))
             case ty.Map(key, value):
                 return MapV(
-                    lambda k: self.applied(key, k, lambda suffix, a: self.symbol(value, name + suffix, args + a))
+                    lambda k: self.applied(
+                        key, k, lambda options, a: self._unknown(value, name.part(*options), args + a)
+                    )
                 )
             case ty.Seq(index, item):
-                length = t.app(f"{name}.length", args, self.sort(index))
-                return SeqV(length, lambda p: self.symbol(item, f"{name}.at", (*args, p)))
+                length, items = t.app(name.part("length"), args, self.sort(index)), name.part("item")
+                return SeqV(length, lambda p: self._unknown(item, items, (*args, p)))
             case ty.Bag() | ty.Queue():
                 raise NotInLogic("proofs need the network as a monotonic message set")
             case _:
                 assert_never(type_)
 
-    def _member(self, item: ty.Type, name: str, args: tuple[Term, ...], value: SymbolicValue) -> Term:
-        return as_term(self.applied(item, value, lambda suffix, a: t.app(name + suffix, args + a, t.BOOL)))
+    def _member(self, item: ty.Type, name: Uninterpreted, args: tuple[Term, ...], value: SymbolicValue) -> Term:
+        return as_term(self.applied(item, value, lambda options, a: t.app(name.part(*options), args + a, t.BOOL)))
 
     def applied(
-        self, type_: ty.Type, argument: SymbolicValue, result: Callable[[str, tuple[Term, ...]], SymbolicValue]
+        self, type_: ty.Type, argument: SymbolicValue, result: Callable[[Options, tuple[Term, ...]], SymbolicValue]
     ) -> SymbolicValue:
         """A function applied to a composite argument, with one symbol for each pattern of options in the argument."""
         return self.defined_by(type_, argument, lambda cases: _chosen(cases, result))
@@ -155,7 +179,7 @@ class Signature:
         self,
         type_: ty.Type,
         argument: SymbolicValue,
-        use: Callable[[list[tuple[Term, str, tuple[Term, ...]]]], SymbolicValue],
+        use: Callable[[list[_Case]], SymbolicValue],
     ) -> SymbolicValue:
         """Call `use` with the argument split into cases. Sets, maps and sequences in it are represented by elements."""
         objects: list[tuple[Term, Term]] = []
@@ -169,16 +193,14 @@ class Signature:
             result = t.the((variable,), definition, result)
         return result
 
-    def split(
-        self, type_: ty.Type, value: SymbolicValue, objects: list[tuple[Term, Term]]
-    ) -> list[tuple[Term, str, tuple[Term, ...]]]:
+    def split(self, type_: ty.Type, value: SymbolicValue, objects: list[tuple[Term, Term]]) -> list[_Case]:
         """The value as cases, each with a condition, the pattern of its options, and its scalars.
 
         For each set, map or sequence in the value, `objects` receives a variable and its definition.
         """
         match type_, value:
             case ((ty.Record() | ty.Message()), RecordV(fields)):
-                cases: list[tuple[Term, str, tuple[Term, ...]]] = [(t.TRUE, "", ())]
+                cases: list[_Case] = [(t.TRUE, (), ())]
                 for name, field_type in self.fields(type_):
                     inner = self.split(field_type, fields[name], objects)
                     cases = [
@@ -189,31 +211,33 @@ class Signature:
                     ]
                 return cases
             case ty.Option(item), OptionV(some, inside):
-                present = [(t.and_(some, c), f"+{s}", a) for c, s, a in self.split(item, inside, objects)]
-                return [case for case in [(t.not_(some), "-", ()), *present] if case[0] != t.FALSE]
+                cases = [(t.not_(some), ("absent",), ())]
+                cases += [(t.and_(some, c), ("present", *s), a) for c, s, a in self.split(item, inside, objects)]
+                return [case for case in cases if case[0] != t.FALSE]
             case ((ty.Set() | ty.Map() | ty.Seq()), (SetV() | MapV() | SeqV())):
                 if value.object is not None:
-                    return [(t.TRUE, "", (value.object,))]
+                    return [(t.TRUE, (), (value.object,))]
                 variable = self.fresh(self.sort(type_))
                 objects.append((variable, self.equal(type_, self.symbol_of(type_, variable), value)))
-                return [(t.TRUE, "", (variable,))]
+                return [(t.TRUE, (), (variable,))]
             case _, Term():
-                return [(t.TRUE, "", (value,))]
+                return [(t.TRUE, (), (value,))]
             case _:
                 raise TypeError(f"not a value of {ty.show(type_)}: {value}")
 
     def symbol_of(self, type_: ty.Type, object_: Term) -> SymbolicValue:
         """The set, map or sequence that an element represents."""
-        value = self.symbol(type_, f"of {object_.sort}", (object_,))
+        assert isinstance(object_.sort, Objects)
+        value = self._unknown(type_, Uninterpreted(object_.sort), (object_,))
         assert isinstance(value, SetV | MapV | SeqV)
         return replace(value, object=object_)
 
     def extensionality(self) -> Iterator[tuple[str, Term]]:
         """The extensionality axioms: elements that represent equal sets, maps or sequences are equal."""
-        for name, type_ in sorted(self.reified.items()):
-            a, b = self.fresh(name), self.fresh(name)
-            same = self.equal(type_, self.symbol_of(type_, a), self.symbol_of(type_, b))
-            yield name, t.forall((a, b), t.implies(same, t.eq(a, b)))
+        for sort in sorted(self.reified, key=show_sort):
+            a, b = self.fresh(sort), self.fresh(sort)
+            same = self.equal(sort.type, self.symbol_of(sort.type, a), self.symbol_of(sort.type, b))
+            yield show_sort(sort), t.forall((a, b), t.implies(same, t.eq(a, b)))
 
     # --- quantifiers
 
@@ -305,52 +329,43 @@ class Signature:
                 inside = t.and_(t.lt(zero, p), t.le(p, length))
                 size = t.and_(t.le(zero, length), self.well_typed(index, length))
                 return t.and_(size, t.forall((p,), t.implies(inside, self.well_typed(item, place(p)))))
-            case _:
+            case ((ty.Bool() | ty.Int() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum()), Term()):
                 return t.TRUE
+            case _:
+                raise TypeError(f"not a value of {ty.show(type_)}: {value}")
 
     def in_range(self, type_: ty.Range, value: Term) -> Term:
         return t.and_(t.le(self.bound(type_.low), value), t.le(value, self.bound(type_.high)))
 
     def zero(self, index: ty.Type) -> Term:
         """The length of an empty sequence, which is the position before the first."""
-        return t.app("order zero", (), index.name) if isinstance(index, ty.Order) else t.integer(0)
+        return t.built_in("zero", index) if isinstance(index, ty.Order) else t.integer(0)
 
     def next(self, index: ty.Type, value: Term) -> Term:
         """The next position or element."""
         if isinstance(index, ty.Order):
-            return t.app("order next", (value,), index.name)
+            return t.built_in("next", index, value)
         return t.arithmetic("add", value, t.integer(1))
 
     def arbitrary(self, type_: ty.Type) -> SymbolicValue:
         """An arbitrary value of the type."""
-        return self.symbol(type_, f"any {ty.show(type_)}")
+        return self.symbol(type_, Arbitrary(ty.show(type_)))
 
 
 def has_range(type_: ty.Type, signature: Signature) -> bool:
-    """Whether values of the type can contain integers outside their ranges."""
-    match type_:
-        case ty.Range():
-            return True
-        case ty.Option(item) | ty.Set(item) | ty.Map(_, item):
-            return has_range(item, signature)
-        case ty.Seq(index, item):
-            return isinstance(index, ty.Range) or has_range(item, signature)
-        case ty.Record() | ty.Message():
-            return any(has_range(ft, signature) for _, ft in signature.fields(type_))
-        case _:
-            return False
+    """Whether values of the type can contain integers outside their ranges. The keys of a map cannot."""
+    parts = (type_.value,) if isinstance(type_, ty.Map) else ty.component_types(type_, signature.spec)
+    return isinstance(type_, ty.Range) or any(has_range(part, signature) for part in parts)
 
 
 def _no_bounds(_: Expr) -> Term:
     raise RuntimeError("the bounds of ranges are not available yet")
 
 
-def _chosen(
-    cases: list[tuple[Term, str, tuple[Term, ...]]], result: Callable[[str, tuple[Term, ...]], SymbolicValue]
-) -> SymbolicValue:
+def _chosen(cases: list[_Case], result: Callable[[Options, tuple[Term, ...]], SymbolicValue]) -> SymbolicValue:
     value = result(*cases[-1][1:])
-    for condition, suffix, args in reversed(cases[:-1]):
-        value = choose(condition, result(suffix, args), value)
+    for condition, options, args in reversed(cases[:-1]):
+        value = choose(condition, result(options, args), value)
     return value
 
 

@@ -15,6 +15,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import Sort
 from quorate.prove.logic.terms import Term
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.budget import patience, steps
@@ -149,10 +150,10 @@ class FiniteCheck:
 def scope(plan: ProofPlan, each: int) -> FiniteScope:
     """A scope with `each` elements of every sort, quorum family and set type, and one more of every order."""
     spec = plan.spec
-    sizes = {s.name: each for s in spec.sorts}
-    sizes |= {o.name: each + 1 for o in spec.orders}
-    sizes |= {q.name: each for q in spec.quorums}
-    sizes |= {e.name: len(e.values) for e in spec.enums}
+    sizes: dict[Sort, int] = {ty.Sort(s.name): each for s in spec.sorts}
+    sizes |= {ty.Order(o.name): each + 1 for o in spec.orders}
+    sizes |= {ty.Quorum(q.name): each for q in spec.quorums}
+    sizes |= plan.vocabulary.enums
     sizes |= dict.fromkeys(plan.evaluator.signature.reified, each)
     integers = range(each + 2)
     return FiniteScope(sizes, tuple(sorted({*integers, *_beyond(integers, spec)})))
@@ -161,7 +162,7 @@ def scope(plan: ProofPlan, each: int) -> FiniteScope:
 def further_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
     """Scopes with one element and with four, except those in which the formulas become too large."""
     two = scope(plan, 2)
-    alone = [replace(two, sizes={**two.sizes, s.name: 1}) for s in plan.spec.sorts]
+    alone = [replace(two, sizes={**two.sizes, ty.Sort(s.name): 1}) for s in plan.spec.sorts]
     for other in (scope(plan, 1), *(alone if len(alone) > 1 else ()), scope(plan, 4)):
         if sum(instances(formula, other) for formula in formulas) <= _MOST_INSTANCES:
             yield other

@@ -10,9 +10,11 @@ import itertools
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from math import prod
+from typing import assert_never
 
-from quorate.prove.logic import terms as t
-from quorate.prove.logic.terms import Term
+from quorate.language import types as ty
+from quorate.prove.logic.symbols import BuiltIn, Element, Sort
+from quorate.prove.logic.terms import Name, Term
 from quorate.support.frozen import frozen
 
 YES = 1  # the literal that is always true; literals are DIMACS integers
@@ -110,11 +112,30 @@ _Table = dict[tuple[int | None, ...], int | Cases]  # the results for one term, 
 class FiniteScope:
     """The number of elements of each sort, and the integers that symbols can have."""
 
-    sizes: Mapping[str, int]
+    sizes: Mapping[Sort, int]
     integers: Sequence[int]
 
-    def elements(self, sort: str) -> Sequence[int]:
-        return self.integers if sort == t.INT else range(self.sizes[sort])
+    def elements(self, sort: Sort) -> Sequence[int]:
+        return self.integers if isinstance(sort, ty.Int) else range(self.sizes[sort])
+
+    def value(self, symbol: BuiltIn | Element, arguments: Sequence[int]) -> int:
+        """The value of a symbol that has the same meaning in all structures of the scope; 0 or 1 for a relation."""
+        if isinstance(symbol, Element):
+            return symbol.number
+        size = self.sizes[symbol.sort]
+        match symbol.kind:
+            case "zero":
+                return 0
+            case "next":
+                return min(size - 1, arguments[0] + 1)
+            case "previous":
+                return max(0, arguments[0] - 1)
+            case "continues":
+                return int(arguments[0] < size - 1)
+            case "size":
+                return size
+            case _:
+                assert_never(symbol.kind)
 
 
 def instances(formula: Term, scope: FiniteScope) -> int:
@@ -136,10 +157,10 @@ class Grounder:
     def __init__(self, scope: FiniteScope) -> None:
         self.scope = scope
         self.circuit = Circuit()
-        self.truths: dict[tuple[str, tuple[int, ...]], int] = {}
-        self.scalars: dict[tuple[str, tuple[int, ...], str], Cases] = {}
-        self.sorts: dict[str, tuple[str, ...]] = {}  # of the arguments of each symbol
-        self.memo: dict[Term, tuple[_Table, tuple[str, ...]]] = {}
+        self.truths: dict[tuple[Name, tuple[int, ...]], int] = {}
+        self.scalars: dict[tuple[Name, tuple[int, ...], Sort], Cases] = {}
+        self.sorts: dict[Name, tuple[Sort, ...]] = {}  # of the arguments of each symbol
+        self.memo: dict[Term, tuple[_Table, tuple[Name, ...]]] = {}
 
     def literal(self, formula: Term) -> int:
         """The literal that is equivalent to a formula. Free variables are unknown constants."""
@@ -156,14 +177,14 @@ class Grounder:
         """The variables that determine the values of all symbols."""
         return sorted({*self.truths.values(), *(abs(x) for cases in self.scalars.values() for x in cases.values())})
 
-    def _entry(self, x: Term, env: dict[str, int]) -> tuple[_Table, tuple[int | None, ...]]:
+    def _entry(self, x: Term, env: dict[Name, int]) -> tuple[_Table, tuple[int | None, ...]]:
         """The known results for a term, and the key of the one for these values."""
         table, names = self.memo.get(x) or self.memo.setdefault(x, ({}, tuple(x.free)))
         return table, tuple(map(env.get, names))
 
     # --- formulas
 
-    def formula(self, f: Term, env: dict[str, int]) -> int:
+    def formula(self, f: Term, env: dict[Name, int]) -> int:
         if f.op == "not":
             return -self.formula(f.args[0], env)
         table, key = self._entry(f, env)
@@ -173,7 +194,7 @@ class Grounder:
         assert isinstance(found, int)
         return found
 
-    def _formula(self, f: Term, env: dict[str, int]) -> int:
+    def _formula(self, f: Term, env: dict[Name, int]) -> int:
         c = self.circuit
         match f.op:
             case "true" | "false":
@@ -199,7 +220,7 @@ class Grounder:
             case _:
                 raise TypeError(f"not a formula: {f.op}")
 
-    def _junction(self, args: tuple[Term, ...], env: dict[str, int], sign: int) -> int:
+    def _junction(self, args: tuple[Term, ...], env: dict[Name, int], sign: int) -> int:
         """The conjunction of the arguments, each negated if `sign` is -1. Stops at the first false one."""
         found = []
         for a in args:
@@ -210,7 +231,7 @@ class Grounder:
                 found.append(x)
         return self.circuit.all_of(found)
 
-    def _expand(self, bound: tuple[Term, ...], args: tuple[Term, ...], env: dict[str, int], sign: int) -> int:
+    def _expand(self, bound: tuple[Term, ...], args: tuple[Term, ...], env: dict[Name, int], sign: int) -> int:
         """A conjunction with a part for each combination of values of the variables.
 
         Each part is the conjunction of the arguments, negated if `sign` is -1.
@@ -228,7 +249,7 @@ class Grounder:
                 found.append(x)
         return self.circuit.all_of(found)
 
-    def _compare(self, f: Term, env: dict[str, int], equal: bool) -> int:
+    def _compare(self, f: Term, env: dict[Name, int], equal: bool) -> int:
         left, right = self.scalar(f.args[0], env), self.scalar(f.args[1], env)
         if equal:
             pairs = [[x, right[a]] for a, x in left.items() if a in right]
@@ -246,11 +267,10 @@ class Grounder:
                 greater = self.circuit.any_of([greater, right[rest.pop()]])
             yield left[a], greater
 
-    def _relation(self, f: Term, env: dict[str, int]) -> int:
+    def _relation(self, f: Term, env: dict[Name, int]) -> int:
         found = []
-        if f.name == "order goes on":
-            last = self.scope.sizes[f.args[0].sort] - 1
-            return self.circuit.any_of([y for v, y in self.scalar(f.args[0], env).items() if v < last])
+        if isinstance(f.name, BuiltIn):
+            return self.circuit.any_of([y for at, y in self.arguments(f.args, env) if self.scope.value(f.name, at)])
         self.sorts[f.name] = tuple([a.sort for a in f.args])
         for values, guard in self.arguments(f.args, env):
             key = (f.name, values)
@@ -268,13 +288,13 @@ class Grounder:
 
     # --- scalars
 
-    def scalar(self, x: Term, env: dict[str, int]) -> Cases:
+    def scalar(self, x: Term, env: dict[Name, int]) -> Cases:
         if x.op == "var":
             value = env.get(x.name)
             return {value: YES} if value is not None else self.unknown(x.name, (), x.sort)
         if x.op == "int":
-            return {int(x.name): YES}
-        if x.sort == t.BOOL:
+            return {x.number: YES}
+        if isinstance(x.sort, ty.Bool):
             truth = self.formula(x, env)
             return {1: truth, 0: -truth} if truth not in (YES, NO) else {int(truth == YES): YES}
         table, key = self._entry(x, env)
@@ -284,7 +304,7 @@ class Grounder:
         assert isinstance(found, dict)
         return found
 
-    def _scalar(self, x: Term, env: dict[str, int]) -> Cases:
+    def _scalar(self, x: Term, env: dict[Name, int]) -> Cases:
         if x.op == "ite":
             condition = self.formula(x.args[0], env)
             if condition in (YES, NO):
@@ -296,16 +316,8 @@ class Grounder:
             return self._merged((_computed(x.op, a, b), [p, q]) for a, p in left.items() for b, q in right.items())
         if x.op != "app":
             raise TypeError(f"not a scalar: {x.op}")
-        if x.name == "order zero":
-            return {0: YES}
-        if x.name.startswith("value "):
-            return {int(x.name.removeprefix("value ")): YES}
-        if x.name.startswith("size "):
-            return {self.scope.sizes[x.name.removeprefix("size ")]: YES}
-        if x.name in ("order next", "order previous"):
-            last = self.scope.sizes[x.sort] - 1
-            shift = 1 if x.name == "order next" else -1
-            return self._merged((min(last, max(0, v + shift)), [y]) for v, y in self.scalar(x.args[0], env).items())
+        if isinstance(x.name, BuiltIn | Element):
+            return self._merged((self.scope.value(x.name, at), [y]) for at, y in self.arguments(x.args, env))
         self.sorts[x.name] = tuple([a.sort for a in x.args])
         return self._merged(
             (v, [guard, y])
@@ -323,7 +335,7 @@ class Grounder:
         certain = [value for value, x in merged.items() if x == YES]
         return {certain[0]: YES} if certain else merged
 
-    def arguments(self, args: tuple[Term, ...], env: dict[str, int]) -> Iterator[tuple[tuple[int, ...], int]]:
+    def arguments(self, args: tuple[Term, ...], env: dict[Name, int]) -> Iterator[tuple[tuple[int, ...], int]]:
         """All combinations of values of the arguments, each with its condition."""
         cases = [self.scalar(a, env) for a in args]
         if all(len(c) == 1 for c in cases):
@@ -334,7 +346,7 @@ class Grounder:
             if guard != NO:
                 yield tuple([v for v, _ in combination]), guard
 
-    def unknown(self, name: str, values: tuple[int, ...], sort: str) -> Cases:
+    def unknown(self, name: Name, values: tuple[int, ...], sort: Sort) -> Cases:
         """The unknown value of a symbol of the spec for concrete arguments."""
         key = (name, values, sort)
         if key not in self.scalars:

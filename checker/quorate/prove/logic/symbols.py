@@ -1,0 +1,217 @@
+"""The sorts and symbols of the logic, as values.
+
+Two symbols are the same only if they are of the same class and have equal fields, so a name in a spec cannot stand for
+anything else. Symbols become text only in `solver.smtlib_names`, and no code reads that text back.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import cached_property
+from typing import Literal, NamedTuple, TypeAlias
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.support.frozen import frozen, frozen_by_identity
+
+# --- sorts ------------------------------------------------------------------------------------------
+
+
+@frozen_by_identity
+class Objects:
+    """A sort whose elements represent the values of a set, map or sequence type. A `Signature` numbers these sorts."""
+
+    type: ty.Set | ty.Map | ty.Seq
+    number: int
+
+
+Sort: TypeAlias = ty.Bool | ty.Int | ty.Sort | ty.Order | ty.Quorum | ty.Enum | Objects
+
+
+def show_sort(sort: Sort) -> str:
+    """The sort in the syntax of the language."""
+    return ty.show(sort.type if isinstance(sort, Objects) else sort)
+
+
+def instance_sorts(spec: ir.Spec) -> tuple[ty.Sort | ty.Order, ...]:
+    """The sorts whose sizes an instance chooses."""
+    return *(ty.Sort(d.name) for d in spec.sorts), *(ty.Order(d.name) for d in spec.orders)
+
+
+@frozen
+class Vocabulary:
+    """The orders and enums of a spec; all other sorts are uninterpreted.
+
+    `orders`: whether each order has a named least element. `enums`: the number of values of each enum. `stepped`: the
+    orders for which the spec uses `next` or `previous`.
+    """
+
+    orders: Mapping[Sort, bool]
+    enums: Mapping[Sort, int]
+    stepped: frozenset[Sort]
+
+
+# --- owners: the values that unknown symbols are parts of ---------------------------------------------
+
+
+@frozen
+class Stored:
+    """A variable or constant of the spec. In an unrolled run, `moment` is the number of the state."""
+
+    name: str
+    moment: int | None = None
+
+
+@frozen
+class Parameter:
+    """A parameter or choice of a step. `occurrence` counts those of a path that have the same name."""
+
+    name: str
+    occurrence: int = 1
+    moment: int | None = None
+
+
+@frozen
+class Quantified:
+    """A name that a liveness property binds. The obligations are about one arbitrary value of it."""
+
+    property: str
+    name: str
+
+
+@frozen
+class FairParameter:
+    """A parameter of a fair step other than the step that is taken."""
+
+    name: str
+
+
+@frozen
+class SampleElement:
+    """One of several arbitrary elements that an obligation is about."""
+
+    number: int
+
+
+@frozen
+class Arbitrary:
+    """A value of a type that does not matter, such as the value in `none`. `type` is the type as it is written."""
+
+    type: str
+
+
+Owner: TypeAlias = Stored | Parameter | Quantified | FairParameter | SampleElement | Arbitrary | Objects
+"""A sort of objects owns the functions that give the contents of its elements."""
+
+
+@frozen
+class FieldName:
+    """A field of a record or message."""
+
+    name: str
+
+
+Presence: TypeAlias = Literal["present", "absent"]
+"""Whether an option in a key or an element has a value. Each pattern of options has symbols of its own."""
+
+Part: TypeAlias = FieldName | Presence | Literal["flag", "value", "length", "item"]
+"""A step into a composite value. An option has a flag and a value; a sequence has a length and items."""
+
+
+# --- symbols ----------------------------------------------------------------------------------------
+
+
+@frozen
+class Uninterpreted:
+    """An uninterpreted function for a scalar inside a value. Keys, elements and positions are its arguments."""
+
+    owner: Owner
+    path: tuple[Part, ...] = ()
+
+    def part(self, *parts: Part) -> Uninterpreted:
+        return Uninterpreted(self.owner, self.path + parts) if parts else self
+
+    @cached_property
+    def _digest(self) -> int:
+        return hash((self.owner, self.path))
+
+    def __hash__(self) -> int:
+        return self._digest
+
+
+BuiltInKind: TypeAlias = Literal["zero", "next", "previous", "continues", "size"]
+
+
+@frozen
+class BuiltIn:
+    """A symbol whose meaning follows from the size of a sort. `continues`: whether an element has a next one."""
+
+    kind: BuiltInKind
+    sort: Sort
+
+
+@frozen
+class Element:
+    """The value of an enum at a position, or an element of another sort in a finite scope."""
+
+    number: int
+    sort: Sort
+
+
+@frozen
+class Membership:
+    """The relation between elements and the quorums of a family that contain them."""
+
+    family: Sort
+
+
+@frozen
+class Fact:
+    """A fact of a query. `occurrence` counts the facts that have the same name."""
+
+    name: str
+    occurrence: int = 1
+
+
+@frozen
+class NegatedGoal:
+    """The negated goal of a query."""
+
+
+Origin: TypeAlias = Fact | NegatedGoal
+
+
+@frozen
+class Skolem:
+    """A new constant in the clauses of one formula: the witness of a quantifier, or the label of a case."""
+
+    origin: Origin
+    number: int
+
+
+@frozen
+class Free:
+    """A constant in place of a variable that is free in the formulas of a query."""
+
+    number: int
+
+
+@frozen
+class Auxiliary:
+    """A symbol of the encoding in SMT-LIB: the relation of an order, its limit as an integer, or the mark of a sort."""
+
+    kind: Literal["le", "top", "mark"]
+    sort: Sort
+
+
+Symbol: TypeAlias = Uninterpreted | BuiltIn | Element | Membership | Skolem | Free | Auxiliary
+
+
+class LogicVariable(NamedTuple):
+    """A logical variable. Each stage numbers its variables in a series of its own. A tuple, since it is hashed often.
+
+    `v`: the translation of expressions. `u`: the conversion to clauses. `x`: the canonical form. `a`: axioms.
+    """
+
+    series: Literal["v", "u", "x", "a"]
+    number: int

@@ -1,0 +1,91 @@
+"""The names of sorts, symbols and variables in SMT-LIB 2. Different ones never get the same name.
+
+A name is a list of words: the first says which kind of thing it names, and the others are all its fields. Text from a
+spec is escaped to one word. So each name contains a space, which no word of SMT-LIB, Z3 or cvc5 does.
+"""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import assert_never
+from urllib.parse import quote_plus
+
+from quorate.language import types as ty
+from quorate.prove.logic import symbols as s
+
+_Words = tuple[str | int | None, ...]
+
+
+@lru_cache(maxsize=4096)
+def name(symbol: s.Symbol | s.LogicVariable) -> str:
+    """The quoted name of a symbol or variable."""
+    return _quoted(_symbol(symbol))
+
+
+@lru_cache(maxsize=256)
+def sort_name(sort: s.Sort) -> str:
+    """The name of a sort, which is quoted unless SMT-LIB defines the sort."""
+    return ty.show(sort) if isinstance(sort, ty.Bool | ty.Int) else _quoted(_sort(sort))
+
+
+def _quoted(words: _Words) -> str:
+    return f"|{' '.join(quote_plus(str(word), safe='[],?:') for word in words if word is not None)}|"
+
+
+def _sort(sort: s.Sort) -> _Words:
+    match sort:
+        case ty.Bool() | ty.Int():
+            return (ty.show(sort),)
+        case ty.Sort():
+            return "sort", sort.name
+        case ty.Order():
+            return "order", sort.name
+        case ty.Quorum():
+            return "quorum", sort.name
+        case ty.Enum():
+            return "enum", sort.name
+        case s.Objects():
+            return "objects", sort.number, ty.show(sort.type)
+        case _:
+            assert_never(sort)
+
+
+def _symbol(symbol: s.Symbol | s.LogicVariable) -> _Words:
+    match symbol:
+        case s.LogicVariable():
+            return symbol
+        case s.Uninterpreted(owner, path):
+            return *_owner(owner), *(f".{part.name}" if isinstance(part, s.FieldName) else part for part in path)
+        case s.BuiltIn(kind, sort) | s.Auxiliary(kind, sort):
+            return kind, *_sort(sort)
+        case s.Element(number, sort):
+            return "value", number, *_sort(sort)
+        case s.Membership(family):
+            return "in", *_sort(family)
+        case s.Skolem(origin, number):
+            return ("fact", origin.name, origin.occurrence, number) if isinstance(origin, s.Fact) else ("goal", number)
+        case s.Free(number):
+            return "witness", number
+        case _:
+            assert_never(symbol)
+
+
+def _owner(owner: s.Owner) -> _Words:
+    """A `moment` can be left out, because it is a number and no part of a path is."""
+    match owner:
+        case s.Stored(text, moment):
+            return "spec", text, moment
+        case s.Parameter(text, occurrence, moment):
+            return "step", text, occurrence, moment
+        case s.Quantified(property_, text):
+            return "property", property_, text
+        case s.FairParameter(text):
+            return "fair", text
+        case s.SampleElement(number):
+            return "element", number
+        case s.Arbitrary(text):
+            return "any", text
+        case s.Objects():
+            return "of", *_sort(owner)
+        case _:
+            assert_never(owner)

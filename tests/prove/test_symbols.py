@@ -1,0 +1,138 @@
+"""A name in a spec never means anything else in the logic, nor in the text that solvers read."""
+
+from __future__ import annotations
+
+from itertools import product
+from typing import get_args
+
+import pytest
+import z3
+from proving import verdict
+from quorate.language import types as ty
+from quorate.prove.logic import symbols as s
+from quorate.prove.logic import terms as t
+from quorate.prove.solver.smtlib import Style, Writer
+from quorate.prove.solver.smtlib_names import name, sort_name
+from quorate.verdict import Assurance
+
+WORDS = ["x", "x0", "0", "1", "", "goal", "abs", "Int", "flag", "x 1", "x+1", "x%201", "x.f", "x .f", "|", "\\", "é\n"]
+NOTHING = s.Vocabulary({}, {}, frozenset())
+
+
+def sorts():
+    named = [kind(word) for kind in (ty.Sort, ty.Order, ty.Quorum, ty.Enum) for word in WORDS]
+    return [t.BOOL, t.INT, *named, *(s.Objects(ty.Set(ty.Sort("x")), number) for number in (0, 1))]
+
+
+def symbols(all_sorts):
+    moments, numbers = (None, 0, 1), (0, 1)
+    owners = [
+        *(s.Stored(*fields) for fields in product(WORDS, moments)),
+        *(s.Parameter(*fields) for fields in product(WORDS, numbers, moments)),
+        *(s.Quantified(*fields) for fields in product(WORDS, WORDS)),
+        *map(s.FairParameter, WORDS),
+        *map(s.Arbitrary, WORDS),
+        *map(s.SampleElement, numbers),
+        *all_sorts[-2:],
+    ]
+    assert {type(owner) for owner in owners} == set(get_args(s.Owner))
+    paths = [
+        (),
+        ("flag",),
+        ("value", "flag"),
+        ("present",),
+        (s.FieldName("flag"),),
+        (s.FieldName("f"),),
+        (s.FieldName("1"),),
+    ]
+    origins = [s.NegatedGoal(), *(s.Fact(*fields) for fields in product(WORDS, numbers))]
+    return [
+        *(s.Uninterpreted(*fields) for fields in product(owners, paths)),
+        *(s.BuiltIn(*fields) for fields in product(get_args(s.BuiltInKind), all_sorts)),
+        *(s.Auxiliary(*fields) for fields in product(("le", "top", "mark"), all_sorts)),
+        *(s.Element(*fields) for fields in product(numbers, all_sorts)),
+        *(s.Skolem(*fields) for fields in product(origins, numbers)),
+        *map(s.Membership, all_sorts),
+        *map(s.Free, numbers),
+        *(s.LogicVariable(*fields) for fields in product("vuxa", numbers)),
+    ]
+
+
+def test_different_sorts_and_symbols_have_different_names_that_no_solver_uses() -> None:
+    all_sorts = sorts()
+    all_symbols = symbols(all_sorts)
+    assert {type(symbol) for symbol in all_symbols} == {s.LogicVariable, *get_args(s.Symbol)}
+    names = [*map(sort_name, all_sorts[2:]), *map(name, all_symbols)]
+    assert len(set(names)) == len(names)
+    for text in names:
+        assert " " in text and text.isascii() and text.isprintable() and not {"|", "\\"} & set(text[1:-1])
+
+
+def answer(vocabulary, style, facts, goal):
+    solver = z3.Solver()
+    solver.from_string(Writer(vocabulary, style).script(facts, goal).text)
+    return solver.check()
+
+
+@pytest.mark.parametrize("style", [Style("free"), Style("int")], ids=["free", "int"])
+def test_the_next_element_is_greater_in_every_style(style: Style) -> None:
+    index = ty.Order("Index")
+    x = t.app(s.Uninterpreted(s.Stored("x")), (), index)
+    after = t.built_in("next", index, x)
+    goes_on = [("guard", t.built_in("continues", index, x))]
+    vocabulary = s.Vocabulary({index: True}, {}, frozenset({index}))
+    assert answer(vocabulary, style, goes_on, t.lt(x, after)) == z3.unsat
+    assert answer(vocabulary, style, goes_on, t.lt(after, x)) != z3.unsat
+
+
+@pytest.mark.parametrize("label", ["guard 1", "goal"])
+def test_facts_with_the_same_name_have_different_witnesses(label: str) -> None:
+    x = t.var(s.LogicVariable("v", 0), ty.Sort("Node"))
+    red = t.app(s.Uninterpreted(s.Stored("red")), (x,), t.BOOL)
+    facts = [(label, t.exists((x,), red)), (label, t.exists((x,), t.not_(red)))]
+    assert answer(NOTHING, Style(), facts, t.forall((x,), red)) == z3.sat
+
+
+CAPTURE = """spec Capture
+state NAME: 0..3 = 0
+state seen: Set[0..3] = {}
+action count
+    require NAME < 3
+    NAME := NAME + 1
+action note
+    seen := seen union {NAME}
+invariant OnlyZero
+    forall k in seen: k == 0
+"""
+
+SPOILED = """spec Spoiled
+sort Node
+constant first: Node
+state up: Set[Node] = {first}
+state bad: Set[Node] = {}
+action spoil(n in Node)
+    require n not in up
+    bad := bad union {n}
+invariant NAME
+    (exists n in Node: n in up) and (forall n in Node: n not in bad)
+"""
+
+BOUNDED = """spec Bounded
+state NAME: Map[0..2, 0..2] = [k in 0..2 -> 0]
+action put(k in 0..2)
+    NAME[k] := k
+invariant AtMostKey
+    forall k in 0..2: NAME[k] <= k
+"""
+
+
+@pytest.mark.parametrize(("text", "word", "steps"), [(CAPTURE, "x0", 2), (SPOILED, "goal", 1)], ids=["x0", "goal"])
+def test_a_name_that_the_prover_uses_does_not_make_a_false_property_provable(text: str, word: str, steps: int) -> None:
+    found = verdict(text.replace("NAME", word), explore=1.0)
+    assert found.assurance is Assurance.VIOLATED
+    assert [len(p.trace.steps) for p in found.properties if p.trace] == [steps]
+
+
+@pytest.mark.parametrize("word", ["abs", "div", "distinct", "select"])
+def test_a_variable_can_have_the_name_of_a_function_of_the_solver(word: str) -> None:
+    assert verdict(BOUNDED.replace("NAME", word)).assurance is Assurance.PROVED
