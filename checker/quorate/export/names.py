@@ -15,8 +15,9 @@ KEYWORDS = words(
     "ACTION ASSUME ASSUMPTION AXIOM BOOLEAN BY CASE CHOOSE CONSTANT CONSTANTS COROLLARY DEF DEFINE DEFS DOMAIN ELSE "
     "ENABLED EXCEPT EXTENDS FALSE HAVE HIDE IF IN INSTANCE LAMBDA LEMMA LET LOCAL MODULE NEW OBVIOUS OMITTED ONLY "
     "OTHER PICK PROOF PROPOSITION PROVE QED RECURSIVE STATE STRING SUBSET SUFFICES TAKE TEMPORAL THEN THEOREM TRUE "
-    "UNCHANGED UNION USE VARIABLE VARIABLES WITH WITNESS"
+    "UNCHANGED UNION USE VARIABLE VARIABLES WITH WITNESS Nat Int Real"
 )
+"""Not even a field has these names. The last three are keywords only for some parsers."""
 
 CONFIGURATION = words(
     "ACTION_CONSTRAINT ACTION_CONSTRAINTS ALIAS CHECK_DEADLOCK CONSTRAINT CONSTRAINTS INIT INVARIANT INVARIANTS NEXT "
@@ -28,7 +29,7 @@ MODULES = words("Bags FiniteSets Integers Naturals Sequences TLC TLCExt")
 """The standard modules that exported modules or TLC load. A file with such a name would replace one."""
 
 STANDARD = words(
-    "Nat Int Real Seq Len Append Head Tail SubSeq SelectSeq Cardinality IsFiniteSet IsABag BagToSet SetToBag BagIn "
+    "Seq Len Append Head Tail SubSeq SelectSeq Cardinality IsFiniteSet IsABag BagToSet SetToBag BagIn "
     "EmptyBag BagUnion SqSubseteq SubBag BagOfAll BagCardinality CopiesIn Sum Any Assert JavaTime Permutations Print "
     "PrintT RandomElement SortSeq TLCEval TLCGet TLCSet ToString"
 )

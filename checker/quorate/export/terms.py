@@ -146,7 +146,7 @@ def bullets(operator: str, items: Iterable[list[str]]) -> list[str]:
 
 def tuple_of(names: Iterable[str]) -> list[str]:
     """The lines of a tuple of variables."""
-    return after("<<", [*textwrap.wrap(", ".join(names) + ">>", 76)])
+    return after("<<", textwrap.wrap(", ".join(names) + ">>", 76, break_long_words=False))
 
 
 def indented(lines: Iterable[str], by: int) -> list[str]:
