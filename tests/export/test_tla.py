@@ -18,7 +18,7 @@ from quorate.source import Source, SpecError
 from tests.export.tla_evaluator import Module, configuration
 from tests.export.tla_syntax import first_error, parse, redefined
 from tests.export.tla_values import Undefined
-from tests.fuzz.compare import check_few
+from tests.fuzz.case import check_few
 from tests.fuzz.generate import spec_text
 
 BY_NAME = {path.stem: path for path in SPECS}
@@ -281,6 +281,10 @@ instance small
 """)
     module = checked(exported(of))
     assert [{module.holds("Claim", state) for state in level} for level in module.levels()] == [{True}, {False}]
+
+
+def test_a_long_name_stays_on_one_line() -> None:
+    assert first_error(parse(exported(spec(COUNTER.replace("total", "total" * 20))).text)) is None
 
 
 def test_a_limit_of_messages_disables_steps() -> None:

@@ -53,7 +53,7 @@ class Lazy:
 
 def configuration(text: str) -> dict[str, Any]:
     """The constants of a configuration file."""
-    section = text[text.index("CONSTANTS") : text.index("INVARIANTS")]
+    section = text[text.index("CONSTANTS") : text.index("\nINVARIANTS\n")]
     return {name: _constant(value) for name, value in re.findall(r"^ +(\w+) = (.*)$", section, re.MULTILINE)}
 
 
@@ -110,6 +110,11 @@ class Module:
 
     def holds(self, name: str, state: State) -> bool:
         return bool(self.value(self.definitions[name][1], Moment({}, state)))
+
+    def allows(self, name: str, state: State, after: State) -> bool:
+        """Whether a step satisfies the action `A` of a property `[][A]_vars`."""
+        action = _field(self.definitions[name][1], "rhs").named_children[0]
+        return bool(self.value(action, Moment({}, state, after)))
 
     # --- actions ------------------------------------------------------------------------------------
 

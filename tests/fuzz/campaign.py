@@ -5,13 +5,53 @@ from __future__ import annotations
 import dataclasses
 import os
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping
 
 from quorate.language import ir
 from quorate.source import SpecError
 
-from tests.fuzz.compare import CHECKS, CLAIMS, Case, Finding
+from tests.fuzz.case import CLAIMS, Case, Finding
+from tests.fuzz.checks import export, interruption, liveness, renaming, safety
+from tests.fuzz.formula_specs import formulas_text
 from tests.fuzz.generate import spec_text
+from tests.fuzz.liveness_specs import liveness_text
+
+Check = Callable[[Case], Finding | None]
+
+SAFETY: Mapping[Check, int] = {
+    safety.constants_exist: 1,
+    safety.files_are_one: 1,
+    safety.history_changes_nothing: 1,
+    safety.bounded_runs_agree: 1,
+    safety.induction_agrees: 1,
+    safety.steps_agree: 1,
+    safety.meanings_agree: 1,
+    safety.proofs_hold: 1,
+    safety.compiled_code_agrees: 1,
+    export.export_agrees: 5,
+    renaming.names_for_tla: 13,
+    renaming.names_for_solvers: 7,
+    renaming.names_for_c: 29,
+    interruption.cuts_prove_nothing: 11,
+}
+LIVENESS: Mapping[Check, int] = {
+    liveness.rankings_hold: 1,
+    liveness.larger_bounds_agree: 1,
+    liveness.bounds_hide_nothing: 1,
+    liveness.fair_runs_agree: 3,
+    export.export_agrees: 1,
+    renaming.names_for_tla: 1,
+    renaming.names_for_solvers: 3,
+    renaming.names_for_c: 13,
+    interruption.cuts_prove_nothing: 3,
+}
+FORMULAS: Mapping[Check, int] = {export.export_agrees: 2, renaming.names_for_tla: 1}
+
+KINDS = {"safety": (spec_text, SAFETY), "liveness": (liveness_text, LIVENESS), "formulas": (formulas_text, FORMULAS)}
+"""For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th
+spec."""
+
+CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS)}
 
 ALIKE = 3
 """The maximum number of similar findings that are shown, because they may have different causes."""
@@ -21,25 +61,33 @@ OUTCOMES = ("proved", "violated", "undecided")
 
 class Campaign:
     """`constructs` counts, for each construct, the properties of specs that have it, by outcome. `refused` are specs
-    with errors or without an instance that can be explored; `unsupported`, for each check, those beyond an engine."""
+    with errors or without an instance that can be explored; `unsupported`, for each check, those beyond an engine.
 
-    def __init__(self, seed: int) -> None:
-        self.seed = seed
+    With `only`, it runs these checks on each spec, and no others.
+    """
+
+    def __init__(self, seed: int, only: Collection[str] = ()) -> None:
+        self.seed, self.only = seed, only
+        self.seconds: Counter[str] = Counter()
+        self.checked: Counter[str] = Counter()
         self.specs = self.refused = 0
         self.outcomes: Counter[str] = Counter()
         self.constructs: dict[str, Counter[str]] = {}
         self.unsupported: Counter[str] = Counter()
         self.findings: list[Finding] = []
 
-    def compare(self, number: int) -> tuple[Finding, str] | None:
+    def compare(self, number: int, kind: str = "safety") -> tuple[Finding, str] | None:
         """Run the checks on one spec, up to the first new finding."""
-        text = spec_text(self.seed, number)
+        text_of, checks = KINDS[kind]
+        text = text_of(self.seed, number)
         self.specs += 1
         case = _case(text)
         if case is None:
             self.refused += 1
             return None
-        for check in CHECKS:
+        for check, period in checks.items():
+            if check.__name__ not in self.only if self.only else number % period:
+                continue
             finding = self.check(check.__name__, case)
             alike = sum(
                 finding is not None and (f.check, f.what) == (finding.check, finding.what) for f in self.findings
@@ -62,21 +110,24 @@ class Campaign:
 
     def check(self, name: str, case: Case) -> Finding | None:
         """The finding of the check with this name. An exception in an engine is a finding, too."""
-        check = next(check for check in CHECKS if check.__name__ == name)
+        start = _processor_time()
         try:
-            found = check(case)
+            found = CHECKS[name](case)
         except (SpecError, TimeoutError):  # a solver that reaches its work limit gives no answer to compare
             self.unsupported[name] += 1
             return None
         except Exception as error:
             return Finding(name, type(error).__name__, f"{name}: {type(error).__name__}: {error}")
+        finally:
+            self.checked[name] += 1
+            self.seconds[name] += _processor_time() - start
         return found and dataclasses.replace(found, check=name)
 
     def _count(self, case: Case) -> None:
         false = {name for each in case.sizes for name in each.false}
         used = sorted(set(constructs(case.spec)))
-        for p in case.spec.properties:
-            if p.kind in CLAIMS:
+        for p in case.spec.claims:
+            if p.kind in (*CLAIMS, "liveness"):
                 outcome = "violated" if p.name in false else "proved" if p.name in case.proved else "undecided"
                 self.outcomes[outcome] += 1
                 for construct in used:
@@ -84,19 +135,25 @@ class Campaign:
 
     def progress(self) -> str:
         counts = ", ".join(f"{self.outcomes[outcome]} {outcome}" for outcome in OUTCOMES)
-        used = os.times()
-        seconds = used.user + used.system + used.children_user + used.children_system
-        specs = f"{self.specs} specs ({self.refused} refused) in {seconds:.0f} s of processor time"
+        specs = f"{self.specs} specs ({self.refused} refused) in {_processor_time():.0f} s of processor time"
         return f"{specs}, {len(self.findings)} findings; properties: {counts}"
 
     def table(self) -> str:
-        """All counts, with one line for each construct."""
+        """All counts, with one line for each check and each construct."""
         lines = [self.progress()]
-        lines += [f"beyond {check}: {count} specs" for check, count in sorted(self.unsupported.items())]
+        lines.append(f"{'check':<30}{'specs':>11}{'beyond it':>11}{'seconds':>11}")
+        for name, count in self.checked.items():
+            lines.append(f"{name:<30}{count:>11}{self.unsupported[name]:>11}{self.seconds[name]:>11.1f}")
         lines.append(f"{'properties of specs with':<30}" + "".join(f"{outcome:>11}" for outcome in OUTCOMES))
         for construct, counts in sorted(self.constructs.items()):
             lines.append(f"{construct:<30}" + "".join(f"{counts[outcome]:>11}" for outcome in OUTCOMES))
         return "\n".join(lines)
+
+
+def _processor_time() -> float:
+    """The seconds that this process and its compilers have used."""
+    used = os.times()
+    return used.user + used.system + used.children_user + used.children_system
 
 
 def _case(text: str) -> Case | None:

@@ -9,11 +9,13 @@ from __future__ import annotations
 import inspect
 import textwrap
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from types import CodeType, FunctionType
 from typing import Any
+from unittest.mock import patch
 
+from quorate.export import terms as tla
 from quorate.interpret.execute import Executor
 from quorate.interpret.instance import _Worlds
 from quorate.language.control_paths import _Lowering
@@ -21,12 +23,15 @@ from quorate.language.elaborate.network import Networking
 from quorate.native.compiler.lower import quantifiers
 from quorate.native.compiler.lower.actions import _Steps
 from quorate.native.compiler.optimise.masks import _Masks
-from quorate.prove import counterexample
+from quorate.prove import counterexample, obligations, prove
 from quorate.prove.instance.integers import _Names
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.logic import definedness
 from quorate.prove.logic.evaluate import SymbolicEvaluator
+from quorate.prove.obligations import Obligation
 from quorate.prove.transitions import _Taking
+
+from tests.fuzz.solvers import without_cross_check
 
 
 @dataclass(frozen=True)
@@ -50,50 +55,96 @@ class Edit:
 
 @dataclass(frozen=True)
 class Fault:
-    """`spec` is the number of a random spec with seed 0 that shows the fault."""
+    """`check` finds the fault in the random spec of this kind and number, with seed 0.
 
-    spec: int
+    `replaced` has attributes that the fault sets: an object, a name and a value.
+    """
+
+    check: str
+    kind: str
+    number: int
     edits: tuple[Edit, ...]
+    replaced: tuple[tuple[Any, str, Any], ...]
 
 
-def fault(spec: int, *edits: tuple[Any, str, str]) -> Fault:
-    return Fault(spec, tuple(Edit(*edit) for edit in edits))
+def fault(check: str, number: int, *edits: tuple[Any, str, str], kind: str = "safety", replaced=()) -> Fault:
+    return Fault(check, kind, number, tuple(Edit(*edit) for edit in edits), replaced)
 
 
+_OPEN_OPERAND = "head and self.operator and part.rows and part.rows[0].head == '(' and part.rows[0].part.level == OPEN"
 _CONTAINS = "self.closed(lambda: self.contains(domain, env)(value))"
 
 FAULTS = {
-    "assumption_broken": fault(18, (counterexample.confirmed, "not interpreter.holds(assumed, state)", "False")),
-    "choices_of_one_name": fault(
-        110, (_Taking.parameter, 'binder.name if count == 1 else f"{binder.name} {count}"', "binder.name")
+    "assumption_broken": fault(
+        "proofs_hold", 18, (counterexample.confirmed, "not interpreter.holds(assumed, state)", "False")
     ),
-    "constant_without_element": fault(14, (_Worlds._must_fit, "case ty.Set(item):", "case ty.Set(item) if False:")),
-    "disabled_but_undefined": fault(2545, (_Lowering.disabled, "if not at.items", "if True or not at.items")),
-    "greatest_in_a_branch": fault(9, (SymbolicEvaluator.branch, "if self.analysis.total(expr)", "if True")),
+    "choices_of_one_name": fault(
+        "steps_agree",
+        110,
+        (_Taking.parameter, 'binder.name if count == 1 else f"{binder.name} {count}"', "binder.name"),
+    ),
+    "constant_without_element": fault(
+        "constants_exist", 14, (_Worlds._must_fit, "case ty.Set(item):", "case ty.Set(item) if False:")
+    ),
+    "disabled_but_undefined": fault(
+        "induction_agrees", 2545, (_Lowering.disabled, "if not at.items", "if True or not at.items")
+    ),
+    "greatest_in_a_branch": fault(
+        "steps_agree", 9, (SymbolicEvaluator.branch, "if self.analysis.total(expr)", "if True")
+    ),
     "history_stops_nothing": fault(
+        "history_changes_nothing",
         34,
         (Executor.step, "_uncut(self.block(action.history))", "self.block(action.history)"),
         (_Steps.under, "if history", "if False"),
         (_Taking.must_be_defined, "if history", "if False"),
     ),
-    "lie_again": fault(538, (Networking.is_absent, "if self._forgets and", "if False and")),
-    "literal_beyond_window": fault(37, (_Names.bind, "if domain is None else self.within(domain, env)", "")),
-    "loss_is_a_step": fault(4, (Networking.losses, "and not self._forgets", "")),
-    "negative_prefix": fault(1952, (definedness._has_prefix, "if end.sort == t.INT", "if False")),
-    "parameter_from_none": fault(417, (_Taking.parameter, "if binder.domain is not None", "if False")),
-    "pick_beyond_range": fault(
-        42, (SymbolicEvaluator.member, _CONTAINS, f"t.and_(self.signature.well_typed(binder.type, value), {_CONTAINS})")
+    "lie_again": fault("induction_agrees", 538, (Networking.is_absent, "if self._forgets and", "if False and")),
+    "literal_beyond_window": fault(
+        "bounded_runs_agree", 37, (_Names.bind, "if domain is None else self.within(domain, env)", "")
     ),
-    "quorum_in_a_set": fault(191, (_Masks.masked, "if isinstance(node.source, c.Range):", "if True:")),
+    "loss_is_a_step": fault("induction_agrees", 4, (Networking.losses, "and not self._forgets", "")),
+    "negative_prefix": fault("bounded_runs_agree", 1952, (definedness._has_prefix, "if end.sort == t.INT", "if False")),
+    "parameter_from_none": fault(
+        "bounded_runs_agree", 417, (_Taking.parameter, "if binder.domain is not None", "if False")
+    ),
+    "pick_beyond_range": fault(
+        "steps_agree",
+        42,
+        (SymbolicEvaluator.member, _CONTAINS, f"t.and_(self.signature.well_typed(binder.type, value), {_CONTAINS})"),
+    ),
+    "quorum_in_a_set": fault(
+        "compiled_code_agrees", 191, (_Masks.masked, "if isinstance(node.source, c.Range):", "if True:")
+    ),
+    "same_name": fault(
+        "cuts_prove_nothing",
+        2,
+        (obligations.numbered, "o if seen[o.name] == 1", "o if True"),
+        (prove._cut_short, "if not cut:", "if not cut or found.assurance is not Assurance.INCONCLUSIVE:"),
+        kind="liveness",
+        replaced=(
+            (Obligation, "__eq__", lambda a, b: a.name == b.name),
+            (Obligation, "__hash__", lambda o: hash(o.name)),
+        ),
+    ),
+    "tla_filter": fault("names_for_tla", 1, (tla.image, "item.bracketed", "item"), kind="formulas"),
+    "tla_if": fault(
+        "names_for_tla",
+        1,
+        (tla.Tla.lines, "part.lines(", f"(part.rows[0].part if {_OPEN_OPERAND} else part).lines("),
+        kind="formulas",
+    ),
     "undefined_domain": fault(
+        "compiled_code_agrees",
         1598,
         (quantifiers._taken_apart, "lower.total(*(b.domain for b in rest.binders))", "True"),
         (quantifiers._Plan.may_fail.fget, "not self.lower.total(*(binder.domain for binder in self.left))", "False"),
     ),
     "undefined_in_property": fault(
-        34, (Unrolling.defined, "has_value(in_turn, self.environment(number), self.e)", "t.TRUE")
+        "bounded_runs_agree", 34, (Unrolling.defined, "has_value(in_turn, self.environment(number), self.e)", "t.TRUE")
     ),
     "zero_has_no_previous": fault(
+        "bounded_runs_agree",
         34,
         (definedness._operation, "t.not_(_is_zero(e.scalar(expr.operand, env)))", "t.TRUE"),
         (definedness.has_value, "course.inside", "t.TRUE"),
@@ -103,13 +154,15 @@ FAULTS = {
 
 @contextmanager
 def planted(name: str) -> Iterator[None]:
-    """Plant a fault for the duration of a `with` statement. It also affects code that has imported the functions."""
-    edits = FAULTS[name].edits
-    changed = [(edit.function, edit.function.__code__, edit.code()) for edit in edits]
-    for function, _, wrong in changed:
-        function.__code__ = wrong
-    try:
+    """Plant a fault for the duration of a `with` statement. It also affects code that has imported the functions.
+
+    The interpreter does not test proofs meanwhile, so the comparison itself has to find a false one.
+    """
+    with ExitStack() as stack:
+        stack.enter_context(without_cross_check())
+        for owner, attribute, value in FAULTS[name].replaced:
+            stack.enter_context(patch.object(owner, attribute, value))
+        for edit in FAULTS[name].edits:
+            stack.callback(setattr, edit.function, "__code__", edit.function.__code__)
+            edit.function.__code__ = edit.code()
         yield
-    finally:
-        for function, right, _ in changed:
-            function.__code__ = right

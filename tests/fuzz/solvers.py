@@ -6,11 +6,12 @@ The work of each question is limited by the solver's own count of steps, as ever
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from typing import Any
 from unittest.mock import patch
 
 import z3
+from quorate.prove import prove
 from quorate.prove.solver import discharge, worker
 from quorate.prove.solver.threads import Threads
 from quorate.prove.solver.worker_pool import Child
@@ -44,3 +45,8 @@ def solving_here() -> Iterator[None]:
     """Use solvers of this process for the duration of a `with` statement."""
     with patch.object(Child, "ask", ask), patch.object(discharge, "Threads", lambda _: Threads(0)):
         yield
+
+
+def without_cross_check() -> AbstractContextManager[object]:
+    """Let `prove` give its verdict without the interpreter's test, for the duration of a `with` statement."""
+    return patch.object(prove, "_cross_checked", lambda _, found: found)

@@ -9,8 +9,8 @@ import pytest
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 
-from tests.fuzz.campaign import OUTCOMES, Campaign
-from tests.fuzz.compare import CHECKS, Case
+from tests.fuzz.campaign import KINDS, LIVENESS, OUTCOMES, SAFETY, Campaign
+from tests.fuzz.case import Case
 from tests.fuzz.generate import spec_text
 from tests.fuzz.shrink import shrunk
 from tests.fuzz.solvers import solving_here
@@ -24,11 +24,11 @@ def solvers() -> Iterator[None]:
         yield
 
 
-def compare(seed: int, specs: int) -> Campaign:
+def compare(seed: int, specs: int, kind: str = "safety") -> Campaign:
     campaign = Campaign(seed)
     for number in range(specs):
-        found = campaign.compare(number)
-        assert found is None, f"spec {number} of seed {seed}: {found[0].said}"
+        found = campaign.compare(number, kind)
+        assert found is None, f"{kind} spec {number} of seed {seed}: {found[0].said}"
     return campaign
 
 
@@ -44,21 +44,29 @@ def test_engines_agree_on_many_specs(seed: int) -> None:
     compare(seed, specs=30)
 
 
+@pytest.mark.slow
+def test_exported_formulas_agree() -> None:
+    campaign = compare(seed=1, specs=30, kind="formulas")
+    assert campaign.checked["names_for_tla"] - campaign.unsupported["names_for_tla"] > 20
+
+
 @pytest.mark.parametrize("path", FOUND, ids=lambda path: path.stem)
 def test_engines_agree_where_they_did_not(path: Path) -> None:
     case, campaign = Case(path.read_text(encoding="utf-8")), Campaign(0)
-    for check in CHECKS:
-        assert campaign.check(check.__name__, case) is None
+    checks = [check.__name__ for check, period in (LIVENESS if case.spec.liveness else SAFETY).items() if period == 1]
+    for check in (*checks, "export_agrees", *(["cuts_prove_nothing"] if case.spec.liveness else [])):
+        assert campaign.check(check, case) is None
 
 
-def test_most_specs_have_no_errors() -> None:
+@pytest.mark.parametrize(("kind", "specs"), [("safety", 40), ("liveness", 20), ("formulas", 10)])
+def test_most_specs_have_no_errors(kind: str, specs: int) -> None:
     refused = 0
-    for number in range(40):
+    for number in range(specs):
         try:
-            load_source(Source("random.spec", spec_text(2, number)))
+            load_source(Source("random.spec", KINDS[kind][0](2, number)))
         except SpecError:
             refused += 1
-    assert refused <= 3
+    assert refused <= max(1, specs * 3 / 40)
 
 
 def test_specs_depend_on_the_seed_only() -> None:

@@ -1,4 +1,4 @@
-"""Comparison of all engines on one spec: their results must not contradict each other.
+"""Comparison of all engines on the properties of states and steps: their results must not contradict each other.
 
 Each check compares two ways to compute a result, and returns a finding if they disagree.
 """
@@ -8,19 +8,16 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, fields, replace
-from functools import cached_property
+from dataclasses import fields, replace
 from random import Random
 
 from quorate.explore.check import check
 from quorate.explore.problem import Options, problem
 from quorate.explore.reference import explore as interpreted
-from quorate.explore.reference import up_to
 from quorate.explore.search import FAULT, End
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State, Taken
-from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.specialise import for_instance
@@ -30,18 +27,14 @@ from quorate.prove.instance.induction import prove_instance
 from quorate.prove.instance.unrolling import Seeding, Unrolling
 from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.obligations import plan, stated
-from quorate.prove.prove import growing, prove
-from quorate.prove.solver.budget import Budget
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.prove import growing
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
 from quorate.prove.transitions import placed
-from quorate.source import Source, SpecError
-from quorate.verdict import Assurance, PropertyResult, Status, Verdict
+from quorate.source import Source
+from quorate.verdict import Assurance, Status, Verdict
 
+from tests.fuzz.case import ALL_FINDINGS, CLAIMS, STATES, Case, Explored, Finding, check_few, items
 from tests.native.agreeing import summarise, verdict
-
-STATES = 200
-"""How many states of each instance are explored."""
 
 STEPS = 3
 """The number of steps for bounded model checking."""
@@ -49,97 +42,8 @@ STEPS = 3
 WORLDS = 4
 """The maximum number of interpretations of the constants for which solvers are used. Each needs a new solver."""
 
-PROVING = ProofOptions(0.1, explore=0.0, jobs=1, cache=False, budget=Budget(shrink=0.0, explore=0.05))
 ROUNDS = 3
 """The number of attempts to prove a spec, each without the properties that failed before."""
-
-CLAIMS = ("invariant", "lemma", "step")
-
-
-@dataclass(frozen=True)
-class Finding:
-    """Two results that contradict each other: the check that found them, their kind, and a description."""
-
-    check: str
-    what: str
-    said: str
-
-
-ALL_FINDINGS = Options(stop_at_first=False)
-
-
-def check_few(spec: ir.Spec, decl: ir.InstanceDecl) -> Verdict:
-    """The verdict of the interpreter about the first states."""
-    return check(spec, decl, ALL_FINDINGS, engine=up_to(STATES))
-
-
-@dataclass(frozen=True)
-class Explored:
-    """An instance of some size, and the verdict of the interpreter."""
-
-    decl: ir.InstanceDecl
-    changed: str
-    verdict: Verdict
-
-    @property
-    def false(self) -> set[str]:
-        """The properties that are violated."""
-        return {p.name for p in self.verdict.violations if p.kind in CLAIMS}
-
-    @property
-    def faults(self) -> list[PropertyResult]:
-        """Undefined operations, and values outside their range."""
-        return [p for p in self.verdict.violations if p.kind in ("undefined", "range")]
-
-    @property
-    def complete(self) -> bool:
-        """Whether all states were explored."""
-        return not self.verdict.cut and not any(p.kind in ("undefined", "range") for p in self.verdict.violations)
-
-
-class Case:
-    """A spec and its instance, in several sizes."""
-
-    def __init__(self, text: str) -> None:
-        self.text = text
-        self.spec = load_source(Source("random.spec", text)).spec
-        (self.decl,) = self.spec.instances
-        self.proved: set[str] = set()
-
-    @cached_property
-    def worlds(self) -> int:
-        """The number of interpretations of the constants in the instance as written."""
-        return len(instantiate(self.spec, self.decl).worlds)
-
-    @property
-    def depth(self) -> int | None:
-        """The depth to which the instance as written was explored, or None if it was explored completely."""
-        found = self.sizes[0].verdict
-        return found.census.depth if found.cut else None
-
-    @cached_property
-    def sizes(self) -> tuple[Explored, ...]:
-        """The instance as written, and with one to four nodes if these sizes are possible."""
-        return tuple(self._sizes())
-
-    def _sizes(self) -> Iterator[Explored]:
-        written = {name: str(size) for name, size in self.decl.sizes}
-        others = [name for name in written if name != "Node"]
-        changes = [
-            {},
-            *({"Node": str(n), **{o: str(1 + (n + i) % 3) for i, o in enumerate(others)}} for n in (1, 2, 3, 4)),
-        ]
-        for change in changes:
-            if change != written:
-                try:
-                    decl = with_overrides(self.spec, self.decl, change)
-                    changed = " ".join(f"--set {name}={size}" for name, size in change.items())
-                    yield Explored(decl, changed, check_few(self.spec, decl))
-                except SpecError:
-                    continue  # quorums or constants do not fit the sizes
-
-
-# --- checks -----------------------------------------------------------------------------------------
 
 
 def constants_exist(case: Case) -> Finding | None:
@@ -229,7 +133,7 @@ def induction_agrees(case: Case) -> Finding | None:
     if case.worlds > WORLDS:
         return None
     for left, found in _claims(case, lambda left: prove_instance(growing(left.spec), left.decl, 1, 1.0)):
-        explored = left.sizes[0]
+        explored = left.written
         for p in found.properties if explored.complete else ():
             if p.status is Status.VIOLATED and p.name not in explored.false:
                 return Finding("prove -i", "violated", f"prove -i: `{p.name}` is violated\ninterpreter: it holds")
@@ -297,7 +201,7 @@ def meanings_agree(case: Case) -> Finding | None:
 
 def proofs_hold(case: Case) -> Finding | None:
     """Proved properties hold in instances of all explored sizes."""
-    for left, found in _claims(case, lambda left: prove(left.spec, PROVING)):
+    for left, found in _claims(case, lambda left: left.proof.verdict):
         finding = _contradiction("prove", found, left.sizes, left.spec) or _false_alarm(left, found)
         if finding is not None:
             return finding
@@ -315,19 +219,6 @@ def _claims(case: Case, prover: Callable[[Case], Verdict]) -> Iterator[tuple[Cas
         if not failed or failed == stated:
             return
         case = Case(without(case.text, failed))
-
-
-CHECKS: tuple[Callable[[Case], Finding | None], ...] = (
-    constants_exist,
-    files_are_one,
-    history_changes_nothing,
-    bounded_runs_agree,
-    induction_agrees,
-    steps_agree,
-    meanings_agree,
-    proofs_hold,
-    compiled_code_agrees,
-)
 
 
 def _contradiction(engine: str, claimed: Verdict, explored: Iterable[Explored], spec: ir.Spec) -> Finding | None:
@@ -405,14 +296,6 @@ def _lengths(found: Verdict) -> dict[str, int]:
     faults = {p.name for p in found.properties if p.kind in ("undefined", "range")}
     earliest = min((length for name, length in lengths.items() if name not in faults), default=STEPS + 1)
     return {name: length for name, length in lengths.items() if name not in faults or length < earliest}
-
-
-# --- parts of specs ---------------------------------------------------------------------------------
-
-
-def items(text: str) -> list[str]:
-    """The declarations of a spec, each with its indented lines."""
-    return re.findall(r"^\S.*\n(?:[ \t]+.*\n)*", text, re.MULTILINE)
 
 
 def without(text: str, names: set[str]) -> str:

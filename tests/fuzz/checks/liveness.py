@@ -1,0 +1,121 @@
+"""Comparisons for liveness properties: between engines, between bounds, and between proofs and instances."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from random import Random
+
+from quorate.engines import engine
+from quorate.explore.check import check
+from quorate.explore.reference import up_to
+from quorate.language import ir
+from quorate.verdict import PropertyResult, Status, Verdict
+
+from tests.fuzz.case import ALL_FINDINGS, Case, Explored, Finding, check_few, items
+from tests.fuzz.liveness_specs import JUMP, TICK
+
+MANY_STATES = 1_500
+"""How many states are explored of an instance with room for a whole run."""
+
+
+def fair_runs_agree(case: Case) -> Finding | None:
+    """Native code and the interpreter give the same answer for each liveness property, also with symmetry."""
+    written = case.written
+    if not written.complete:
+        return None
+    symmetry = Random(case.text).random() < 0.5
+    native = check(case.spec, case.decl, replace(ALL_FINDINGS, symmetry=symmetry, threads=1), engine=engine("native"))
+    expected, found = ({name: p.status.value for name, p in _liveness(v).items()} for v in (written.verdict, native))
+    if expected != found:
+        return Finding("fair runs", "", f"interpreter: {expected}\nnative, symmetry {symmetry}: {found}")
+    return None
+
+
+def rankings_hold(case: Case) -> Finding | None:
+    """A proved liveness property is violated in no instance, with or without bounds."""
+    if not case.has_proofs:
+        return None
+    proved = {name for name, p in _liveness(case.proof.verdict).items() if p.status is Status.HOLDS}
+    case.proved |= proved
+    for name in sorted(proved):
+        for explored in _all_sizes(case):
+            if _has(explored.verdict, name, Status.VIOLATED):
+                return Finding("prove", "", f"prove: `{name}` holds\ninterpreter: it is violated {explored.changed}")
+    return None
+
+
+def _all_sizes(case: Case) -> Iterator[Explored]:
+    yield from case.sizes
+    if (endless := _without_bounds(case)) is not None:
+        yield from (replace(each, changed=f"without bounds {each.changed}") for each in endless.sizes)
+
+
+def larger_bounds_agree(case: Case) -> Finding | None:
+    """A violation remains if a bound grows. So does "holds", unless the verdict says that a bound was reached."""
+    written = case.written.verdict
+    decl = _grown(case, 1)
+    if decl == case.decl or not case.written.complete:
+        return None
+    larger = check_few(case.spec, decl)
+    for name in _liveness(written):
+        if _has(written, name, Status.VIOLATED) and _has(larger, name, Status.HOLDS):
+            return Finding("bounds", "violated", f"`{name}` is violated, but holds if each bound grows by 1")
+        if _has(written, name, Status.HOLDS) and not written.census.bounds and _has(larger, name, Status.VIOLATED):
+            return Finding("bounds", "holds", f"`{name}` holds and no bound is reached, but a larger one violates it")
+    return None
+
+
+def bounds_hide_nothing(case: Case) -> Finding | None:
+    """A property that is violated without bounds does not hold if the bounds leave room for that run once.
+
+    A property that holds without bounds is not violated with them.
+    """
+    endless = _without_bounds(case)
+    if endless is None or not endless.written.complete:
+        return None
+    truth = _liveness(endless.written.verdict)
+    false = {name: len(p.trace.steps) for name, p in truth.items() if p.status is Status.VIOLATED}
+    room = max(false.values(), default=0)
+    verdicts = [case.written.verdict]
+    if any(_has(verdicts[0], name, Status.HOLDS) for name in false):
+        verdicts.append(check(case.spec, _grown(case, room), ALL_FINDINGS, engine=up_to(MANY_STATES)))
+    for name, p in truth.items():
+        if name in false and _has(verdicts[-1], name, Status.HOLDS):
+            return Finding("bounds", "holds", f"`{name}` holds if each bound grows by {room}, but not without bounds")
+        if p.status is Status.HOLDS and any(_has(verdict, name, Status.VIOLATED) for verdict in verdicts):
+            return Finding("bounds", "violated", f"`{name}` is violated, but holds without bounds")
+    return None
+
+
+def _without_bounds(case: Case) -> Case | None:
+    """A spec with the runs that this one has if `Time` and timeouts never end; None if there is no such finite spec.
+
+    If nothing reads the clock, it only matters that it changes, and a truth value can do that forever.
+    """
+    text = "".join(item for item in items(case.text) if not item.startswith("proof "))
+    text = text.replace("order Time from zero\nstate clock: Time = zero", "state toggle: Bool = false")
+    text = text.replace(TICK, "toggle := not toggle").replace(JUMP, "toggle := not toggle")
+    text, removed = re.subn(r"^ +(Time =|timeouts <=) \d+\n", "", text, flags=re.MULTILINE)
+    if not removed or re.search(r"\b(order|clock|Time|crashes|partitions|messages)\b", text):
+        return None
+    return Case(text)
+
+
+def _grown(case: Case, by: int) -> ir.InstanceDecl:
+    """The instance with larger limits, and with larger orders unless the spec can see their ends."""
+    text = "".join(item for item in items(case.text.replace(JUMP, TICK)) if not item.startswith("proof "))
+    free = case.spec.constants or re.search(r"\bany\b", text)
+    orders = {o.name for o in case.spec.orders if not re.search(rf"\bin {o.name}\b|\[{o.name},", text)}
+    orders = {name for name in orders if name == "Time" or not free}
+    sizes = tuple((name, size + by * (name in orders)) for name, size in case.decl.sizes)
+    return replace(case.decl, sizes=sizes, limits=tuple((name, most + by) for name, most in case.decl.limits))
+
+
+def _liveness(verdict: Verdict) -> dict[str, PropertyResult]:
+    return {p.name: p for p in verdict.properties if p.kind == "liveness"}
+
+
+def _has(verdict: Verdict, name: str, status: Status) -> bool:
+    return _liveness(verdict)[name].status is status

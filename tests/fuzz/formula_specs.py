@@ -1,0 +1,58 @@
+"""Random specs with many long formulas, for the precedence and layout of exported modules."""
+
+from __future__ import annotations
+
+from random import Random
+
+from tests.fuzz.generate import SET_OF_NODES, Writer, indented
+from tests.fuzz.phrases import BOOL, INT, NODE, Atom, Scope, Stuck, Type
+
+TRUTHS = Type("Set", parts=(BOOL,))
+
+
+def formulas_text(seed: int, number: int) -> str:
+    """The text of a spec with one instance."""
+    random = Random(f"formulas {seed} {number}")
+    while True:
+        try:
+            return Formulas(random).spec()
+        except Stuck:
+            continue
+
+
+class Formulas(Writer):
+    """Writes chains of operators, with operands that extend to the right or look like binders."""
+
+    def variables(self, prefix: str, most: int) -> list[Atom]:
+        more = [self.range(), BOOL, SET_OF_NODES, TRUTHS] if prefix == "g" else []
+        return [*super().variables(prefix, 1), *(Atom(self.fresh(prefix), type_) for type_ in more)]
+
+    def initial(self, type_: Type) -> str:
+        return "any" if type_ in (BOOL, SET_OF_NODES) else super().initial(type_)
+
+    def properties(self, scope, own, history, ticking):
+        lines = []
+        for word in ("invariant",) * 10 + ("step", "reachable"):
+            seen = Scope(scope.atoms, scope.definitions, scope.sent, old=word == "step")
+            lines += [f"{word} {self.fresh('P')}", *indented([self.closed(seen, 2, own)])]
+        return lines
+
+    def chain(self, type_: Type, signs: tuple[str, ...], scope: Scope, depth: int) -> str:
+        def operand() -> str:
+            one, other = (self.expression(type_, scope, depth - 1) for _ in range(2))
+            return f"(if {self.condition(scope, 0)} then {one} else {other})" if self.chance() else one
+
+        text = operand()
+        for _ in range(self.pick([1, 2, 3])):
+            text = f"({text} {self.pick(signs)} {operand()})"
+        return text
+
+    def fact(self, scope: Scope, depth: int) -> str:
+        if depth > 0 and self.chance(0.3):
+            return f"({self.chain(INT, ('+', '+', '-', '*'), scope, depth)} {self.pick(['<', '>='])} 1)"
+        if depth > 0 and self.chance(0.2) and (sets := scope.alike(SET_OF_NODES)):
+            name = self.fresh()
+            item = f"{name} in {self.pick(sets).text}"
+            item = self.pick([item, f"{item} or {self.condition(scope.plus(Atom(name, NODE)), 0)}"])
+            return f"({self.pick(['true', 'false'])} in {{({item}) for {name} in Node}})"
+        return super().fact(scope, depth)
