@@ -68,8 +68,8 @@ jobs:
         run: python -m venv "$RUNNER_TEMP/empty" && "$RUNNER_TEMP/empty/bin/pip" install -q dist/*.whl
       - name: Explore and prove a spec outside of the checkout
         run: |
-          cp specs/paxos.spec "$RUNNER_TEMP"
           cd "$RUNNER_TEMP"
+          empty/bin/quorate examples paxos --out .
           empty/bin/quorate check --engine native --html paxos.html paxos.spec
           empty/bin/quorate prove paxos.spec
 

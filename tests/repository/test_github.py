@@ -127,8 +127,9 @@ def sources(tmp_path: Path) -> Path:
     """A copy of what the package is built from, because building writes into it."""
     copy = tmp_path / "sources"
     shutil.copytree(ROOT / "checker", copy / "checker", ignore=shutil.ignore_patterns("*.egg-info", "__pycache__"))
-    shutil.copytree(ROOT / "specs", copy / "specs")
-    for name in ("pyproject.toml", "MANIFEST.in", "README.md", "LICENSE"):
+    for name in ("specs", "docs"):
+        shutil.copytree(ROOT / name, copy / name)
+    for name in ("pyproject.toml", "setup.py", "MANIFEST.in", "README.md", "LICENSE"):
         shutil.copy(ROOT / name, copy)
     return copy
 
