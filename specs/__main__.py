@@ -102,7 +102,7 @@ def _is_proved(path: Path, spec: ir.Spec) -> bool:
     project = tomllib.loads((SPECS.parent / "pyproject.toml").read_text(encoding="utf-8"))
     if f"specs/{_name(path)}.spec:proof" in project["tool"]["quorate"].get("skip", ()):
         return False
-    return bool(spec.proofs or spec.rankings) or any(p.kind == "lemma" for p in spec.properties)
+    return spec.has_proof
 
 
 def _sizes(spec: ir.Spec, instance: ir.InstanceDecl) -> str:

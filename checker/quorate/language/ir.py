@@ -960,3 +960,8 @@ class Spec(Declared):
     def claims(self) -> tuple[Property | Liveness, ...]:
         """The properties of all kinds, for code that needs only their names, kinds and positions."""
         return (*self.properties, *self.liveness)
+
+    @property
+    def has_proof(self) -> bool:
+        """Whether the spec is meant to be proved: it has lemmas, proofs or rankings."""
+        return bool(self.proofs or self.rankings) or any(p.kind == "lemma" for p in self.properties)

@@ -84,7 +84,7 @@ def _outline(spec: ir.Spec) -> dict[str, Any]:
     return {
         "instances": [decl.name for decl in spec.instances],
         "bases": [source.name for source in spec.bases],
-        "hasProof": bool(spec.proofs or spec.rankings) or any(p.kind == "lemma" for p in spec.properties),
+        "hasProof": spec.has_proof,
     }
 
 

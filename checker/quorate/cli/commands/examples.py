@@ -105,6 +105,6 @@ def _commands(path: Path) -> str:
 
     spec, file = load(path).spec, shlex.quote(str(path))
     lines = [f"  quorate check {file} -i {instance.name}" for instance in spec.instances[:1]]
-    if spec.proofs or spec.rankings or any(p.kind == "lemma" for p in spec.properties):
+    if spec.has_proof:
         lines.append(f"  quorate prove {file}")
     return "\n".join(lines)

@@ -13,7 +13,7 @@ import click
 
 from quorate.cli.errors import exceeded, usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
-from quorate.cli.options import console_options, duration
+from quorate.cli.options import console_options, duration, specs_argument
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file, report_of
 from quorate.support.frozen import frozen
@@ -30,7 +30,7 @@ _PREPARING = 300.0  # additional seconds without progress, after which a proof i
 
 
 @click.command("prove", cls=JsonCommand)
-@click.argument("files", nargs=-1, required=True, metavar="FILE...")
+@specs_argument
 @click.option("-i", "--instance", metavar="NAME", help="Check induction for this finite instance only.")
 @click.option(
     "--k",
