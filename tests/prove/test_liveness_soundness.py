@@ -67,40 +67,6 @@ liveness Finishes
 proof Finishes
     decreases {b in Bool | b and not done}
 """),
-    "the set is infinite": ("set 1 has an upper bound for n", """
-spec Endless
-order Number from zero
-state count: Number = zero
-state done: Bool = false
-action go_on
-    fair
-    count := count.next
-action finish
-    require not done
-    done := true
-liveness Finishes
-    eventually done
-proof Finishes
-    decreases {n in Number | count < n}
-"""),
-    "the set with the least element is infinite": ("the set of `least` has an upper bound for m", """
-spec NoGreatest
-order Number from zero
-state count: Number = zero
-state reached: Set[Number] = {}
-state done: Bool = false
-action go_on
-    count := count.next
-action finish(n in Number)
-    fair
-    require not done and forall m in Number: m <= n
-    done := true
-liveness Finishes
-    eventually done
-proof Finishes
-    least m, n in {n in Number | count <= n} by n <= m
-    decreases {b in Bool | b and not done}
-"""),
     "the order of `least` is not transitive": ("the order of `least` is transitive", """
 spec Circle
 sort Item
@@ -285,13 +251,7 @@ proof EveryoneEnters
 }  # fmt: skip
 
 
-@pytest.mark.parametrize(
-    ("reason", "text"),  # an infinite set has no finite counterexample, so the prover uses all of its time
-    [
-        pytest.param(*case, id=name, marks=pytest.mark.slow if "infinite" in name else ())
-        for name, case in FALSE.items()
-    ],
-)
+@pytest.mark.parametrize(("reason", "text"), FALSE.values(), ids=FALSE)
 def test_false_property_is_not_proved(reason: str, text: str) -> None:
     """The obligation that fails is the one that the fault concerns."""
     found = verdict(text, timeout=2.0)

@@ -7,6 +7,7 @@ from collections.abc import Set as AbstractSet
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.endless import endless_orders
 from quorate.language.traverse import everything
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.liveness.conditions import obstacle
@@ -79,9 +80,10 @@ def _groups(plan: ProofPlan, claim: Claim) -> Iterator[str]:
 
 def _counted(plan: ProofPlan, claim: Claim) -> Iterator[str]:
     """The sorts and orders whose elements form the sets of a ranking. Endless orders have a bound instead."""
+    endless = endless_orders(plan.spec)
     for each in claim.ranking.sets:
         for binder in each.binders:
             if not isinstance(binder.domain, ir.SetLiteral):
                 for part in everything((binder.type,)):
-                    if isinstance(part, ty.Sort | ty.Order) and part.name not in plan.evaluator.stepped:
+                    if isinstance(part, ty.Sort | ty.Order) and part.name not in endless:
                         yield part.name

@@ -1,0 +1,100 @@
+"""The orders that have no end in the real system, such as ballots and terms. Only an instance gives them one.
+
+Liveness depends on the difference: a run can use up the ballots of an instance, but not those of the real system. All
+other orders are like sorts, which are finite at any size.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import everything
+
+_COMPARISONS = ("<", "<=", ">", ">=")
+
+
+def endless_orders(spec: ir.Spec) -> frozenset[str]:
+    """The orders in which steps move on: by `.next` or `.prev`, or by choosing elements and comparing them."""
+    if not spec.orders:
+        return frozenset()
+    steps = list(reached(spec, spec.actions))
+    whole = list(everything(spec))
+    stepped = {part.type for part in whole if isinstance(part, ir.Next | ir.Previous)}
+    stepped |= {part.index for part in whole if isinstance(part, ty.Seq)}
+    compared = {part.left.type for part in steps if isinstance(part, ir.Binary) and part.operator in _COMPARISONS}
+    compared |= {part.key.type for part in steps if isinstance(part, ir.Extreme)}
+    moving = {part for type_ in compared for part in parts(spec, type_)} & _chosen(spec, steps)
+    return frozenset(
+        order.name
+        for order in spec.orders
+        if ty.Order(order.name) in stepped
+        or (ty.Order(order.name) in moving and not names_nodes(spec, order.name) and not _acts(spec, order))
+    )
+
+
+def names_nodes(spec: ir.Spec, order: str) -> bool:
+    """Whether the elements have a role, form quorums, send or receive messages, or are counted."""
+    found = [role.type for role in spec.roles] + [quorum.of for quorum in spec.quorums]
+    found += [end for message in spec.messages for end in (message.sender, message.receiver) if end is not None]
+    return ty.Order(order) in found + [part.of for part in everything(spec) if isinstance(part, ir.SizeOf)]
+
+
+def parts(spec: ir.Spec, type_: ty.Type, *, members: bool = True) -> Iterator[ty.Type]:
+    """The type and all types in its values. Without `members`: except keys of maps, and elements that sets contain."""
+    yield type_
+    inner: list[ty.Type] = []
+    match type_:
+        case ty.Record() | ty.Message():
+            inner = [field for _, field in fields(spec, type_)]
+        case ty.Set(ty.Order()) if not members:
+            pass
+        case ty.Option(item) | ty.Set(item) | ty.Bag(item):
+            inner = [item]
+        case ty.Map(key, item) | ty.Seq(key, item):
+            inner = [key, item] if members else [item]
+        case ty.Queue(kinds):
+            inner = [ty.Message(kind) for kind in kinds]
+    for each in inner:
+        yield from parts(spec, each, members=members)
+
+
+def fields(spec: ir.Spec, type_: ty.Record | ty.Message) -> tuple[tuple[str, ty.Type], ...]:
+    """The names and types of the fields of a record or message."""
+    if isinstance(type_, ty.Record):
+        return next(record.fields for record in spec.records if record.name == type_.name)
+    return next(message.layout for message in spec.messages if message.name == type_.name)
+
+
+def reached(spec: ir.Spec, root: object) -> Iterator[object]:
+    """Everything in a part of the spec, and in the definitions and procedures that it uses."""
+    bodies = {d.name: d for d in (*spec.definitions, *spec.procedures)}
+    todo = [root]
+    while todo:
+        for part in everything(todo.pop()):
+            yield part
+            if isinstance(part, ir.Call | ir.Invoke):
+                name = part.name if isinstance(part, ir.Call) else part.procedure
+                if name in bodies:
+                    todo.append(bodies.pop(name))
+
+
+def _chosen(spec: ir.Spec, steps: list[object]) -> set[ty.Type]:
+    """The types in the values that steps choose. A message that a step receives is not chosen."""
+    binders = [part.binder for part in steps if isinstance(part, ir.Pick | ir.Extreme)]
+    binders += [b for a in spec.actions for b in a.parameters[: -1 if a.kind in ("on", "lose") else None]]
+    return {part for binder in binders for part in parts(spec, binder.type)}
+
+
+def _acts(spec: ir.Spec, order: ir.OrderDecl) -> bool:
+    """Whether the elements are processes without a role: each step that chooses one has one as its first parameter,
+    and the state has them only as keys and in sets."""
+    type_ = ty.Order(order.name)
+    if order.from_zero or any(type_ in parts(spec, v.type, members=False) for v in spec.variables):
+        return False
+    for action in spec.actions:
+        binders = [*action.parameters, *(p.binder for p in reached(spec, action) if isinstance(p, ir.Pick))]
+        if any(type_ in parts(spec, b.type) for b in binders) and [b.type for b in action.parameters[:1]] != [type_]:
+            return False
+    return True

@@ -1,0 +1,227 @@
+"""Which sets are finite although orders have no end. This follows from the form of their conditions, without a solver.
+
+A solver cannot tell: each of its small structures is finite, and so is each instance.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import TypeAlias
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.endless import endless_orders, fields, parts
+from quorate.language.traverse import everything, free
+
+_Part: TypeAlias = tuple[int | str, ...]
+"""A part of the value of a name: its uid, then the names of fields."""
+
+_Fact: TypeAlias = tuple[ir.Expr, bool]
+"""A formula with its truth value."""
+
+_OPPOSITE = {"<": ">=", "<=": ">", ">": "<=", ">=": "<", "==": "!=", "!=": "=="}
+
+
+class Finiteness:
+    """Answers for the reachable states of one spec. False means "not evident".
+
+    `loose` are the uids of names with infinitely many possible values. A bound must not depend on them.
+    """
+
+    def __init__(self, spec: ir.Spec) -> None:
+        self.spec, self.analysis, self.endless = spec, Analysis(spec), endless_orders(spec)
+        found = list(everything(spec))
+        self._uids = itertools.count(1 + max((part.uid for part in found if isinstance(part, ir.Binder)), default=0))
+        self._lets = {part.binder.uid: part.value for part in found if isinstance(part, ir.Let)}
+        self._assigned = [part for part in found if isinstance(part, ir.Assign)]
+        self._initial = {variable.name: variable.initial for variable in spec.variables}
+
+    def orders_in(self, type_: ty.Type) -> list[str]:
+        """The orders without an end that occur in the values of a type."""
+        return [p.name for p in parts(self.spec, type_) if isinstance(p, ty.Order) and p.name in self.endless]
+
+    def inlined(self, expr: ir.Expr) -> ir.Expr:
+        """The expression without calls of definitions."""
+        return self.analysis.inlined(expr, self._uids)
+
+    def unbounded(self, binders: Sequence[ir.Binder], where: ir.Expr | None, truth: bool = True) -> list[ir.Binder]:
+        """The names that may have infinitely many values for which `where` has this truth value."""
+        binders = [b if b.domain is None else replace(b, domain=self.inlined(b.domain)) for b in binders]
+        loose = self._loose(binders, [] if where is None else [(self.inlined(where), truth)], frozenset(), frozenset())
+        return [binder for binder in binders if binder.uid in loose]
+
+    def _loose(
+        self, binders: Sequence[ir.Binder], facts: list[_Fact], loose: frozenset[int], known: frozenset[str]
+    ) -> frozenset[int]:
+        """`loose` and those of the names that the facts do not bound."""
+        facts = [*facts, *_memberships(binders)]
+        open_ = [binder for binder in binders if self.orders_in(binder.type)]
+        while True:
+            now = loose | {binder.uid for binder in open_}
+            left = [
+                binder
+                for binder in open_
+                for part in self._endless_parts((binder.uid,), binder.type)
+                if not any(self._bounds(*fact, part, now, known) for fact in facts)
+            ]
+            if {binder.uid for binder in left} | loose == now:
+                return now
+            open_ = [binder for binder in open_ if binder in left]
+
+    def _endless_parts(self, part: _Part, type_: ty.Type) -> Iterator[_Part]:
+        if isinstance(type_, ty.Option):
+            yield from self._endless_parts(part, type_.item)
+        elif isinstance(type_, ty.Record | ty.Message):
+            for name, field in fields(self.spec, type_):
+                yield from self._endless_parts((*part, name), field)
+        elif self.orders_in(type_):
+            yield part
+
+    def _bounds(self, formula: ir.Expr, truth: bool, part: _Part, loose: frozenset[int], known: frozenset[str]) -> bool:
+        """Whether the formula has this truth value only for finitely many values of the part."""
+
+        def of(inner: ir.Expr, value: bool = truth) -> bool:
+            return self._bounds(inner, value, part, loose, known)
+
+        match formula:
+            case ir.Not():
+                return of(formula.operand, not truth)
+            case ir.And() | ir.Or():
+                return (any if isinstance(formula, ir.And) is truth else all)(map(of, formula.items))
+            case ir.Binary(operator="=>"):
+                return (all if truth else any)((of(formula.left, not truth), of(formula.right)))
+            case ir.If():
+                condition = formula.condition
+                return (of(condition, True) or of(formula.then)) and (of(condition, False) or of(formula.otherwise))
+            case ir.Quantified() if (formula.kind == "exists") is truth:
+                facts = [(formula.body, truth), *([] if formula.where is None else [(formula.where, True)])]
+                inner = self._loose(formula.binders, facts, loose, known)
+                return any(self._bounds(*fact, part, inner, known) for fact in facts)
+            case ir.SentMatch() if truth:
+                given = (field for field in formula.fields if field is not None)
+                return any(_covers(field, part) for field in given) and self._finite(formula.messages, loose, known)
+            case ir.Binary(operator="in") if truth and _covers(formula.left, part):
+                return self._finite(formula.right, loose, known)
+            case ir.Binary(operator=operator, left=left, right=right) if operator in _OPPOSITE:
+                relation = operator if truth else _OPPOSITE[operator]
+                if relation in ("<", "<=", "==") and _covers(left, part) and loose.isdisjoint(free(right)):
+                    return True
+                if relation in (">", ">=", "==") and _covers(right, part) and loose.isdisjoint(free(left)):
+                    return True
+                far = replace(formula, left=self._far(left, part, loose), right=self._far(right, part, loose))
+                return _is(self.analysis.simplified(far), not truth) or _is_none(far, not truth)
+            case _:
+                return _is(self._far(formula, part, loose), not truth)
+
+    def _far(self, expr: ir.Expr, part: _Part, loose: frozenset[int]) -> ir.Expr:
+        """For the entry of a map at the part: its initial value, if all but finitely many entries keep that."""
+        keys, root = [], expr
+        while isinstance(root, ir.At):
+            keys.append(root.key)
+            root = root.operand
+        others = [key for key in keys if not _covers(key, part)]
+        if not isinstance(root, ir.Read) or others == keys or any(loose & free(key) for key in others):
+            return expr
+        value = self._initial.get(root.name)
+        for _ in keys:
+            value = value.body if isinstance(value, ir.MapOf) else None
+        updates = (assign.value for assign in self._assigned if assign.variable == root.name)
+        if value is None or free(value) or not all(_few(each, root.name, len(keys), value) for each in updates):
+            return expr
+        return value
+
+    def _finite(self, expr: ir.Expr, loose: frozenset[int], known: frozenset[str]) -> bool:
+        """Whether all sets in the value are finite together, for all values of `loose`. The sets in the variables
+        `known` are finite."""
+
+        def of(inner: ir.Expr) -> bool:
+            return self._finite(inner, loose, known)
+
+        if not self.orders_in(expr.type):
+            return True
+        match expr:
+            case ir.SetOf():
+                facts = [] if expr.where is None else [(expr.where, True)]
+                return self._finite(expr.item, self._loose(expr.binders, facts, loose, known), known)
+            case ir.Binary(operator="union"):
+                return of(expr.left) and of(expr.right)
+            case ir.Binary(operator="intersect"):
+                return of(expr.left) or of(expr.right)
+            case ir.Binary(operator="minus"):
+                return of(expr.left)
+            case _ if loose & free(expr):
+                return False
+            case _ if not any(isinstance(p, ty.Set) and self.orders_in(p) for p in parts(self.spec, expr.type)):
+                return True
+            case ir.Read(name=name):
+                return name in known or self._stays_finite(name, known | {name})
+            case ir.Local(uid=uid):
+                return uid in self._lets and of(self.inlined(self._lets[uid]))
+            case ir.SetLiteral():
+                return all(map(of, expr.items))
+            case ir.At() | ir.FieldOf() | ir.Lift() | ir.Unwrap():
+                return of(expr.operand)
+            case ir.WithAt() | ir.WithField():
+                return of(expr.operand) and of(expr.value)
+            case ir.Construct():
+                return all(map(of, expr.fields))
+            case ir.MapOf():
+                return of(expr.body)
+            case ir.If():
+                return of(expr.then) and of(expr.otherwise)
+            case _:
+                return isinstance(expr, ir.NoneValue)
+
+    def _stays_finite(self, name: str, known: frozenset[str]) -> bool:
+        """Whether the sets in a variable are finite at first, and no assignment makes one infinite."""
+        values = [self._initial.get(name), *(assign.value for assign in self._assigned if assign.variable == name)]
+        return all(value is not None and self._finite(self.inlined(value), frozenset(), known) for value in values)
+
+
+def _memberships(binders: Sequence[ir.Binder]) -> Iterator[_Fact]:
+    for b in binders:
+        if b.domain is not None:
+            name = ir.Local(b.name, b.uid, type=b.type, span=b.span)
+            yield ir.Binary("in", name, b.domain, type=ty.Bool(), span=b.span), True
+
+
+def _covers(expr: ir.Expr, part: _Part) -> bool:
+    """Whether only finitely many values of the part give the expression the same value."""
+    names: list[str] = []
+    while isinstance(expr, ir.Lift | ir.Unwrap | ir.Next | ir.Previous | ir.FieldOf):
+        if isinstance(expr, ir.FieldOf):
+            names.insert(0, expr.field)
+        expr = expr.operand
+    if isinstance(expr, ir.Construct) and not names:
+        return any(_covers(field, part) for field in expr.fields)
+    return isinstance(expr, ir.Local) and (expr.uid, *names) == part[: len(names) + 1]
+
+
+def _few(value: ir.Expr, variable: str, depth: int, default: ir.Expr) -> bool:
+    """Whether all but finitely many entries of a new value of nested maps are old ones or the default."""
+    match value:
+        case _ if depth == 0:
+            return True
+        case ir.Read(name=name):
+            return name == variable
+        case ir.At():
+            return _few(value.operand, variable, depth + 1, default)
+        case ir.WithAt():
+            return _few(value.operand, variable, depth, default) and _few(value.value, variable, depth - 1, default)
+        case ir.MapOf():
+            return value.body == default if depth == 1 else _few(value.body, variable, depth - 1, default)
+        case _:
+            return False
+
+
+def _is(formula: ir.Expr, truth: bool) -> bool:
+    return isinstance(formula, ir.Const) and formula.value == truth
+
+
+def _is_none(formula: ir.Binary, truth: bool) -> bool:
+    """Whether this is a comparison of none with a value, and has this truth value."""
+    kinds = {type(formula.left), type(formula.right)}
+    return kinds == {ir.NoneValue, ir.Lift} and formula.operator == ("!=" if truth else "==")
