@@ -28,6 +28,7 @@ from quorate.report.formats.junit import junit
 from quorate.report.results import Report, Result
 from quorate.source import SpecError
 from quorate.support import cache_directory
+from quorate.support.store import Store
 from quorate.verdict import Outcome
 
 COMMAND = re.compile(r"^\s*::.*::|##\w*\[", re.MULTILINE)
@@ -68,13 +69,14 @@ def quorate(capfd: pytest.CaptureFixture[str]) -> Callable[..., Ran]:
 
 def forge(cache: Path) -> None:
     """Change every stored verdict to "holds"."""
-    for path in (cache / "verdicts").glob("*.json"):
-        data = json.loads(path.read_text())
+    store = Store(cache / "verdicts")
+    for path in (cache / "verdicts").iterdir():
+        data = json.loads(store.get(path.name))
         if "assurance" in data:
             data["assurance"] = "exhaustive"
             for each in data["properties"]:
                 each |= {"status": "holds", "trace": None}
-            path.write_text(json.dumps(data))
+            store.put(path.name, json.dumps(data).encode())
 
 
 def test_a_forged_verdict_is_not_used(
@@ -157,11 +159,11 @@ def test_only_complete_libraries_from_the_users_cache_are_loaded(
     source, library, work = tmp_path / "x.c", tmp_path / "x.so", Work("int x;\n", (), "-O1")
     source.write_text(LIBRARY.replace("<fcntl.h>", "<fcntl.h>\n#include <unistd.h>"))
     subprocess.run([*build._compiler().command, "-shared", "-fPIC", str(source), "-o", str(library)], check=True)
-    place = build._store(library, build._key_of(work))
+    place = build._store().put(build._library_name(work), library.read_bytes())
     assert place is not None
     content = place.read_bytes()
     place.write_bytes(content[: len(content) // 2])
-    assert kept(work) is None and not place.exists()
+    assert kept(work) is None
     place.write_bytes(content)
     project.cache.rename(tmp_path / "cache")
     monkeypatch.setenv("QUORATE_CACHE", "cache")

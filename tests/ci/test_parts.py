@@ -99,9 +99,9 @@ def test_a_key_depends_on_the_text_the_options_and_the_program(here: Path, monke
     (other,) = jobs(here, good(3) + "# more\n", cache)
     limits = replace(ProjectSettings(here).limits, depth=3)
     (bounded,) = jobs(here, good(3), cache, replace(ProjectSettings(here), limits=limits))
-    changed = VerdictCache(here / "cache")
-    changed.__dict__["_program"] = "another"
-    (elsewhere,) = jobs(here, good(3), changed)
+    with monkeypatch.context() as patch:
+        patch.setattr("quorate.ci.cache.program_digest", lambda: "another")
+        (elsewhere,) = jobs(here, good(3), cache)
     assert len({first.key, other.key, bounded.key, elsewhere.key}) == 4
     longer = replace(ProjectSettings(here).limits, timeout=1.0)
     (same,) = jobs(here, good(3), cache, replace(ProjectSettings(here), limits=longer))
@@ -132,7 +132,7 @@ def test_a_damaged_cache_is_ignored(here: Path, damage: str) -> None:
     cache = VerdictCache(here / "cache")
     (job,) = jobs(here, good(3), cache)
     cache.keep_verdict(job.key, perform(job))
-    for path in (here / "cache").glob("*.json"):
+    for path in (here / "cache").iterdir():
         path.write_text(damage)
     assert cache.verdict(job.key) is None
     assert jobs(here, good(3), cache) == (job,)
@@ -144,21 +144,6 @@ def test_a_cache_that_cannot_be_written_is_not_an_error(here: Path) -> None:
     (job,) = jobs(here, good(3), cache)
     cache.keep_verdict(job.key, perform(job))
     assert cache.verdict(job.key) is None
-
-
-def test_the_cache_removes_the_least_recently_used_entries(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    import os
-
-    import quorate.ci.cache as module
-
-    monkeypatch.setattr(module, "_MOST", 2)
-    cache = VerdictCache(here / "cache")
-    verdict = perform(jobs(here, good(3))[0])
-    for age, key in enumerate(("new", "old", "oldest")):
-        cache.keep_verdict(key, verdict)
-        os.utime(here / "cache" / f"{key}.json", (1000 - age, 1000 - age))
-    cache.tidy()
-    assert [cache.verdict(key) is not None for key in ("new", "old", "oldest")] == [True, True, False]
 
 
 # --- outcomes ---------------------------------------------------------------------------------------

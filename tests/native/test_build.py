@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import os
+import shlex
 import signal
 import time
 from collections.abc import Iterator
+from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 from threading import Timer
@@ -106,3 +108,52 @@ def test_switching_to_optimised_code_does_not_change_the_result(
     assert summarise(question, replace(optimised, seconds=0.0)) == summarise(
         question, replace(unoptimised, seconds=0.0)
     )
+
+
+@pytest.fixture
+def wrapper(tmp_path, monkeypatch):
+    """Sets CC to a script with this name, which runs some commands before the real compiler."""
+    real = build.find_compiler()
+    if real is None:
+        pytest.skip("no C compiler")
+
+    def use(name, commands):
+        (tmp_path / name).write_text(f'#!/bin/sh\n{commands}\nexec {shlex.join(real.command)} "$@"\n')
+        (tmp_path / name).chmod(0o755)
+        monkeypatch.setenv("CC", str(tmp_path / name))
+        build.find_compiler.cache_clear()
+
+    monkeypatch.setenv("QUORATE_CACHE", str(tmp_path / "cache"))
+    yield use
+    build.find_compiler.cache_clear()
+
+
+ANSWER = Work("int answer(void) { return 42; }\n", (), "-O1", is_model=False)
+
+
+def test_background_compilation_falls_back_to_untuned_code(wrapper):
+    wrapper("cc", 'case "$*" in *-march=native*) echo "error: unknown processor" >&2; exit 1;; esac')
+    with closing(Compilation(ANSWER)) as compilation:
+        while not compilation.done:
+            time.sleep(0.01)
+        assert compilation.library().answer() == 42
+    assert build.kept(ANSWER).answer() == 42 and build.compiler_notes() == ()
+
+
+def test_rejected_program_shows_the_first_error(wrapper):
+    wrapper("cc", "")
+    with pytest.raises(build.BuildError, match=r"rejected the generated program: .*not C"):
+        build.build(replace(ANSWER, source="#error not C\n"))
+
+
+def test_zig_does_not_build_its_sanitizer(wrapper):
+    wrapper("zig-cc", 'case "$*" in *-fno-sanitize=undefined*) ;; *) exit 1;; esac')
+    assert build.find_compiler().is_wished and build.build(ANSWER).answer() == 42
+
+
+@pytest.mark.parametrize("named", ["no-such-compiler", "false", "'gcc"])
+def test_compiler_that_does_not_work_is_noted(wrapper, monkeypatch, named):
+    wrapper("cc", "")
+    monkeypatch.setenv("CC", named)
+    (note,) = build.compiler_notes()
+    assert note.startswith(f"`CC` is `{named}`, which is not a working compiler, so `")

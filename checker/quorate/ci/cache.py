@@ -7,22 +7,16 @@ program. Inconclusive verdicts are not cached, so those checks run again. A dama
 from __future__ import annotations
 
 import json
-import os
-from contextlib import suppress
 from dataclasses import asdict
-from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from quorate.ci.digests import digest, digest_of
 from quorate.ci.jobs import Outline
 from quorate.source import Diagnostic, Severity
 from quorate.support.cache_directory import Untrusted, directory, trusted
-from quorate.support.host import solver_version
+from quorate.support.digests import digest, program_digest
+from quorate.support.store import Store
 from quorate.verdict import Assurance, Outcome, Place, Verdict
-
-_MOST = 5_000  # entries kept; the least recently used are deleted first
-_PACKAGE = Path(__file__).parent.parent
 
 
 def is_answer(verdict: Verdict) -> bool:
@@ -44,10 +38,10 @@ def distrusted() -> tuple[Diagnostic, ...]:
 
 
 class VerdictCache:
-    """A cache in a directory of JSON files. Without a directory, it is always empty."""
+    """A cache in a directory. Without a directory, it is always empty."""
 
     def __init__(self, place: Path | None) -> None:
-        self.place = place
+        self.place, self.store = place, Store(place)
 
     @staticmethod
     def default() -> VerdictCache:
@@ -56,26 +50,14 @@ class VerdictCache:
 
     def key(self, *parts: object) -> str:
         """The key of an entry that depends on these parts and on this program."""
-        return digest(self._program, *(repr(part) for part in parts))
-
-    @cached_property
-    def _program(self) -> str:
-        """The digest of this program and of the solver's version.
-
-        It includes the source files, because the version does not change during development.
-        """
-        sources = sorted(p for p in _PACKAGE.rglob("*") if p.suffix in (".py", ".lark", ".c", ".h"))
-        return digest(solver_version(), *(digest_of(path) for path in sources))
+        return digest(program_digest(), *(repr(part) for part in parts))
 
     def verdict(self, key: str) -> Verdict | None:
         """The verdict with this key, or None."""
-        from quorate.report.formats.json import NotAVerdict, verdict_from_json
+        from quorate.report.formats.json import verdict_from_json
 
         data = self._read(key)
-        try:
-            return None if data is None else verdict_from_json(data)
-        except NotAVerdict:
-            return None
+        return None if data is None else verdict_from_json(data)
 
     def keep_verdict(self, key: str, verdict: Verdict) -> None:
         """Stores a verdict, if it is final."""
@@ -86,46 +68,18 @@ class VerdictCache:
 
     def outline(self, key: str) -> Outline | None:
         """The outline with this key, or None."""
-        match self._read(key):
-            case {"sources": list(sources), "instances": list(instances), "proves": bool(proves)}:
-                with suppress(TypeError, ValueError):
-                    return Outline(
-                        tuple((str(name), str(value)) for name, value in sources),
-                        tuple((str(name), Place(**place)) for name, place in instances),
-                        proves,
-                    )
-        return None
+        if (data := self._read(key)) is None:
+            return None
+        sources, instances, proves = data
+        return Outline(tuple(map(tuple, sources)), tuple((name, Place(**at)) for name, at in instances), proves)
 
     def keep_outline(self, key: str, outline: Outline) -> None:
         instances = [[name, asdict(place)] for name, place in outline.instances]
-        self._write(key, {"sources": outline.sources, "instances": instances, "proves": outline.proves})
+        self._write(key, [outline.sources, instances, outline.proves])
 
     def _read(self, key: str) -> Any:
-        if self.place is None:
-            return None
-        path = self.place / f"{key}.json"
-        try:
-            data = json.loads(path.read_bytes())
-            os.utime(path)  # the time of the last use
-        except (OSError, ValueError, RecursionError):
-            return None
-        return data
+        content = self.store.get(key)
+        return None if content is None else json.loads(content)
 
     def _write(self, key: str, data: Any) -> None:
-        """Writes an entry atomically."""
-        if self.place is None:
-            return
-        with suppress(OSError):
-            self.place.mkdir(parents=True, exist_ok=True)
-            draft = self.place / f".{key}.{os.getpid()}"
-            draft.write_text(json.dumps(data), encoding="utf-8")
-            draft.replace(self.place / f"{key}.json")
-
-    def tidy(self) -> None:
-        """Deletes the least recently used entries, if there are too many."""
-        if self.place is None:
-            return
-        with suppress(OSError):
-            entries = sorted(self.place.glob("*.json"), key=lambda path: path.stat().st_mtime)
-            for path in entries[:-_MOST]:
-                path.unlink(missing_ok=True)
+        self.store.put(key, json.dumps(data).encode())

@@ -9,7 +9,7 @@ import sys
 from collections.abc import Sequence
 
 from quorate.cli.exit_codes import Exit
-from quorate.support.processes import allow_forks, collect_garbage_rarely, ignore_working_directory
+from quorate.support.processes import collect_garbage_rarely, ignore_working_directory
 
 
 def main() -> None:
@@ -17,7 +17,6 @@ def main() -> None:
     ignore_working_directory()
     _open_missing_streams()
     collect_garbage_rarely()
-    allow_forks()
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # `timeout` and CI systems send it
     try:
         code = run(sys.argv[1:])

@@ -7,7 +7,6 @@ be cached, a library exists only as long as this process uses it.
 from __future__ import annotations
 
 import ctypes
-import hashlib
 import importlib.util
 import os
 import platform
@@ -15,21 +14,22 @@ import shlex
 import shutil
 import sys
 import tempfile
-from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
 from quorate.support import processes
 from quorate.support.cache_directory import directory
+from quorate.support.digests import digest, source_digest
 from quorate.support.frozen import frozen
+from quorate.support.store import Store
 
 SOURCES = Path(__file__).parent / "runtime"
 RUNTIME = "runtime.c"
 FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w", "-finline-functions-called-once")
 TUNED = "-march=native"
-MOST_KEPT = 4000
-"""The maximum number of libraries in the cache. Most have about 30 kB."""
+_FOR_ZIG = "-fno-sanitize=undefined"  # for `-Og`, zig would build its sanitizer first, which takes 40 s
 
 
 class BuildError(Exception):
@@ -38,10 +38,11 @@ class BuildError(Exception):
 
 @frozen
 class Compiler:
-    """The command of a C compiler, and a text that identifies the compiler and its version."""
+    """The command of a C compiler, and a text that identifies it and its version. `is_wished`: $CC names it."""
 
     command: tuple[str, ...]
     identity: str
+    is_wished: bool = False
 
 
 @cache
@@ -49,19 +50,23 @@ def find_compiler() -> Compiler | None:
     """The compiler named by $CC, else `cc`, `gcc` or `clang`, else the one in the `ziglang` package, else None."""
     if sys.platform == "win32":
         return None
-    wished = _wished()
-    for command in (wished, ["cc"], ["gcc"], ["clang"]):
-        path = shutil.which(command[0]) if command else None
-        if path is None:
-            continue
-        found = (os.path.abspath(path), *command[1:])  # because it runs in another directory
-        if version := _version(found):
-            return Compiler(found, version)
+    if found := _working(*_wished()):
+        return replace(found, is_wished=True)
+    if found := _working("cc") or _working("gcc") or _working("clang"):
+        return found
     if importlib.util.find_spec("ziglang") is not None:
         from importlib import metadata
 
-        return Compiler(tuple(processes.module("ziglang", "cc")), f"ziglang {metadata.version('ziglang')}")
+        return Compiler((*processes.module("ziglang", "cc"), _FOR_ZIG), f"ziglang {metadata.version('ziglang')}")
     return None
+
+
+def compiler_notes() -> tuple[str, ...]:
+    """A note if $CC is set, but another compiler is used."""
+    wished, used = os.environ.get("CC", "").strip(), find_compiler()
+    if not wished or used is None or used.is_wished:
+        return ()
+    return (f"`CC` is `{wished}`, which is not a working compiler, so `{shlex.join(used.command)}` was used",)
 
 
 def _wished() -> list[str]:
@@ -72,13 +77,18 @@ def _wished() -> list[str]:
         return []
 
 
-def _version(command: tuple[str, ...]) -> str | None:
-    """The command and its output for `--version`, or None if it does not work."""
+def _working(*words: str) -> Compiler | None:
+    """The compiler with this command, or None if `--version` fails."""
+    if not words or (path := shutil.which(words[0])) is None:
+        return None
+    command = (os.path.abspath(path), *words[1:])  # because it runs in another directory
+    if any(Path(word).name.startswith("zig") for word in words):
+        command += (_FOR_ZIG,)
     try:
-        run = processes.run([*command, "--version"], seconds=10)
+        ran = processes.run([*command, "--version"], seconds=10)
     except OSError:
         return None
-    return " ".join(command) + "\n" + run.stdout if run.returncode == 0 else None
+    return Compiler(command, f"{shlex.join(command)}\n{ran.stdout}") if ran.returncode == 0 else None
 
 
 @frozen
@@ -96,7 +106,7 @@ class Work:
 
 def kept(work: Work) -> ctypes.CDLL | None:
     """The cached library of a program, or None. Raises BuildError if there is no compiler."""
-    place = _found(_key_of(work), ".so")
+    place = _store().path(_library_name(work))  # loading a damaged library would crash this process
     try:
         return None if place is None else ctypes.CDLL(str(place))
     except OSError:  # made for another system: compile it again
@@ -105,40 +115,67 @@ def kept(work: Work) -> ctypes.CDLL | None:
 
 def build(work: Work) -> ctypes.CDLL:
     """Compile a program, unless its library is cached, and load it. Raises BuildError."""
-    found = kept(work)
-    if found is not None:
+    if (found := kept(work)) is not None:
         return found
-    with tempfile.TemporaryDirectory(prefix="quorate-") as scratch:
-        for tuning in ((TUNED,), ()):
-            command, made = _command(work, tuning, Path(scratch))
-            failure = _run(command, Path(scratch))
-            if failure is None:
-                return _loaded(work, made)
-    raise BuildError(f"the C compiler rejected the generated program: {failure}")
+    with closing(Compilation(work)) as compilation:
+        return compilation.result()
 
 
 class Compilation:
-    """A compilation in the background. Raises BuildError if the compiler cannot be started."""
+    """A compilation in the background. Raises BuildError if the compiler cannot be started.
+
+    If the compiler fails, it runs again without `TUNED`, which some compilers reject.
+    """
 
     def __init__(self, work: Work) -> None:
         self._work = work
         self._scratch = tempfile.TemporaryDirectory(prefix="quorate-")
-        command, self._made = _command(work, (TUNED,), Path(self._scratch.name))
+        self._place = Path(self._scratch.name)
         try:
-            self._process = processes.start(command, directory=self._made.parent)
-        except OSError as error:
+            self._start(TUNED)
+        except BaseException:
             self._scratch.cleanup()
-            raise BuildError(str(error)) from None
+            raise
+
+    def _start(self, *tuning: str) -> None:
+        self._is_tuned = bool(tuning)
+        try:
+            (self._place / "model.c").write_text(self._work.source, encoding="ascii")
+            search = [str(_runtime_object(self._place))] if self._work.is_model else []
+            command = [*_compiler().command, *_options(self._work), *tuning, f"-I{SOURCES}", "model.c", *search]
+            with open(self._place / "errors", "wb") as errors:
+                command += ["-shared", "-o", "model.so"]
+                self._process = processes.start(command, stderr=errors.fileno(), directory=self._place)
+        except OSError as error:
+            raise BuildError(f"the C compiler cannot be started: {error}") from None
 
     @property
     def done(self) -> bool:
-        return self._process.poll() is not None
+        code = self._process.poll()
+        if code and self._is_tuned:
+            with suppress(BuildError):
+                self._start()
+                return False
+        return code is not None
+
+    def result(self) -> ctypes.CDLL:
+        """The library, after waiting for the compiler. Raises BuildError."""
+        while not self.done:
+            self._process.wait()
+        if code := self._process.returncode:
+            failure = _first_error((self._place / "errors").read_text(errors="replace"), code)
+            raise BuildError(f"the C compiler rejected the generated program: {failure}")
+        made = self._place / "model.so"
+        try:
+            _store().put(_library_name(self._work), made.read_bytes())
+            return kept(self._work) or ctypes.CDLL(str(made))
+        except OSError as error:
+            raise BuildError(f"the compiled library cannot be loaded: {error}") from None
 
     def library(self) -> ctypes.CDLL | None:
-        """The library, after waiting for the compiler. None if the compiler failed."""
-        if self._process.wait() == 0:
-            with suppress(BuildError):
-                return _loaded(self._work, self._made)
+        """Like `result`, but None if the compiler failed."""
+        with suppress(BuildError):
+            return self.result()
         return None
 
     def close(self) -> None:
@@ -154,131 +191,43 @@ def _compiler() -> Compiler:
     return found
 
 
-def _key_of(work: Work) -> str:
-    return _key([work.source, *_options(work)], _compiler())
-
-
 def _options(work: Work) -> list[str]:
     return [*FLAGS, work.level, *(f"-D{name}" for name in work.defines)]
 
 
-def _command(work: Work, tuning: Sequence[str], scratch: Path) -> tuple[list[str], Path]:
-    """The command that compiles a program in a scratch directory, and the path of the library that it creates."""
-    compiler, model, library = _compiler(), scratch / "model.c", scratch / "model.so"
-    model.write_text(work.source, encoding="ascii")
-    search = [str(_runtime_object(compiler, scratch).absolute())] if work.is_model else []
-    files = [str(model), *search, "-shared", "-o", str(library)]
-    return [*compiler.command, *_options(work), *tuning, f"-I{SOURCES}", *files], library
-
-
-def _loaded(work: Work, made: Path) -> ctypes.CDLL:
-    """Load a new library, from the cache if it can be stored there. Raises BuildError if it cannot be loaded."""
-    try:
-        return ctypes.CDLL(str(_store(made, _key_of(work)) or made))
-    except OSError as error:
-        raise BuildError(f"the compiled library cannot be loaded: {error}") from None
-
-
-def _runtime_object(compiler: Compiler, scratch: Path) -> Path:
-    """The compiled search, which is the same for all programs."""
-    options = (*FLAGS, "-O2")
-    key = _key(options, compiler)
-    if (place := _found(key, ".o")) is not None:
+def _runtime_object(scratch: Path) -> Path:
+    """The compiled search, which is the same for all programs. Raises BuildError or OSError."""
+    options, store, made = (*FLAGS, "-O2"), _store(), scratch / "runtime.o"
+    name = _key(*options) + ".o"
+    if (place := store.path(name)) is not None:
         return place
-    made = scratch / "runtime.o"
-    failure = _run(
-        [*compiler.command, *options, f"-I{SOURCES}", "-c", str(SOURCES / RUNTIME), "-o", str(made)], scratch
-    )
-    if failure is not None:
-        raise BuildError(f"the C compiler rejected the search: {failure}")
-    return _store(made, key) or made
+    command = [*_compiler().command, *options, f"-I{SOURCES}", "-c", str(SOURCES / RUNTIME), "-o", str(made)]
+    ran = processes.run(command, directory=scratch)
+    if ran.returncode:
+        raise BuildError(f"the C compiler rejected the search: {_first_error(ran.stderr, ran.returncode)}")
+    store.put(name, made.read_bytes())
+    return made
 
 
-def _run(command: Sequence[str], scratch: Path) -> str | None:
-    """Run a compiler in a scratch directory. Returns its first error message, or None if it succeeds."""
-    try:
-        ran = processes.run(command, directory=scratch)
-    except OSError as error:
-        return str(error)
-    if ran.returncode == 0:
-        return None
-    lines = [line for line in ran.stderr.splitlines() if "error" in line] or ran.stderr.splitlines()
-    return lines[0].strip() if lines else f"it ended with exit code {ran.returncode}"
+def _first_error(output: str, code: int) -> str:
+    lines = [line for line in output.splitlines() if "error" in line] or output.splitlines()
+    return lines[0].strip() if lines else f"it ended with exit code {code}"
 
 
 # --- the cache --------------------------------------------------------------------------------------
 
 
-def _key(parts: Sequence[str], compiler: Compiler) -> str:
+def _store() -> Store:
+    return Store(directory("native"))
+
+
+def _library_name(work: Work) -> str:
+    return _key(work.source, *_options(work), str(work.is_model)) + ".so"
+
+
+def _key(*parts: str) -> str:
     """The cache key for the result of compiling these parts."""
-    return _digest([*parts, _runtime_text(), compiler.identity, _machine()])
-
-
-def _found(key: str, ending: str) -> Path | None:
-    """The cached file for a key, if it is not damaged. Loading a damaged library would crash this process."""
-    home = directory("native")
-    for place in _files(home, f"{key}-", ending) if home is not None else ():
-        with suppress(OSError):
-            if place.name == _name(key, place.read_bytes(), ending):
-                os.utime(place)
-                return place
-            place.unlink()
-    return None
-
-
-def _files(home: Path, beginning: str, ending: str) -> list[Path]:
-    """Like `glob`, which is several times slower in a large directory."""
-    try:
-        return [home / name for name in os.listdir(home) if name.startswith(beginning) and name.endswith(ending)]
-    except OSError:
-        return []
-
-
-def _store(made: Path, key: str) -> Path | None:
-    """Copy a file into the cache atomically, and delete the libraries that were not used for the longest time."""
-    home = directory("native")
-    if home is None or not made.exists():
-        return None
-    draft = home / f"{key}.{os.getpid()}"
-    try:
-        content = made.read_bytes()
-        place = home / _name(key, content, made.suffix)
-        draft.write_bytes(content)
-        os.replace(draft, place)
-    except OSError:
-        draft.unlink(missing_ok=True)
-        return None
-    with suppress(OSError):
-        _prune(home)
-    return place
-
-
-def _name(key: str, content: bytes, ending: str) -> str:
-    """The name of a file in the cache, which contains a digest of its content."""
-    return f"{key}-{hashlib.sha256(content).hexdigest()}{ending}"
-
-
-def _prune(directory: Path) -> None:
-    def used(path: Path) -> float:
-        try:
-            return path.stat().st_mtime
-        except OSError:  # another process deleted it
-            return 0.0
-
-    if len(os.listdir(directory)) > MOST_KEPT:  # delete a quarter, so that this is rarely necessary
-        for path in sorted(_files(directory, "", ".so"), key=used)[: -MOST_KEPT * 3 // 4]:
-            path.unlink(missing_ok=True)
-
-
-def _digest(parts: Sequence[str]) -> str:
-    return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:32]
-
-
-@cache
-def _runtime_text() -> str:
-    """The text of all C files that are written by hand."""
-    files = sorted(path for path in SOURCES.iterdir() if path.suffix in (".c", ".h"))
-    return "\n".join(path.read_text(encoding="utf-8") for path in files)
+    return digest(*parts, source_digest(SOURCES), _compiler().identity, _machine())
 
 
 @cache

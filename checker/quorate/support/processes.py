@@ -13,13 +13,10 @@ import subprocess
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
-from importlib import import_module
 from pathlib import Path
 from typing import TypeAlias
 
-from quorate.support.forks import ForkedProcess, can_fork
-
-Process: TypeAlias = "subprocess.Popen[str] | ForkedProcess"
+Process: TypeAlias = "subprocess.Popen[str]"
 
 PIPE, NOWHERE = subprocess.PIPE, subprocess.DEVNULL
 
@@ -30,8 +27,6 @@ _HOME = Path(__file__).resolve().parents[2]
 """The directory from which this package is imported."""
 
 _INSTALLED = ("site-packages", "dist-packages")
-
-_may_fork = False
 
 
 def module(name: str, *arguments: str) -> list[str]:
@@ -46,25 +41,12 @@ def start(
     stdout: int = NOWHERE,
     stderr: int = NOWHERE,
     directory: Path | None = None,
-) -> subprocess.Popen[str]:
+) -> Process:
     """Start a program in its own process group, which `end` kills. Raises OSError."""
     return subprocess.Popen(
         command, stdin=stdin, stdout=stdout, stderr=stderr, encoding="utf-8", errors="surrogateescape", cwd=directory,
         env={**os.environ, **_variables()}, process_group=0,
     )  # fmt: skip
-
-
-def allow_forks() -> None:
-    """Let `start_module` copy this process. Only the command does this; a program that uses the API may be large."""
-    global _may_fork
-    _may_fork = True
-
-
-def start_module(name: str) -> Process:
-    """Like `start` with three pipes, for a module that runs its function `main`."""
-    if _may_fork and can_fork():
-        return ForkedProcess(lambda: import_module(name).main())
-    return start(module(name), stdin=PIPE, stdout=PIPE, stderr=PIPE)
 
 
 def end(process: Process) -> None:

@@ -79,7 +79,6 @@ def command(
     results, warnings = session.run(find_specs(settings, paths), _changed(settings, changed), whole=not paths)
     if not results and changed is not None:
         console.note(f"no spec differs from {changed}")
-    store.tidy()
     report = _finished(settings, report_of(results, warnings, started=started), nothing_is_fine=changed is not None)
     if not formats.fill_stdout:
         _print(console, report)

@@ -38,6 +38,11 @@ if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_idle.clear)  # two parents would read each other's answers
 
 
+def _new_process() -> processes.Process:
+    pipe = processes.PIPE
+    return processes.start(processes.module("quorate.prove.solver.worker"), stdin=pipe, stdout=pipe, stderr=pipe)
+
+
 def _idle_process() -> processes.Process | None:
     with suppress(IndexError):
         while (process := _idle.pop()).poll() is not None:
@@ -74,7 +79,7 @@ class Child:
             self.busy = True
             if self.process is None and not self.closed:
                 idle = _idle_process()
-                self.process = idle or processes.start_module("quorate.prove.solver.worker")
+                self.process = idle or _new_process()
                 self.ready = idle is not None
             return self.process
 

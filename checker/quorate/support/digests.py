@@ -1,0 +1,31 @@
+"""Digests of texts and of this program, for the keys of caches."""
+
+from __future__ import annotations
+
+from functools import cache
+from hashlib import blake2b
+from pathlib import Path
+
+from quorate.support.host import solver_version
+
+
+def digest(*parts: str | bytes) -> str:
+    """A digest of a sequence of texts. It includes their lengths, so `("ab", "c")` and `("a", "bc")` differ."""
+    found = blake2b(digest_size=16)
+    for part in parts:
+        content = part if isinstance(part, bytes) else part.encode(errors="surrogatepass")  # as in some file names
+        found.update(len(content).to_bytes(8, "big") + content)
+    return found.hexdigest()
+
+
+@cache
+def source_digest(folder: Path) -> str:
+    """The digest of the source files in a folder of this program and below it."""
+    sources = sorted(str(path) for path in folder.rglob("*.*") if path.suffix in (".py", ".lark", ".c", ".h"))
+    return digest(*(Path(name).read_bytes() for name in sources))
+
+
+@cache
+def program_digest() -> str:
+    """The digest of this program and of the solver's version. Its own version stays the same during development."""
+    return digest(solver_version(), source_digest(Path(__file__).parents[1]))
