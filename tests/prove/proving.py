@@ -46,11 +46,11 @@ def until_refuted(text: str, most_facts: int, **options: object) -> Verdict:
 
 def refutations(of: ProofPlan, among: list[Obligation], options: ProofOptions) -> Iterator[InductionFailure]:
     """The prover's counterexamples. To save the proofs of the others, it only gets obligations that fail finitely."""
-    for which in (0, 1):
+    for size in (2, 3):
         left = iter(among)
         while True:
             with closing(Discharger(of, options, HintCache(None))) as discharger:
-                doubtful = next(filter(partial(_fails, discharger.checks[which]), left), None)
+                doubtful = next(filter(partial(_fails, discharger.checks[size]), left), None)
                 if doubtful is None:
                     break
                 (result,) = discharger.run([doubtful])

@@ -22,6 +22,7 @@ from quorate.prove.prove import growing, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import Hint, HintCache
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
+from quorate.prove.solver.queries import Session
 from quorate.prove.solver.worker_pool import CannotStart, Child, end_idle_solvers
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
@@ -345,11 +346,11 @@ def test_seconds_of_an_obligation_exclude_waiting(monkeypatch: pytest.MonkeyPatc
 
 
 def test_proofs_are_recalled_from_the_cache(tmp_path: Path) -> None:
-    cache = HintCache(tmp_path / "proofs.json")
+    cache = HintCache(tmp_path)
     obligations = plan(spec(COUNTER.format(guard="N")))
     first = Discharger(obligations, ProofOptions(jobs=1), cache).run(obligations.obligations)
     cache.save()
-    again = HintCache(tmp_path / "proofs.json")
+    again = HintCache(tmp_path)
     second = Discharger(obligations, ProofOptions(), again).run(obligations.obligations)
     assert all(r.status == "proved" for r in (*first, *second))
     solved = [r for r in second if not r.obligation.decided]
@@ -359,50 +360,50 @@ def test_proofs_are_recalled_from_the_cache(tmp_path: Path) -> None:
 def test_cached_proof_counts_only_for_the_same_text(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The solver is not called again, unless the text or the program has changed or the cache is damaged."""
     discharged: list[str] = []
-    query = Discharger.query
+    unsat_core = Session.unsat_core
 
-    def counted(self: Discharger, work: Any, text: Any, attempt: Any) -> Any:
+    def counted(self: Session, work: Any, *query: Any) -> Any:
         discharged.append(work.obligation.name)
-        return query(self, work, text, attempt)
+        return unsat_core(self, work, *query)
 
     def run(text: str) -> int:
         discharged.clear()
-        obligations, cache = plan(spec(text)), HintCache(tmp_path / "proofs.json")
+        obligations, cache = plan(spec(text)), HintCache(tmp_path)
         assert all(
             r.status == "proved" for r in Discharger(obligations, ProofOptions(), cache).run(obligations.obligations)
         )
         cache.save()
         return len(discharged)
 
-    monkeypatch.setattr(Discharger, "query", counted)
+    monkeypatch.setattr(Session, "unsat_core", counted)
     text = COUNTER.format(guard="N")
     assert run(text) > 0 and run(text) == 0
     assert run("# a line more\n" + text) == 0, "the text for the solver should not depend on line numbers"
     edited = text.replace("x <= N\n", "x <= N + 1\n")
     assert run(edited) > 0 and run(edited) == 0
-    monkeypatch.setattr("quorate.prove.solver.cache.program", lambda: "another")
+    monkeypatch.setattr("quorate.prove.solver.cache.program_digest", lambda: "another")
     assert run(text) > 0 and run(text) == 0
-    (tmp_path / "proofs.json").write_text("{")
+    (stored,) = tmp_path.iterdir()
+    stored.write_text("{")
     assert run(text) > 0
 
 
 def test_proofs_at_the_same_time_keep_the_hints_of_each_other(tmp_path: Path) -> None:
-    caches = [HintCache(tmp_path / "proofs.json") for _ in range(2)]
+    caches = [HintCache(tmp_path) for _ in range(2)]
     for number, cache in enumerate(caches):
-        cache.put("both", Hint("", number, ()))
-        cache.put(f"only {number}", Hint("", number, ()))
+        cache.put("both", Hint(seed=number))
+        cache.put(f"only {number}", Hint(seed=number))
         cache.save()
-    kept = HintCache(tmp_path / "proofs.json")
-    assert kept.get("only 0") and kept.get("only 1") and kept.get("both") == Hint("", 1, ())
+    kept = HintCache(tmp_path)
+    assert kept.get("only 0") and kept.get("only 1") and kept.get("both") == Hint(seed=1)
 
 
 def test_wrong_hint_in_the_cache_proves_nothing(tmp_path: Path) -> None:
-    path = tmp_path / "proofs.json"
     obligations = plan(spec(COUNTER.format(guard="N + 1")))
-    cache = HintCache(path)
+    cache = HintCache(tmp_path)
     for o in obligations.obligations:
         discharger = Discharger(obligations, ProofOptions(), cache)
-        cache.hints[discharger.key(o)] = Hint("marks, all", 0, ())
+        cache.hints[discharger.cache.key(o)] = Hint("marks")
     found = Discharger(obligations, ProofOptions(timeout=5.0), cache).run(obligations.obligations)
     assert any(r.status == "refuted" for r in found)
 

@@ -9,18 +9,20 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Collection, Iterable
-from itertools import chain, islice
 
 from quorate.language import ir
 from quorate.language.control_paths import Path
 from quorate.prove.logic import terms as t
 from quorate.prove.obligations import Obligation, plan
 from quorate.prove.prove import growing
+from quorate.prove.solver import budget
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.finite_scope import Core, FiniteModel
-from quorate.prove.solver.strategies import brief, narrow, quick
+from quorate.prove.solver.phases import CORE, CORE_WITH_MORE_WORK, NAMED_PREMISES
+from quorate.prove.solver.queries import Session, Work
 from quorate.prove.transitions import Assumption, Transition
+from quorate.support.cache_directory import directory
 from quorate.support.frozen import frozen
 
 PathName = tuple[str, str]
@@ -75,7 +77,8 @@ class _PathQueries:
     def __init__(self, spec: ir.Spec) -> None:
         self.plan = plan(growing(spec))
         self.steps = self.plan.transitions
-        self.discharger = Discharger(self.plan, ProofOptions(jobs=1), HintCache.default())
+        self.discharger = Discharger(self.plan, ProofOptions(jobs=1), HintCache(directory()))
+        self.session = Session(self.discharger.writer, self.discharger.children[0])
 
     def never(
         self, steps: Iterable[Transition], deadline: float | None, *, with_invariants: bool
@@ -94,20 +97,20 @@ class _PathQueries:
         """Whether the path is infeasible. Without invariants, guards that depend on a proof are left out too."""
         given = [fact for fact in step.guards if with_invariants or not fact.source]
         known = self.plan.invariants if with_invariants else ()
-        work = self.discharger.work(_contradiction(step, (*self.plan.axioms, *self.plan.ranges, *given), known))
-        outcome = self.discharger.checks[0].decide(work.facts, t.FALSE, smallest=False)
+        o = _contradiction(step, (*self.plan.axioms, *self.plan.ranges, *given), known)
+        outcome = self.discharger.checks[2].decide(o.facts, t.FALSE, smallest=False)
         if isinstance(outcome, FiniteModel):
             return False
-        if self.discharger.attempts(work, islice(quick(0, few=True), _FIRST)):
-            return True
-        if not with_invariants or not isinstance(outcome, Core):
-            return False
-        work.selected |= {work.facts[i].name for i in outcome.facts}
-        return self.discharger.attempts(work, chain(brief(0), narrow(0))) is not None
+        work, queries = Work(o, budget.steps(self.discharger.options.timeout)), NAMED_PREMISES[:_FIRST]
+        if with_invariants and isinstance(outcome, Core):
+            work.core = frozenset(o.facts[i].name for i in outcome.facts)
+            queries += (*CORE, *CORE_WITH_MORE_WORK)
+        return self.session.first_proof(work, queries) is not None
 
     def all_proved(self) -> bool:
         """Whether the cache has a proof of every obligation in its current form, by this version of the program."""
-        return all(o.decided or self.discharger.is_proved(o) for o in self.plan.obligations)
+        found = (self.discharger.cache.find(o) for o in self.plan.obligations if not o.decided)
+        return all(each is not None and each[1] for each in found)
 
 
 def _contradiction(step: Transition, givens: Iterable[Assumption], known: tuple[Assumption, ...]) -> Obligation:

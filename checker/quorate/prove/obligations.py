@@ -60,6 +60,10 @@ class Obligation:
     names: tuple[tuple[ir.Binder, SymbolicValue], ...] = field(default=(), repr=False)
 
     @property
+    def facts(self) -> tuple[Assumption, ...]:
+        return (*self.givens, *self.hypotheses)
+
+    @property
     def action(self) -> str:
         """The action whose step it is about; empty if there is none."""
         return self.path.action if self.path else ""

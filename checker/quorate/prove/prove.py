@@ -19,12 +19,13 @@ from quorate.prove.liveness.results import liveness_notes, liveness_results
 from quorate.prove.logic import terms as t
 from quorate.prove.obligations import Obligation, ProofPlan, numbered, plan, stated
 from quorate.prove.proof_graph import proof_graph, proved
-from quorate.prove.solver.cache import Hint, HintCache, digest, seal
+from quorate.prove.solver.cache import Hint, HintCache, seal
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
 from quorate.prove.solver.second_solver import files, opinions
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.vacuity import Vacuity, vacuity
 from quorate.source import Diagnostic, Span, SpecError
+from quorate.support.cache_directory import directory
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, Cut, ObligationResult, Place, ProofGraph, PropertyResult, Status, Verdict
 
@@ -54,7 +55,7 @@ def prove(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgres
     start = time.monotonic()
     with options.profile.phase("obligations"):
         obligations = planned(spec)
-    cache = HintCache.default() if options.cache else HintCache(None)
+    cache = HintCache(directory() if options.cache else None)
     discharger = Discharger(obligations, options, cache)
     try:
         premises = _premises(obligations, discharger, cache)
@@ -157,24 +158,23 @@ def _premises(obligations: ProofPlan, discharger: Discharger, cache: HintCache) 
     groups += [(f"{i} {step.path.action}", step.guards) for i, step in enumerate(obligations.transitions)]
     groups += [(f"assumptions of {name}", facts) for name, facts in obligations.assumed]
     facts = [(f"{group}: {fact.name}", fact.formula) for group, among in groups for fact in among]
-    text = Writer(obligations.vocabulary, Style()).script(facts, t.FALSE).text
-    known = cache.get(digest(f"premises {text}"))
-    if known is not None and known.proved == seal(f"premises {text}"):
+    key = seal("premises", Writer(obligations.vocabulary, Style()).script(facts, t.FALSE).text)
+    if cache.get(key) is not None:
         return Vacuity()
-    found = vacuity(obligations, discharger.checks)
+    found = vacuity(obligations, tuple(discharger.checks.values()))
     if found == Vacuity():
-        cache.put(digest(f"premises {text}"), Hint("", 0, (), (), seal(f"premises {text}")))
+        cache.put(key, Hint())
     return found
 
 
-def _write(directory: Path, results: tuple[Discharged, ...]) -> None:
+def _write(target: Path, results: tuple[Discharged, ...]) -> None:
     """Write the SMT-LIB files. Raises SpecError (Q0903) if the directory cannot be written."""
     try:
-        directory.mkdir(parents=True, exist_ok=True)
+        target.mkdir(parents=True, exist_ok=True)
         for name, text in files(results):
-            (directory / name).write_text(text, encoding="utf-8")
+            (target / name).write_text(text, encoding="utf-8")
     except OSError as error:
-        message = f"`{directory}` cannot be written: {error.strerror}"
+        message = f"`{target}` cannot be written: {error.strerror}"
         raise SpecError([Diagnostic("Q0903", message, hint="choose a directory that you can write to")]) from None
 
 
@@ -342,7 +342,7 @@ def result(r: Discharged) -> ObligationResult:
         o.action,
         _STATUS[r.status],
         r.how,
-        tuple(name for name in r.used if name not in ("goal", "marks", "axioms", "case")),
+        r.used,
         r.seconds,
         place(o.place),
         _path_place(o),

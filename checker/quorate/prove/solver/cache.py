@@ -1,100 +1,100 @@
-"""The cache of proofs: the strategy, seed and hypotheses that proved an obligation, and a digest of the proved text.
+"""The cache of proofs: the query that proved an obligation, and a digest of its text.
 
-An entry counts as a proof only if the text for the solver, the solver's version and the prover's source are unchanged.
-Otherwise it is a hint: its strategy and hypotheses are tried first.
+An entry counts as a proof only if the text for the solver, the solver's version and this program are unchanged.
+Otherwise it is a hint: its query is tried first.
 """
 
 from __future__ import annotations
 
 import json
-import os
-from functools import cache
-from hashlib import blake2b
 from pathlib import Path
 
-from quorate.support.cache_directory import directory
+from quorate.language.syntax.parser import parse_head
+from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.solver.phases import Query
+from quorate.prove.solver.queries import Proof, QueryWriter
+from quorate.prove.solver.strategies import ENCODINGS, Premises
+from quorate.support.digests import digest, program_digest
 from quorate.support.frozen import frozen
-from quorate.support.host import solver_version
+from quorate.support.store import Store
 
-_MOST = 20_000  # entries kept; the oldest are removed first
+_ENTRY = "proofs-1"  # change the number with the fields of `Hint`
+_MOST = 20_000  # hints kept; the oldest are removed first
+_SECONDS = 1.0  # of work for the query of a hint
 
 
 @frozen
 class Hint:
-    """`hypotheses`: the facts that the query had. `used`: those in its unsat core. `proved`: the seal of its text."""
+    """A query. `facts`: those that it had. `used`: those in its unsat core. `proved`: the seal of its text."""
 
-    strategy: str
-    seed: int
-    hypotheses: tuple[str, ...]
+    encoding: str = ""
+    premises: Premises = "all"
+    seed: int = 0
+    facts: tuple[str, ...] = ()
     used: tuple[str, ...] = ()
     proved: str = ""
 
 
-def digest(text: str) -> str:
-    return blake2b(text.encode(), digest_size=16).hexdigest()
-
-
-@cache
-def program() -> str:
-    """The digest of the solver's version and the prover's source, which a proof depends on besides its text."""
-    package = Path(__file__).parents[2]
-    sources = sorted(path for folder in ("language", "prove") for path in (package / folder).rglob("*.py"))
-    found = blake2b(solver_version().encode(), digest_size=16)
-    for path in sources:
-        found.update(blake2b(path.read_bytes()).digest())
-    return found.hexdigest()
-
-
-def seal(text: str) -> str:
-    """The digest of a text and of the program that proves it."""
-    return digest(program() + text)
+def seal(*texts: str) -> str:
+    """The digest of texts and of the program that proves them."""
+    return digest(program_digest(), *texts)
 
 
 class HintCache:
-    """The hints in one file, to which several proofs may add at once. A damaged or unwritable file counts as empty."""
+    """The hints in one entry of a directory, to which several proofs may add at once."""
 
-    def __init__(self, path: Path | None) -> None:
-        self.path = path
-        self.hints = _stored(path)
+    def __init__(self, place: Path | None) -> None:
+        self.store = Store(place)
+        self.hints = self._stored()
         self.added: dict[str, Hint] = {}
-
-    @staticmethod
-    def default() -> HintCache:
-        """The hints in the user's cache directory."""
-        place = directory()
-        return HintCache(place / "proofs.json" if place is not None else None)
 
     def get(self, key: str) -> Hint | None:
         return self.hints.get(key)
 
     def put(self, key: str, hint: Hint) -> None:
         if self.hints.get(key) != hint:
-            self.added.pop(key, None)
             self.hints[key] = self.added[key] = hint
 
     def save(self) -> None:
-        """Add the new hints to those in the file, which is replaced atomically."""
-        if self.path is None or not self.added:
-            return
-        others = {key: hint for key, hint in _stored(self.path).items() if key not in self.added}
-        kept = list((others | self.added).items())[-_MOST:]
-        text = json.dumps({key: [h.strategy, h.seed, list(h.hypotheses), list(h.used), h.proved] for key, h in kept})
-        try:
-            scratch = self.path.with_suffix(f".{os.getpid()}")
-            scratch.write_text(text)
-            scratch.replace(self.path)
-        except OSError:
-            return
+        """Add the new hints to those in the store."""
+        if added := self.added.copy():  # threads of an interrupted proof may still add some
+            others = {key: hint for key, hint in self._stored().items() if key not in added}
+            kept = list((others | added).items())[-_MOST:]
+            self.store.put(_ENTRY, json.dumps({key: [*vars(hint).values()] for key, hint in kept}).encode())
+
+    def _stored(self) -> dict[str, Hint]:
+        """The hints in the store, the oldest first."""
+        stored = json.loads(self.store.get(_ENTRY) or "{}")
+        return {key: Hint(e, p, n, tuple(f), tuple(u), proved) for key, (e, p, n, f, u, proved) in stored.items()}
 
 
-def _stored(path: Path | None) -> dict[str, Hint]:
-    """The hints in a file, the oldest first."""
-    if path is None:
-        return {}
-    try:
-        return {
-            key: Hint(str(name), int(seed), tuple(map(str, given)), tuple(map(str, used)), str(proved))
-            for key, (name, seed, given, used, proved) in json.loads(path.read_text()).items()
-        }
-    except (OSError, ValueError, TypeError, AttributeError):
-        return {}
+class CachedProofs:
+    """The hints for the obligations of one plan, by their text or, for use after an edit, by their label."""
+
+    def __init__(self, plan: ProofPlan, writer: QueryWriter, hints: HintCache) -> None:
+        self.writer, self.hints = writer, hints
+        heads = [head for base in plan.spec.bases if (head := parse_head(base)) is not None]
+        self.specs = (plan.spec.name, *(head.name.text for head in heads))  # most inherited obligations are unchanged
+        self.keys: dict[Obligation, str] = {}
+
+    def key(self, o: Obligation) -> str:
+        """The digest of the obligation's formulas. It only finds a hint, whose seal decides whether it is a proof."""
+        if o not in self.keys:
+            self.keys[o] = digest(self.writer.statement(o))
+        return self.keys[o]
+
+    def find(self, o: Obligation) -> tuple[Proof, bool] | None:
+        """The cached query for an obligation with its current text, and whether exactly this text was proved."""
+        hint = next(filter(None, map(self.hints.get, (self.key(o), *(digest(s, o.name) for s in self.specs)))), None)
+        if hint is None or hint.encoding not in ENCODINGS:
+            return None
+        query = Query(hint.encoding, hint.premises, _SECONDS, hint.seed)
+        facts = [f for f in o.facts if f.name in hint.facts]
+        proof = Proof(query, facts, hint.used, self.writer.script(o, facts, query))
+        return proof, hint.proved == seal(query.encoding, proof.script.text)
+
+    def keep(self, o: Obligation, proof: Proof) -> None:
+        query, facts = proof.query, tuple(dict.fromkeys(f.name for f in proof.facts))
+        proved = seal(query.encoding, proof.script.text)
+        for key in (self.key(o), digest(self.specs[0], o.name)):
+            self.hints.put(key, Hint(query.encoding, query.premises, query.seed, facts, proof.used, proved))

@@ -9,7 +9,6 @@ from __future__ import annotations
 import threading
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from typing import Any
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -21,6 +20,7 @@ from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.grounding import FiniteScope, Grounder, instances
 from quorate.prove.solver.profile import Profile
+from quorate.prove.solver.requests import Answer, Shrink, Solve
 from quorate.prove.solver.worker_pool import Child
 from quorate.prove.transitions import Assumption
 from quorate.support.frozen import frozen
@@ -108,8 +108,8 @@ class FiniteCheck:
             literals = [self.grounder.literal(f.formula) for f in facts]
             against = -self.grounder.literal(goal)
             wanted = list(self.grounder.truths.values())
-            request = {"assumptions": [*literals, against], "facts": wanted, "model": self.grounder.variables()}
-            answer = self.ask({"op": "shrink", **request})
+            given, model = [*literals, against], self.grounder.variables()
+            answer = self.ask(Shrink(op="shrink", assumptions=given, facts=wanted, model=model, steps=self.steps))
         return FiniteModel(self.scope, frozenset(answer["model"])) if answer["answer"] == "sat" else None
 
     def model(self, assumptions: Sequence[int]) -> FiniteModel | None:
@@ -121,13 +121,13 @@ class FiniteCheck:
 
     def solve(
         self, assumptions: Sequence[int], smallest: bool = False, kept: Sequence[int] = (), model: bool = True
-    ) -> dict[str, Any]:
+    ) -> Answer:
         """The solver's answer for the assumptions."""
-        wanted = self.grounder.variables() if model else []
-        request = {"assumptions": list(assumptions), "smallest": smallest, "kept": list(kept), "model": wanted}
-        return self.ask({"op": "solve", **request})
+        given, wanted = list(assumptions), self.grounder.variables() if model else []
+        request = Solve(op="solve", assumptions=given, smallest=smallest, kept=[*kept], model=wanted, steps=self.steps)
+        return self.ask(request)
 
-    def ask(self, request: dict[str, Any]) -> dict[str, Any]:
+    def ask(self, request: Solve | Shrink) -> Answer:
         limit = patience(self.steps)
         self.grounder.circuit.define(request["assumptions"])
         clauses = self.grounder.circuit.clauses
@@ -139,7 +139,7 @@ class FiniteCheck:
                 self.given = 0
                 return {"answer": "unknown", "reason": str(sent.get("reason", "")), "seconds": sent["seconds"]}
             self.given = len(clauses)
-        answer = self.child.ask({**request, "steps": self.steps}, limit)
+        answer = self.child.ask(request, limit)
         self.spent = int(answer.get("steps", self.spent))
         return answer
 

@@ -44,8 +44,7 @@ def _ask(seconds: float, r: Discharged) -> Opinion:
     assert r.script is not None
     child = Child()
     try:
-        request = {"op": "recheck", "text": r.script.text, "ms": int(seconds * 1000)}
-        answer = child.ask(request, seconds + 1.0)
+        answer = child.ask({"op": "recheck", "text": r.script.text, "ms": int(seconds * 1000)}, seconds + 1.0)
     finally:
         child.close()
     return Opinion(r.obligation.name, str(answer["answer"]))

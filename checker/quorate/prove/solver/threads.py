@@ -2,17 +2,46 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import FIRST_COMPLETED, Future, wait
-from contextlib import suppress
+from contextlib import AbstractContextManager, contextmanager, suppress
+from itertools import pairwise
 from queue import Empty, SimpleQueue
-from threading import Thread
+from threading import Event, Lock, Thread
 from typing import Generic, TypeVar
 
 from quorate.support import host
 
 T = TypeVar("T")
 R = TypeVar("R")
+
+
+def turns(count: int) -> list[AbstractContextManager[None]]:
+    """Contexts that threads enter in this order: each waits until the one before it has been left."""
+
+    @contextmanager
+    def turn(before: Event, after: Event) -> Iterator[None]:
+        before.wait()
+        try:
+            yield
+        finally:
+            after.set()
+
+    events = [Event() for _ in range(count + 1)]
+    events[0].set()
+    return [turn(*pair) for pair in pairwise(events)]
+
+
+def once(function: Callable[[], None]) -> Callable[[], None]:
+    """A function that calls `function` the first time. Other threads wait until that call has ended."""
+    lock, waiting = Lock(), [function]
+
+    def call() -> None:
+        with lock:
+            if waiting:
+                waiting.pop()()
+
+    return call
 
 
 class Threads(Generic[T, R]):
@@ -37,10 +66,10 @@ class Threads(Generic[T, R]):
             future.set_result(work(item))
         return wait(futures, timeout=0.2, return_when=FIRST_COMPLETED).done
 
-    def close(self) -> None:
-        """Discard the waiting items. Running ones continue, but are not waited for."""
+    def close(self, discard: bool = True) -> None:
+        """End the threads, by default without the waiting items. Running ones continue, but are not waited for."""
         with suppress(Empty):
-            while True:
+            while discard:
                 self.waiting.get_nowait()
         for _ in range(self.count):
             self.waiting.put(None)

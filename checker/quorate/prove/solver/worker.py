@@ -10,16 +10,15 @@ import os
 import sys
 import threading
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Sequence
 from functools import cached_property
-from typing import Any
+from typing import assert_never
 
 import z3  # type: ignore[import-untyped]
 
+from quorate.prove.solver.requests import Answer, Prove, Recheck, Request
 from quorate.support.host import thread_time
 from quorate.support.processes import READY
-
-Reply = dict[str, Any]
 
 _SHALLOW, _DEEP = (2.0, 7.0), (10.0, 20.0)
 """The lengths of chains of quantifier instances after which Z3 postpones an instance, and after which it drops one.
@@ -45,8 +44,8 @@ class Prover:
         self.taken = 0
         """The total number of solver steps in this context."""
 
-    def prove(self, request: Mapping[str, Any]) -> Reply:
-        """Check whether the assertions contradict each other. If so, `core` names those that do."""
+    def prove(self, request: Prove) -> Answer:
+        """Check whether the assertions contradict each other. If so, `used` names those that do."""
         if request["fresh"] or self.context is None:
             self.context, self.taken = z3.Context(), 0
         eager, lazy = _SHALLOW if request.get("shallow") else _DEEP
@@ -64,11 +63,11 @@ class Prover:
         answer["steps"] -= before
         if result == z3.unsat:
             used = (int(name.removeprefix("core ")) for name in _names_in_core(solver))
-            answer["core"] = sorted({assertions[i][0] for i in used})
+            answer["used"] = sorted({assertions[i][0] for i in used})
         return answer
 
 
-def _answer(solver: z3.Solver, result: z3.CheckSatResult) -> Reply:
+def _answer(solver: z3.Solver, result: z3.CheckSatResult) -> Answer:
     reason = solver.reason_unknown() if result == z3.unknown else ""
     return {"answer": str(result), "reason": reason, "steps": _taken(solver)}
 
@@ -88,7 +87,7 @@ def _names_in_core(solver: z3.Solver) -> Iterator[str]:
         yield z3.Z3_get_symbol_string(context, z3.Z3_get_decl_name(context, symbol))
 
 
-def recheck(request: Mapping[str, Any]) -> Reply:
+def recheck(request: Recheck) -> Answer:
     """The answer of cvc5 for a complete SMT-LIB 2 text, or `missing` if cvc5 is not installed."""
     try:
         import cvc5  # type: ignore[import-not-found]
@@ -122,7 +121,7 @@ class SatSolver:
             self.literals[number] = variable if number > 0 else z3.Not(variable)
         return self.literals[number]
 
-    def add(self, clauses: list[list[int]]) -> Reply:
+    def add(self, clauses: Sequence[Sequence[int]]) -> Answer:
         names = sorted({abs(x) for clause in clauses for x in clause})
         declarations = [f"(declare-const b{name} Bool)" for name in names]
         texts = [" ".join(f"b{x}" if x > 0 else f"(not b{-x})" for x in clause) for clause in clauses]
@@ -131,7 +130,7 @@ class SatSolver:
         self.solver.add(z3.parse_smt2_string(text, ctx=self.solver.ctx))
         return {"answer": "added"}
 
-    def solve(self, assumptions: list[int], steps: int, smallest: bool, kept: list[int], model: list[int]) -> Reply:
+    def solve(self, assumptions: list[int], steps: int, smallest: bool, kept: list[int], model: list[int]) -> Answer:
         """Whether the assumptions can be true together: an unsat core, or the values of the variables `model`.
 
         With `smallest`, the answer also has a core that is minimized with limited work. It always contains `kept`.
@@ -177,7 +176,7 @@ class SatSolver:
                 others = self.core(rest)
         return [*kept, *others]
 
-    def shrink(self, assumptions: list[int], facts: list[int], steps: int, model: list[int]) -> Reply:
+    def shrink(self, assumptions: list[int], facts: list[int], steps: int, model: list[int]) -> Answer:
         """A model of the assumptions in which few facts are true. Facts are made false one by one where possible."""
         if self.check(assumptions, steps) != z3.sat:
             return {"answer": "unknown", "reason": "no model"}
@@ -205,7 +204,7 @@ class Solvers:
         """Z3 counts steps for each context, so workers in the same process must not share one."""
         return SatSolver(z3.Context())
 
-    def answer(self, request: Mapping[str, Any]) -> Reply:
+    def answer(self, request: Request) -> Answer:
         """The answer to a request, with the CPU `seconds` that it took."""
         begin = thread_time()
         try:
@@ -228,8 +227,8 @@ class Solvers:
                     answer = self.finite.shrink(
                         request["assumptions"], request["facts"], request["steps"], request["model"]
                     )
-                case other:
-                    answer = {"answer": "error", "reason": f"unknown operation {other}"}
+                case _:
+                    assert_never(request)
         except z3.Z3Exception as error:
             answer = {"answer": "error", "reason": str(error)}
         return answer | {"seconds": thread_time() - begin}
@@ -249,7 +248,7 @@ def main() -> None:
     sys.stdout.write(READY)
     sys.stdout.flush()
     os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stderr.fileno())  # discard Z3's warnings, which are not read
-    started = {"started": time.process_time()}  # the first answer contains it
+    started: Answer = {"started": time.process_time()}  # the first answer contains it
     for line in sys.stdin:
         request = json.loads(line)
         if request["reset"]:

@@ -1,0 +1,129 @@
+"""The phases of a proof: the queries that an obligation gets, in order, until one of them decides it.
+
+Most queries that succeed need little work, so each phase gives more work to fewer obligations. `discharge` runs them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from enum import Enum, auto
+from itertools import chain, repeat
+from typing import Literal
+
+from quorate.prove.solver.strategies import ENCODINGS, Premises
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Query:
+    """An unbounded query, limited to some `seconds` of work. `seed` is added to the seed of the proof.
+
+    `encoding` is a key of `ENCODINGS`. `widens`: it allows more instances than the query before it, so it is skipped if
+    that one ran out of work. `only`: it is for obligations whose premises are `named` in the spec, or `unnamed`, or for
+    a small spec whose properties are all `universal`.
+    """
+
+    encoding: str
+    premises: Premises
+    seconds: float
+    seed: int = 0
+    widens: bool = False
+    only: Literal["named", "unnamed", "universal"] | None = None
+
+    @property
+    def strategy(self) -> str:
+        """The name that reports show."""
+        return f"{self.encoding}, {self.premises}"
+
+
+class Action(Enum):
+    """A step of a phase that is not one query."""
+
+    READ_CACHE = auto()
+    EXPLORE_INSTANCES = auto()  # once for the whole proof, to find a property that is false
+    SEARCH_OTHER_SCOPES = auto()  # for a counterexample with one or four elements of each sort
+    RUN_PORTFOLIO = auto()
+
+
+@frozen
+class Phase:
+    """`scope`: first search for a counterexample with so many elements of each sort, or else for an unsat core.
+
+    `batch`: obligations with the same control `path`, or `property`, share a solver context and run in order.
+    """
+
+    steps: tuple[Query | Action, ...]
+    scope: int | None = None
+    batch: Literal["path", "property"] | None = None
+
+
+def _each(premises: Premises, seconds: float, *encodings: str, seed: int = 0) -> tuple[Query, ...]:
+    return tuple(Query(encoding, premises, seconds, seed) for encoding in encodings)
+
+
+NAMED_PREMISES = tuple(
+    Query(encoding, "all", 0.05, only="named")
+    for encoding in ("marks", "more triggers", "marks, integers, eager", "plain")
+)
+CORE = (
+    Query("marks", "core", 0.06),
+    Query("more triggers", "core", 0.035, widens=True),
+    Query("marks, integers", "core", 0.06),
+    Query("plain", "core", 0.035),
+)
+CORE_WITH_MORE_WORK = (
+    *_each("core", 0.15, "marks", "marks, integers"),
+    Query("marks, integers", "core and universal", 0.15),
+    Query("plain", "core", 0.15),
+    Query("marks", "core and universal", 0.15),
+)
+_MINIMAL_CORE = _each(
+    "minimal core", 0.1, "more triggers", "marks everywhere", "marks, integers, eager", "plain, eager", "plain"
+)
+
+
+def _restart(seed: int) -> tuple[Query, ...]:
+    """The success of model-based instantiation depends most on the seed."""
+    return _each("minimal core", 0.15, "default solver", "plain", seed=seed)
+
+
+def _similar(seed: int) -> tuple[Query, ...]:
+    similar = _each("reused and similar", 0.2, "marks", "marks, integers", seed=seed)
+    return Query("marks", "reused", 0.2, seed), *similar, Query("marks everywhere", "reused", 0.2, seed)
+
+
+DIRECT = Phase(
+    (
+        Action.READ_CACHE,
+        *NAMED_PREMISES,
+        Query("marks", "own", 0.008, only="unnamed"),
+        Query("more triggers", "universal", 0.01, only="universal"),
+        Query("plain", "universal", 0.01, only="universal"),
+    ),
+    batch="path",
+)
+CORE_REUSE = Phase((Query("marks", "reused", 0.03), Query("marks", "universal", 0.025, widens=True)), batch="property")
+SMALL_SCOPE = Phase(CORE, scope=2)
+CORE_MINIMISATION = Phase((*_MINIMAL_CORE, *CORE_WITH_MORE_WORK), scope=3)
+LONGER_QUERIES = Phase(CORE_WITH_MORE_WORK)  # replaces the previous phase if its scope is expensive
+RELEVANCE_FILTER = Phase(_similar(0))
+PORTFOLIO = Phase(
+    (
+        *CORE_MINIMISATION.steps,
+        *_restart(1),
+        *_restart(2),
+        Action.EXPLORE_INSTANCES,
+        *_similar(1),
+        *_similar(2),
+        Action.SEARCH_OTHER_SCOPES,
+        Action.RUN_PORTFOLIO,
+    ),
+    scope=3,
+)
+
+
+def portfolio() -> Iterator[Query]:
+    """Endless rounds of all encodings, each with more work and another seed. Case splits start in the second."""
+    for seed, seconds in enumerate(chain((0.15, 0.5, 1.0, 2.0), repeat(4.0))):
+        for name in (name for name, encoding in ENCODINGS.items() if seed > 0 or not encoding.split):
+            yield from (Query(name, premises, seconds, seed) for premises in ("minimal core", "core", "all"))

@@ -1,0 +1,179 @@
+"""Unbounded queries about one obligation: the selection of premises, the text for the solver, and the work it costs.
+
+A `Proof` is made only here, from a query that is unsatisfiable, and in `cache`, from one with the same text.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field, replace
+from typing import assert_never
+
+from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.premise_selection import Relevance
+from quorate.prove.solver.budget import patience, steps
+from quorate.prove.solver.phases import Query
+from quorate.prove.solver.profile import Profile
+from quorate.prove.solver.requests import Prove
+from quorate.prove.solver.smtlib import Script, Style, Writer
+from quorate.prove.solver.strategies import ENCODINGS, Premises
+from quorate.prove.solver.worker_pool import Child
+from quorate.prove.transitions import Assumption
+from quorate.support.frozen import frozen
+
+_MOST_SPLITS = 6
+_LEAST = 0.02  # the least seconds that a query counts for, which limits the number of queries
+
+
+@frozen
+class Proof:
+    """A successful query: the facts that it had, the names of those in its unsat core, and its text."""
+
+    query: Query
+    facts: Sequence[Assumption]
+    used: tuple[str, ...]
+    script: Script
+
+
+@dataclass(eq=False)
+class Work:
+    """The state of the work on one obligation. `left`: the remaining solver steps. `seconds`: the time of solvers.
+
+    `scopes`: the finite scopes that were tried. `core`: the names of the facts in their unsat cores, if there was one.
+    `minimal_core`: the positions of the facts in the last one. `failed`: the steps of each query that failed.
+    `gave_up`: the last query ended before its limit.
+    """
+
+    obligation: Obligation
+    left: int
+    seconds: float = 0.0
+    scopes: set[int] = field(default_factory=set)
+    core: frozenset[str] | None = None
+    minimal_core: frozenset[int] = frozenset()
+    tried: dict[str, None] = field(default_factory=dict)
+    failed: dict[object, int] = field(default_factory=dict)
+    gave_up: bool = False
+
+
+class QueryWriter:
+    """Selects the premises of the queries about a plan, and writes their text. Threads share it."""
+
+    def __init__(self, plan: ProofPlan, profile: Profile) -> None:
+        self.profile = profile
+        self.relevance = Relevance(plan.invariants)
+        self.writers = {e.style: Writer(plan.vocabulary, e.style) for e in ENCODINGS.values()}
+        self.needed: dict[str, set[str]] = defaultdict(set)
+        """By property: the facts that its proved obligations used."""
+
+    def premises(self, work: Work, selection: Premises) -> Sequence[Assumption]:
+        """The facts for a query: usually all givens, and the selected hypotheses."""
+        o, relevance, names = work.obligation, self.relevance, set[str]()
+        match selection:
+            case "all":
+                return o.facts
+            case "minimal core":
+                return [f for i, f in enumerate(o.facts) if i in work.minimal_core or f.source == o.about]
+            case "own":
+                pass
+            case "universal":
+                names.update(relevance.universal)
+            case "core":
+                names.update(work.core or (), relevance.near(o.about))
+            case "core and universal":
+                names.update(work.core or (), relevance.near(o.about), relevance.universal)
+            case "reused":
+                names.update(self.needed[o.about])
+            case "reused and similar":
+                names.update(self.needed[o.about], relevance.near(o.about))
+            case _:
+                assert_never(selection)
+        return [*o.givens, *(f for f in o.hypotheses if f.name in names or f.source == o.about)]
+
+    def script(self, o: Obligation, facts: Iterable[Assumption], query: Query) -> Script:
+        encoding = ENCODINGS[query.encoding]
+        with self.profile.phase("text for solvers"):
+            return self.writers[encoding.style].script([(f.name, f.formula) for f in facts], o.goal, encoding.split)
+
+    def statement(self, o: Obligation) -> str:
+        """The formulas of an obligation as text, without declarations."""
+        with self.profile.phase("text for solvers"):
+            return self.writers[Style("free")].formulas([(f.name, f.formula) for f in o.facts], o.goal)
+
+
+@dataclass
+class Session:
+    """A sequence of queries in one solver process. `fresh`: the next one starts a new context there."""
+
+    writer: QueryWriter
+    child: Child
+    seed: int = 0
+    fresh: bool = False
+
+    def first_proof(self, work: Work, queries: Iterable[Query]) -> Proof | None:
+        """Try the queries in order until one succeeds, the work limit is reached, or the process is closed."""
+        for query in queries:
+            if self.child.closed or work.left <= 0:
+                break
+            if proof := self.attempt(work, replace(query, seed=self.seed + query.seed)):
+                return proof
+        return None
+
+    def attempt(self, work: Work, query: Query) -> Proof | None:
+        """Run a query unless it has failed before, and try to make the unsat core of its proof smaller."""
+        facts, limit, before = self.writer.premises(work, query.premises), steps(query.seconds), work.left
+        same = (query.encoding, query.seed, tuple(f.name for f in facts))
+        if work.failed.get(same, 0) >= limit or (query.widens and not work.gave_up):
+            return None
+        work.tried[query.strategy] = None
+        proof = self.prove(work, facts, query, limit)
+        if proof is None:
+            work.failed[same] = sys.maxsize if work.gave_up else limit
+            return None
+        o, used = work.obligation, [f for f in facts if f.name in proof.used]
+        new = {f.name for f in used if f.source != o.about} - self.writer.needed[o.about]
+        has_new_premises = not o.named and sum(f.name in new for f in o.hypotheses) > 1
+        if has_new_premises and len(used) < len(facts) and not ENCODINGS[query.encoding].mbqi:
+            # fewer hypotheses usually give a smaller core; with model-based instantiation, this takes too long
+            return self.prove(work, used, query, before - work.left) or proof
+        return proof
+
+    def prove(self, work: Work, facts: Sequence[Assumption], query: Query, limit: int) -> Proof | None:
+        """The proof of the obligation from these facts, with at most `limit` steps for each case."""
+        script = self.writer.script(work.obligation, facts, query)
+        splits = [[(("case", case),) for case in cases] for cases in script.splits[:_MOST_SPLITS]]
+        for cases in splits if ENCODINGS[query.encoding].split else [[()]]:
+            used: set[str] = set()
+            for case in cases:
+                core = self.unsat_core(work, Script(script.declarations, (*script.assertions, *case)), query, limit)
+                if core is None:
+                    break
+                used.update(core)
+            else:
+                return Proof(query, facts, tuple(sorted(used & {f.name for f in facts})), script)
+        return None
+
+    def unsat_core(self, work: Work, script: Script, query: Query, limit: int) -> Sequence[str] | None:
+        """The labels of assertions that contradict each other; None if the solver finds none."""
+        encoding, limit = ENCODINGS[query.encoding], max(1, min(limit, work.left))
+        request = Prove(
+            op="prove",
+            declarations=script.declarations,
+            assertions=script.assertions,
+            options=encoding.options(query.seed),
+            simple=encoding.simple,
+            shallow=encoding.shallow,
+            thorough=encoding.style.thorough,
+            fresh=self.fresh,
+            steps=limit,
+        )
+        self.fresh = False
+        answer = self.child.ask(request, patience(limit))
+        taken = answer.get("steps", limit)
+        work.left -= max(steps(_LEAST), taken)
+        work.gave_up = taken < limit
+        work.seconds += answer["seconds"]
+        if answer["answer"] == "error":
+            raise RuntimeError(f"the solver rejected an obligation: {answer['reason']}")
+        return answer["used"] if answer["answer"] == "unsat" else None

@@ -1,0 +1,71 @@
+"""The requests to a solver process and its answers. Each is one line of JSON.
+
+A literal is the number of a Boolean variable, or its negative. `steps` limits the work (see `budget`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Literal, TypedDict
+
+
+class Prove(TypedDict):
+    """Whether labelled formulas contradict each other. `fresh`: use a new context. See `Strategy` for the rest."""
+
+    op: Literal["prove"]
+    declarations: str
+    assertions: Sequence[tuple[str, str]]
+    options: dict[str, int]
+    simple: bool
+    shallow: bool
+    thorough: bool
+    fresh: bool
+    steps: int
+
+
+class Recheck(TypedDict):
+    op: Literal["recheck"]
+    text: str
+    ms: int
+
+
+class AddClauses(TypedDict):
+    op: Literal["clauses"]
+    clauses: Sequence[Sequence[int]]
+
+
+class Solve(TypedDict):
+    op: Literal["solve"]
+    assumptions: list[int]
+    smallest: bool
+    kept: list[int]
+    model: list[int]
+    steps: int
+
+
+class Shrink(TypedDict):
+    op: Literal["shrink"]
+    assumptions: list[int]
+    facts: list[int]
+    model: list[int]
+    steps: int
+
+
+Request = Prove | Recheck | AddClauses | Solve | Shrink
+
+
+class Answer(TypedDict, total=False):
+    """`answer` is `sat`, `unsat`, `unknown`, `added`, `missing` or `error`. `used`: the labels in an unsat core.
+
+    `seconds`, `started`: CPU time of the request, and of the start of the process. The last three have literals.
+    """
+
+    answer: str
+    reason: str
+    seconds: float
+    started: float
+    steps: int
+    used: list[str]
+    core: list[int]
+    smallest: list[int]
+    model: list[int]
