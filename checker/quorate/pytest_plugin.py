@@ -56,9 +56,9 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> SpecFile | None:
-    from quorate.source import SUFFIXES
+    from quorate.source import has_spec_suffix
 
-    if file_path.suffix not in SUFFIXES:
+    if not has_spec_suffix(file_path):
         return None
     from quorate.ci.spec_files import looks_like_spec
 

@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from dataclasses import field
 from enum import Enum
 from functools import cached_property
+from os import PathLike, fspath
 
 from quorate.support.frozen import frozen, frozen_by_identity
 
@@ -23,9 +24,9 @@ class Severity(Enum):
     WARNING = "warning"
 
 
-def text_of(content: bytes) -> str:
-    """The text of a file, with line ends as `\\n` and without a byte order mark. Raises UnicodeDecodeError."""
-    return content.decode("utf-8-sig").replace("\r\n", "\n").replace("\r", "\n")
+def has_spec_suffix(name: str | PathLike[str]) -> bool:
+    """Whether a file is named like a spec, in any letter case."""
+    return fspath(name).lower().endswith(SUFFIXES)
 
 
 def printable(text: str) -> str:
@@ -174,13 +175,6 @@ class SpecError(Exception):
 
     def __reduce__(self) -> tuple[type[SpecError], tuple[tuple[Diagnostic, ...]]]:
         return SpecError, (self.diagnostics,)  # for pickle, which passes the message to the constructor by default
-
-
-def unreadable(path: str, error: OSError) -> SpecError:
-    """The error for a file that cannot be opened or read."""
-    if isinstance(error, FileNotFoundError):
-        return SpecError([Diagnostic("Q0701", f"there is no file `{path}`", hint="check the path")])
-    return SpecError([Diagnostic("Q0705", f"`{path}` cannot be read: {error.strerror}")])
 
 
 def did_you_mean(name: str, candidates: Iterable[str]) -> str | None:

@@ -12,7 +12,6 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
-from io import BytesIO, TextIOWrapper
 from pathlib import Path
 
 import jsonschema
@@ -237,7 +236,7 @@ def test_a_broken_compiler_is_not_an_internal_error(
         (("check", "--json=x.spec", "x.spec"), "error[Q0714]: `--json`: `x.spec` is a spec", "--help"),
         (("check", "--json=no/such/x.json", "x.spec"), "error[Q0715]: `no/such/x.json` cannot be written", "directory"),
         (("check", "missing.spec"), "error[Q0701]: there is no file `missing.spec`", ""),
-        (("check", "specs"), "error[Q0702]", ""),
+        (("explore", "specs"), "error[Q0702]", ""),
         (("check", "specs/paxos.spec", "-i", "smal"), "error[Q0501]", "did you mean `small`?"),
         (("check", "specs/paxos.spec", "--set", "Aceptor=3"), "error[Q0502]", "did you mean `Acceptor`?"),
         (("check", "specs/paxos.spec", "--witness", "Chosen"), "error[Q0716]", "use one of `SomethingIsChosen`,"),
@@ -460,10 +459,11 @@ def test_fmt_does_not_write_a_file_if_its_meaning_would_change(
     Path(err.rsplit(" ", 1)[1].strip()).unlink()
 
 
-def test_fmt_formats_standard_input(quorate: Run, monkeypatch: pytest.MonkeyPatch) -> None:
-    def given(text: str, *options: str) -> Ran:
-        monkeypatch.setattr(sys, "stdin", TextIOWrapper(BytesIO(text.encode())))
-        return quorate("fmt", "-", *options)
+def test_fmt_formats_standard_input() -> None:
+    def given(text: str, *options: str) -> tuple[int, str, str]:
+        command = [sys.executable, "-m", "quorate", "fmt", "-", *options]
+        ran = subprocess.run(command, input=text, capture_output=True, text=True)
+        return ran.returncode, ran.stdout, ran.stderr
 
     assert given(UNTIDY) == (0, TIDY, "")
     assert given(TIDY) == (0, TIDY, "")

@@ -42,8 +42,7 @@ def setting(place: str, value: str) -> str:
     ("text", "code", "line", "message"),
     [
         (b"\x00" * 99, "Q1001", 1, "not valid JSON"),
-        ((HEAD + START).encode("utf-16"), "Q1001", 1, "not UTF-8"),
-        (HEAD.encode() + b'{"node": "s0", "note": "\xe9"}\n', "Q1001", 2, "not UTF-8"),
+        (HEAD.encode() + b'{"node": "s\xe9"}\n', "Q1001", 2, "not UTF-8"),
         (HEAD + '{"node": "s0", "action" "x"}\n', "Q1001", 2, "':' delimiter"),
         (HEAD + "[]\n", "Q1001", 2, "not a JSON object"),
         (HEAD + START[:-6], "Q1001", 2, "not valid JSON"),
@@ -119,7 +118,7 @@ def test_contradictory_files_are_refused(first: str, second: str, message: str, 
 def test_a_directory_is_refused(tmp_path: Path) -> None:
     with pytest.raises(SpecError) as error:
         conform(RAFT, [str(tmp_path)])
-    assert error.value.diagnostics[0].code == "Q0705"
+    assert error.value.diagnostics[0].code == "Q0702"
 
 
 def test_a_file_that_is_still_being_written_is_refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

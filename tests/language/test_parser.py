@@ -560,8 +560,6 @@ def test_unreadable_files_are_refused(tmp_path: Path) -> None:
     assert refused(tmp_path / "no" / "none.spec") == "Q0701"
     assert refused(tmp_path) == "Q0702"
     path = tmp_path / "a.spec"
-    path.write_bytes(b"spec A\nsort \xff\n")
-    assert refused(path) == "Q0703"
     path.write_bytes(b"spec A\n\0\n")
     assert refused(path) == "Q0703"
     path.write_bytes(b"a" * (MAX_BYTES + 1))

@@ -57,7 +57,7 @@ FORMULAS = {
     "a / b": "7 / Q0103: `/` is not a symbol of the language; division is not",
     'a == "b"': '10 "b" Q0103: strings are not supported; declare an',
     "a' == b": "6 ' Q0103: primed variables are not supported",
-    "a\u00a0== b": "6 Q0103: there is an invisible character here (no-break space); delete it",
+    "a\u00a0== b": "6 Q0103: there is an invisible character here (no-break space); use ordinary spaces",
     "a\0b": "6 \0 Q0103: there is an invisible character here (control character 0)",
     "3x": "5 3x Q0103: `3x` is neither a number nor a name",
     "1_000_000_000_000_000_000 > a": "5 1_000_000_000_000_000_000 Q0108: this number has more than 18 digits",

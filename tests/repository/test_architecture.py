@@ -13,7 +13,7 @@ import pytest
 ROOT = Path(__file__).parents[2]
 CHECKER = ROOT / "checker" / "quorate"
 
-# The packages of `quorate` that each package may import, besides itself, `support` and `bounds`.
+# The packages of `quorate` that each package may import, besides itself, `support`, `bounds` and `files`.
 SEMANTICS = {"source", "verdict", "language", "interpret"}
 CHECKING = SEMANTICS | {"explore", "engines", "prove", "report"}
 MAY_IMPORT = {
@@ -21,6 +21,7 @@ MAY_IMPORT = {
     "record": set(),
     "support": set(),
     "bounds": set(),
+    "files": {"source"},
     "verdict": set(),
     "explain": set(),
     "bundle": {"explain", "language"},
@@ -47,7 +48,7 @@ MAY_IMPORT = {
     | {"native", "conform", "scenarios", "debugger", "history", "explain", "ci", "formatting", "export", "lsp"}
     | {"bundle"},
 }
-EVERYWHERE = ("__version__", "support", "bounds")
+EVERYWHERE = ("__version__", "support", "bounds", "files")
 OUTSIDE = {
     "lark": {"language"},
     "z3": {"prove"},

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable
 from hashlib import blake2b
 from pathlib import Path
 
-from quorate.source import Source, text_of
+from quorate.files import read_bytes, text_of
+from quorate.source import Source, SpecError
 
 
 def digest(*parts: str) -> str:
@@ -18,17 +20,16 @@ def digest(*parts: str) -> str:
     return found.hexdigest()
 
 
-def start_of(path: str | Path) -> bytes:
+def start_of(path: str | Path) -> str:
     """The first 8 MiB of a file. Specs are smaller; the limit is for links to devices that can be read endlessly."""
-    with open(path, "rb") as file:
-        return file.read(1 << 23)
+    return text_of(read_bytes(os.path.abspath(path), 1 << 23)[: 1 << 23])
 
 
 def digest_of(path: str | Path) -> str:
     """The digest of a file's text, or an empty text if it cannot be read."""
     try:
-        return digest(text_of(start_of(path)))
-    except (OSError, ValueError):
+        return digest(start_of(path))
+    except SpecError:
         return ""
 
 

@@ -20,7 +20,7 @@ from quorate.ci.settings import ProjectSettings, matches
 from quorate.ci.spec_files import specs_at
 from quorate.explore.resource_limits import Exceeded, ResourceGuard
 from quorate.report.results import Result, invalid, unknown
-from quorate.source import SUFFIXES, Diagnostic, SpecError
+from quorate.source import Diagnostic, SpecError, has_spec_suffix
 from quorate.support.frozen import frozen
 from quorate.verdict import Place
 
@@ -72,7 +72,7 @@ def plan(
             refused.append(unknown(file, "", "file", str(reason)))
             continue
         except SpecError as error:  # the specs that it extends are unknown
-            if changed is None or is_affected(file, changed) or any(path.suffix in (*SUFFIXES, "") for path in changed):
+            if changed is None or is_affected(file, changed) or any(map(_may_be_base, changed)):
                 refused.append(invalid(error.diagnostics, file))
             continue
         if changed is not None and not any(is_affected(name, changed) for name, _ in outline.sources):
@@ -80,6 +80,10 @@ def plan(
         warnings += outline.warnings
         jobs += _jobs(settings, file, outline, cache)
     return JobPlan(tuple(jobs), tuple(refused), tuple(warnings))
+
+
+def _may_be_base(path: Path) -> bool:
+    return has_spec_suffix(path) or not path.suffix
 
 
 def _jobs(settings: ProjectSettings, file: str, outline: Outline, cache: VerdictCache) -> Iterator[Job]:

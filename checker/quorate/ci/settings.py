@@ -5,12 +5,15 @@ Unknown settings are errors.
 
 from __future__ import annotations
 
+import os
+import posixpath
 from collections.abc import Callable, Mapping
 from dataclasses import field, fields, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, Literal, get_args
 
+from quorate.files import read_toml
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.support.units import bytes_of, seconds_of
@@ -75,7 +78,8 @@ class ProjectSettings:
 
 def matches(pattern: str, path: str, name: str, violation: str = "*") -> bool:
     """Whether a pattern matches an instance of a file and a violation in it. Missing parts match everything."""
-    wanted = pattern.split(":")
+    file, *rest = pattern.split(":")
+    wanted = [posixpath.normpath(file), *rest]
     return len(wanted) <= 3 and all(
         fnmatchcase(what, each) for what, each in zip((path, name, violation), wanted, strict=False)
     )
@@ -103,13 +107,11 @@ def find_settings(start: Path, named: Path | None = None) -> ProjectSettings:
 
 def _table(path: Path) -> dict[str, Any] | None:
     """The table of settings in a file, or None if the file has none."""
-    import tomllib  # `quorate prove` imports this module, but reads no settings
-
     try:
-        content: dict[str, Any] = tomllib.loads(path.read_text(encoding="utf-8"))
-    except OSError as error:
-        raise _wrong(path, f"cannot be read: {error.strerror}") from None
-    except (tomllib.TOMLDecodeError, UnicodeDecodeError) as error:
+        content = read_toml(os.path.abspath(path))
+    except SpecError as error:
+        raise SpecError(replace(each, code="Q0731") for each in error.diagnostics) from None
+    except ValueError as error:
         raise _wrong(path, f"is not valid TOML: {error}") from None
     if path.name != "pyproject.toml":
         return content

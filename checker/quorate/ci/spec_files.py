@@ -8,17 +8,21 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from quorate.ci.digests import start_of
-from quorate.source import SUFFIXES, Diagnostic, SpecError
+from quorate.source import Diagnostic, SpecError, has_spec_suffix
 from quorate.support.cache_directory import is_tracked
 
-_HEAD = re.compile(rb"\s*+(?:#[^\n]*+\s*+)*+spec[ \t]+[A-Za-z]")
+_HEAD = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+spec[^\S\n]+[^\W\d]")
+_DECLARATION = re.compile(
+    r"^(?:(?i:spec)|role|action|invariant|instance)[^\S\n]+\w+(?:[^\S\n]+extends .*|[^\S\n]*)$", re.M
+)
+_RPM = re.compile(r"^%(?:description|package)\b", re.M)
 _SKIPPED = ("node_modules", "__pycache__", "venv")
 
 
 def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
     """The specs at these paths and in these directories, as paths relative to the working directory.
 
-    A file that is named directly is always included, so that its errors are reported. A file in a directory must start
+    A file that is named directly is always included, so that its errors are reported. A file in a directory must look
     like a spec, because other tools use the suffix too. Raises SpecError (Q0701) for a missing path.
     """
     found: dict[str, None] = {}
@@ -38,7 +42,7 @@ def _specs_in(directory: Path) -> Iterator[Path]:
         directories[:] = sorted(
             d for d in directories if not d.startswith(".") and d not in _SKIPPED and not _is_environment(place / d)
         )
-        yield from (place / name for name in sorted(files) if name.endswith(SUFFIXES) and looks_like_spec(place / name))
+        yield from (place / name for name in sorted(files) if has_spec_suffix(name) and looks_like_spec(place / name))
 
 
 def _is_environment(directory: Path) -> bool:
@@ -50,11 +54,17 @@ def _is_environment(directory: Path) -> bool:
 
 
 def looks_like_spec(path: Path) -> bool:
-    """Whether a file starts with `spec NAME`, after comments. RPM packages, for example, use the same suffix."""
-    try:
-        return path.is_file() and _HEAD.match(start_of(path).removeprefix(b"\xef\xbb\xbf")) is not None
-    except OSError:
+    """Whether a file is meant as a spec. RPM packages, for example, use the same suffix.
+
+    A spec with a wrong first line, and a file that cannot be read, count too, so that their errors are reported.
+    """
+    if not os.path.isfile(path):
         return False
+    try:
+        text = start_of(path)
+    except SpecError:
+        return True
+    return bool(_HEAD.match(text) or (_DECLARATION.search(text) and not _RPM.search(text)))
 
 
 def _shown(path: Path) -> str:

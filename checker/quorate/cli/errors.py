@@ -16,7 +16,7 @@ from quorate.cli.app import VERBS
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.explore.resource_limits import Exceeded, is_shortage
-from quorate.source import SUFFIXES, Diagnostic, SpecError, did_you_mean
+from quorate.source import Diagnostic, SpecError, did_you_mean, has_spec_suffix
 
 
 def is_expected(error: Exception) -> bool:
@@ -88,7 +88,7 @@ def usage_diagnostic(error: click.ClickException) -> Diagnostic:
 
 
 def _command_hint(name: str) -> str:
-    if name.endswith(SUFFIXES):
+    if has_spec_suffix(name):
         return f"did you mean `quorate check {name}`?"
     return did_you_mean(name, VERBS) or "`quorate --help` lists the commands"
 

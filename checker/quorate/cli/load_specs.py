@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
 from quorate.source import Diagnostic, SpecError
@@ -42,7 +43,10 @@ def read(paths: Iterable[str], network: Literal["declared", "set"] = "declared")
 
     loaded: list[tuple[str, Loaded]] = []
     refused: list[tuple[str, tuple[Diagnostic, ...]]] = []
-    for path in dict.fromkeys(paths):
+    unique: dict[str, str] = {}
+    for path in paths:
+        unique.setdefault(str(Path(path).absolute()), path)  # `./a.spec` is `a.spec`
+    for path in unique.values():
         try:
             loaded.append((path, load(path, network)))
         except SpecError as error:

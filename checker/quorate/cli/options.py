@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import os
 from collections.abc import Callable
 from dataclasses import fields
 from pathlib import Path
@@ -14,7 +15,7 @@ from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import JsonCommand, format_options
-from quorate.source import SUFFIXES
+from quorate.source import has_spec_suffix
 from quorate.support.units import bytes_of, seconds_of
 
 _N = TypeVar("_N", int, float)
@@ -91,23 +92,32 @@ def run_options(name: str) -> Callable[[Callable[..., Exit]], click.Command]:
     return decorate
 
 
-def _or_specs_here(context: click.Context, _: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
-    """The named files, or else the specs in the working directory. Those in subdirectories are for `quorate ci`."""
-    if files or context.resilient_parsing:
+def _specs(context: click.Context, _: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
+    """The named files, with the specs below each directory. Without any name, the specs in the working directory."""
+    if context.resilient_parsing or (files and not any(map(os.path.isdir, files))):
         return files
     from quorate.ci.spec_files import looks_like_spec
 
-    found = tuple(
-        sorted(path.name for suffix in SUFFIXES for path in Path().glob(f"*{suffix}") if looks_like_spec(path))
-    )
+    if files:
+        return tuple(file for given in files for file in (_specs_below(given) if os.path.isdir(given) else (given,)))
+    found = tuple(sorted(path.name for path in Path().iterdir() if has_spec_suffix(path) and looks_like_spec(path)))
     if not found:
         hint = "name a spec, or write a first one with `quorate init`"
         raise usage("Q0713", "`FILE...` is missing, and the working directory contains no spec", hint)
     return found
 
 
-files_argument = click.argument("files", nargs=-1, required=True, type=click.Path(), metavar="FILE...")
-specs_argument = click.argument("files", nargs=-1, type=click.Path(), callback=_or_specs_here, metavar="[FILE]...")
+def _specs_below(directory: str) -> tuple[str, ...]:
+    from quorate.ci.spec_files import specs_at
+
+    if not (found := specs_at([Path(directory)])):
+        hint = "name a spec, or a directory with `.spec` files"
+        raise usage("Q0702", f"there is no spec in the directory `{directory}`", hint)
+    return found
+
+
+files_argument = click.argument("files", nargs=-1, required=True, type=click.Path(), callback=_specs, metavar="FILE...")
+specs_argument = click.argument("files", nargs=-1, type=click.Path(), callback=_specs, metavar="[FILE]...")
 instance_option = click.option(
     "-i", "--instance", "instances", multiple=True, metavar="NAME", help="Use only this instance; repeatable."
 )

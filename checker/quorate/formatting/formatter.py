@@ -6,12 +6,14 @@ from collections.abc import Iterable
 
 from quorate.formatting.columns import Piece, arrange
 from quorate.language.syntax.logical_lines import read_lines
+from quorate.language.syntax.look_alikes import plain_spaces
 from quorate.language.syntax.parser import parse
 from quorate.source import Source, SpecError
 
 
 def formatted(source: Source) -> str:
     """The text of a spec in the standard format. Raises SpecError if it has syntax errors."""
+    source = _with_plain_spaces(source)
     file, problems = parse(source)
     if problems:
         raise SpecError(problems)
@@ -21,6 +23,17 @@ def formatted(source: Source) -> str:
         if problems or again.items != file.items:
             raise AssertionError(f"the format would change the meaning of {source.name}")
     return text
+
+
+def _with_plain_spaces(source: Source) -> Source:
+    """The source with spaces for tabs and no-break spaces, unless its blocks depend on the width of a tab."""
+    variants = [Source(source.name, text) for text in dict.fromkeys(plain_spaces(source, tab) for tab in (4, 2, 8))]
+    if len(variants) == 1:
+        return variants[0]
+    valid = [(each, file.items) for each in variants for file, problems in [parse(each)] if not problems]
+    if not valid:
+        return variants[0]
+    return valid[0][0] if all(items == valid[0][1] for _, items in valid) else source
 
 
 def arranged(source: Source) -> str:

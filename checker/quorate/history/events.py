@@ -13,8 +13,9 @@ from functools import lru_cache
 from itertools import groupby, pairwise
 from typing import Any, NamedTuple
 
+from quorate.files import unreadable
 from quorate.history import edn
-from quorate.source import Diagnostic, Source, Span, SpecError, unreadable
+from quorate.source import Diagnostic, Source, Span, SpecError
 
 ClientEvent = tuple[dict[str, Any], int, Source]
 """The members of an event of a client, its line and its file. `process` and `type` are valid."""

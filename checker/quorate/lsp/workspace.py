@@ -13,7 +13,7 @@ from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import base_file, chain
 from quorate.language.syntax.parser import parse_head, read_source, source_of
 from quorate.lsp.index import Index, index_of, parsed
-from quorate.source import SUFFIXES, Diagnostic, Source, SpecError
+from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix
 from quorate.support.frozen import frozen
 
 _shared = lru_cache(256)(Source)
@@ -76,7 +76,7 @@ class Workspace:
     def _specs_in(self, directory: Path) -> set[str]:
         found = {name for name in self.texts if Path(name).parent == directory}
         with suppress(OSError):
-            found |= {str(path) for path in directory.iterdir() if path.suffix in SUFFIXES}
+            found |= {str(path) for path in directory.iterdir() if has_spec_suffix(path)}
         return found
 
     def _bases(self, name: str) -> set[str]:

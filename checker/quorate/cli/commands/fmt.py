@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import sys
 from collections.abc import Iterator
 from difflib import unified_diff
 from pathlib import Path
@@ -11,20 +10,20 @@ from typing import TYPE_CHECKING
 
 import click
 
+from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, worst
-from quorate.cli.options import console_options, files_argument
+from quorate.cli.options import console_options
 from quorate.cli.output.console import Console
+from quorate.files import STANDARD_INPUT, compression, encoding_of, pipe_hint
 from quorate.source import SpecError
 
 if TYPE_CHECKING:
     from quorate.report.text.style import Tone
     from quorate.source import Source
 
-STDIN = "-"
-
 
 @click.command("fmt")
-@files_argument
+@click.argument("files", nargs=-1, required=True, type=click.Path(), metavar="FILE...")
 @click.option("--check", is_flag=True, help="Write no file. The exit code is 1 if a file is not formatted.")
 @click.option("--diff", is_flag=True, help="Write no file. Print the changes.")
 @console_options
@@ -32,7 +31,7 @@ def command(files: tuple[str, ...], check: bool, diff: bool, console: Console) -
     """Format specs: their indentation, the blanks between symbols, and empty lines.
 
     FILE can be a directory, for all specs below it, or `-`, to format standard input and print the result. Comments,
-    line breaks and aligned columns are kept.
+    line breaks and aligned columns are kept. Tabs and no-break spaces become spaces.
     """
     codes = [_format(file, check, diff, console) for file in _files(files)]
     if not codes:
@@ -43,15 +42,16 @@ def command(files: tuple[str, ...], check: bool, diff: bool, console: Console) -
 def _files(given: tuple[str, ...]) -> Iterator[str]:
     from quorate.ci.spec_files import specs_at
 
-    yield from [STDIN] if STDIN in given else []
-    yield from specs_at([Path(file) for file in given if file != STDIN])
+    yield from [STANDARD_INPUT] if STANDARD_INPUT in given else []
+    yield from specs_at([Path(file) for file in given if file != STANDARD_INPUT])
 
 
 def _format(file: str, check: bool, diff: bool, console: Console) -> Exit:
     from quorate.formatting.formatter import formatted
+    from quorate.language.syntax.parser import read_source
 
     try:
-        source = _read(file)
+        source = read_source(file, "surrogateescape")  # keeps the bytes of comments in other encodings
         text = formatted(source)
     except SpecError as error:
         console.diagnose(error.diagnostics)
@@ -59,7 +59,7 @@ def _format(file: str, check: bool, diff: bool, console: Console) -> Exit:
     changed = text != source.text
     if diff:
         _print_changes(source, text, console)
-    elif file == STDIN and not check:
+    elif file == STANDARD_INPUT and not check:
         console.exact(text)
     elif changed:
         if not check:
@@ -69,18 +69,17 @@ def _format(file: str, check: bool, diff: bool, console: Console) -> Exit:
     return Exit.VIOLATED if check and changed else Exit.OK
 
 
-def _read(file: str) -> Source:
-    from quorate.language.syntax.parser import MAX_BYTES, read_source, source_of
-
-    return source_of("<stdin>", sys.stdin.buffer.read(MAX_BYTES + 1)) if file == STDIN else read_source(file)
-
-
 def _save(text: str, file: str) -> None:
-    """Writes a file with the line ends that it had. A symbolic link remains one."""
-    from quorate.cli.output.output_files import save_text
+    """Writes a file with the encoding and the line ends that it had. A symbolic link remains one."""
+    from quorate.cli.output.output_files import save_bytes
 
-    ends = "\r\n" if b"\r\n" in Path(file).read_bytes() else "\n"
-    save_text(text.replace("\n", ends), os.path.realpath(file))
+    before = Path(file).read_bytes()
+    if method := compression(before):
+        raise usage("Q0715", f"`{file}` cannot be written: it is compressed", pipe_hint(method, file))
+    encoding = encoding_of(before)
+    mark = "\ufeff" if encoding != "utf-8" and before.startswith("\ufeff".encode(encoding)) else ""
+    ends = "\r\n" if "\r\n".encode(encoding) in before else "\n"
+    save_bytes((mark + text.replace("\n", ends)).encode(encoding, "surrogateescape"), os.path.realpath(file))
 
 
 def _print_changes(source: Source, text: str, console: Console) -> None:

@@ -13,7 +13,7 @@ from quorate.cli.exit_codes import Exit
 from quorate.cli.options import color_option, witness_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
-from quorate.source import unreadable
+from quorate.files import read_text
 
 if TYPE_CHECKING:
     from quorate.source import SpecError
@@ -66,12 +66,7 @@ def saved_results(file: str) -> tuple[Verdict, ...] | Trace:
 def _json(file: str) -> object:
     """The JSON in a file. Raises SpecError (Q0701, Q0702, Q0705, Q0717) if it cannot be read."""
     try:
-        with open(file, encoding="utf-8") as stream:
-            return json.load(stream)
-    except IsADirectoryError:
-        raise usage("Q0702", f"`{file}` is a directory", "name a file written by `quorate check --json=FILE`") from None
-    except OSError as error:
-        raise unreadable(file, error) from None
+        return json.loads(read_text(file))
     except RecursionError:
         raise _unsuitable(f"`{file}` is nested too deeply") from None
     except ValueError:

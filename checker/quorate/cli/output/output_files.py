@@ -22,17 +22,21 @@ def save_document(data: Any, target: str, console: Console) -> None:
 
 
 def save_text(text: str, target: str) -> None:
+    """Like `save_bytes`. Characters that cannot be encoded, which names of files can contain, become `?`."""
+    save_bytes(text.encode(errors="replace"), target)
+
+
+def save_bytes(content: bytes, target: str) -> None:
     """Writes a file atomically, and keeps its permissions. Raises SpecError (Q0715) if that fails.
 
-    Pipes and devices such as `/dev/null` are written directly. Characters that cannot be encoded, which names of files
-    can contain, become `?`.
+    Pipes and devices such as `/dev/null` are written directly.
     """
     path = Path(target)
     special = os.path.exists(path) and not path.is_file()  # unlike Path.exists, it accepts names that are too long
     # Not derived from the name of the file, which may have the maximal length.
     draft = path if special else path.with_name(f".quorate.{os.getpid()}")
     try:
-        draft.write_text(text, encoding="utf-8", errors="replace")
+        draft.write_bytes(content)
         if not special:
             if path.exists():
                 shutil.copymode(path, draft)

@@ -16,7 +16,7 @@ from quorate import __version__
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
-from quorate.source import SUFFIXES
+from quorate.source import has_spec_suffix
 from quorate.support.frozen import frozen
 
 if TYPE_CHECKING:
@@ -165,7 +165,7 @@ def output_file(_: click.Context, parameter: click.Parameter, value: str | None)
     """Checks that an output file can be written and is not a spec."""
     if value is None:
         return value
-    if value.endswith(SUFFIXES):
+    if has_spec_suffix(value):
         raise click.BadParameter(f"`{value}` is a spec, which would be overwritten")
     path = Path(value)
     if parameter.name in _ANY_FILE and path.suffix != ".json":

@@ -7,14 +7,14 @@ translates the names of nodes within values.
 from __future__ import annotations
 
 import math
-import tomllib
 from collections.abc import Iterable, Mapping
 from dataclasses import field, replace
 from functools import cached_property
 
 from quorate.conform.read.events import Event, Header, Json, TraceFiles, is_name
 from quorate.conform.stepping.trace_values import InvalidValue, parts
-from quorate.source import Diagnostic, SpecError, did_you_mean, unreadable
+from quorate.files import read_toml
+from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 
 _TABLES = {
@@ -189,14 +189,9 @@ def _split(place: str) -> tuple[str, list[str]]:
 def read_map(path: str) -> Renaming:
     """Read a map file. Raises SpecError (Q0701, Q0705, Q1004)."""
     try:
-        with open(path, "rb") as stream:
-            content = tomllib.load(stream)
-    except OSError as error:
-        raise unreadable(path, error) from None
-    except (tomllib.TOMLDecodeError, UnicodeDecodeError) as error:
+        content = read_toml(path)
+    except ValueError as error:
         raise _invalid(path, f"it is not valid TOML: {error}") from None
-    except RecursionError:
-        raise _invalid(path, "it is nested too deeply") from None
     for name, value in content.items():
         if name not in _TABLES:
             hint = did_you_mean(name, _TABLES) or f"the keys are {', '.join(_TABLES)}"

@@ -2,21 +2,14 @@
 
 from __future__ import annotations
 
-import io
 import os
 import select
 import stat
-from collections.abc import Generator, Iterator
+from collections.abc import Iterator
 from itertools import islice
-from typing import Any, Final
 
-from quorate.source import Diagnostic, SpecError, unreadable
-
-STANDARD_INPUT: Final = "-"
-
-_BLOCK = 1 << 16
-_LONGEST_LINE = 1 << 26
-_SIGNATURES = {b"\x1f\x8b": "gzip", b"BZh": "bzip2", b"\xfd7zXZ": "xz", b"\x28\xb5\x2f\xfd": "zstd"}
+from quorate import files
+from quorate.files import STANDARD_INPUT, refused, unreadable
 
 
 class LogFile:
@@ -52,7 +45,8 @@ class LogFile:
         if self._rest is None:
             now = self._look()
             if (now.st_size, now.st_mtime_ns) != (self._status.st_size, self._status.st_mtime_ns):
-                raise self._error("Q0705", "it changed during the check", "use `--follow`, or check a copy of the file")
+                hint = "use `--follow`, or check a copy of the file"
+                raise refused("Q0705", self.name, "it changed during the check", hint)
 
     def _look(self) -> os.stat_result:
         try:
@@ -60,58 +54,33 @@ class LogFile:
         except OSError as error:
             raise unreadable(self.name, error) from None
 
-    def _error(self, code: str, reason: str, hint: str) -> SpecError:
-        return SpecError([Diagnostic(code, f"`{self.name}` cannot be read: {reason}", hint=hint)])
-
     def _read(self) -> Iterator[bytes | None]:
-        rest = bytearray()
-        for block in self._blocks():
-            if block is None:
-                yield None
-            elif end := block.rfind(b"\n") + 1:
-                yield from io.BytesIO(rest + block[:end])
-                rest = bytearray(block[end:])
-            else:
-                rest += block
-                if len(rest) > _LONGEST_LINE:
-                    raise self._error("Q1020", "a line is longer than 64 MiB", "write one event on each line")
-        if rest:
-            yield bytes(rest)
+        return files.split_lines(self.name, self._followed()) if self.follow else files.lines(self.name)
 
-    def _blocks(self) -> Iterator[bytes | None]:
-        named, again = self.name != STANDARD_INPUT, True
-        try:
-            while again:
-                with open(self.name if named else 0, "rb", closefd=named) as stream:
-                    again = yield from self._followed(stream) if self.follow else self._complete(stream)
-        except OSError as error:
-            raise unreadable(self.name, error) from None
+    def _followed(self) -> Iterator[bytes | None]:
+        """The content as it arrives. After a rotation, the log continues in the new file of the same name."""
+        again = True
+        while again:
+            with files.opened(self.name) as stream:
+                try:
+                    yield from files.as_utf8(self._arriving(stream.fileno()))
+                except OSError as error:
+                    raise unreadable(self.name, error) from None
+            again = self._regular
 
-    def _complete(self, stream: io.BufferedReader) -> Generator[bytes, None, bool]:
-        method = _compression(stream.peek(8))
-        if method == "zstd":
-            raise self._error("Q1020", "it is compressed with zstd", self._pipe_hint(method))
-        content, damage = (stream, ()) if method is None else _decompressor(method, stream)
-        try:
-            while block := content.read1(_BLOCK):
-                yield block
-        except damage:
-            hint = f"test it with `{method} -t`"
-            raise self._error("Q1020", f"its {method} data is damaged or incomplete", hint) from None
-        return False
-
-    def _followed(self, stream: io.BufferedReader) -> Generator[bytes | None, None, bool]:
-        """The content as it arrives. Returns whether the log continues in a new file of the same name."""
-        file, size = stream.fileno(), 0
+    def _arriving(self, file: int) -> Iterator[bytes | None]:
+        """The content of one file, until a pipe is closed or the file is rotated."""
+        size = 0
         while True:
             rotated = self._regular and self._is_rotated(file)
-            block = os.read(file, _BLOCK) if select.select([file], [], [], 0)[0] else None
+            block = os.read(file, files.BLOCK) if select.select([file], [], [], 0)[0] else None
             if block == b"" and (rotated or not self._regular):
-                return rotated
-            if block and not size and (method := _compression(block)):
-                raise self._error("Q1020", "a compressed log cannot be followed", self._pipe_hint(method))
+                return
+            if block and not size and (method := files.compression(block)):
+                hint = files.pipe_hint(method, self.name)
+                raise refused("Q1020", self.name, "a compressed log cannot be followed", hint)
             if self._regular and os.fstat(file).st_size < size:
-                raise self._error("Q0705", "it became shorter during the check", "rotate the log by renaming it")
+                raise refused("Q0705", self.name, "it became shorter during the check", "rotate the log by renaming it")
             size += len(block or b"")
             yield block or None
 
@@ -122,26 +91,3 @@ class LogFile:
         except FileNotFoundError:
             return False
         return named.st_size > 0 and not os.path.samestat(named, os.fstat(file))
-
-    def _pipe_hint(self, method: str) -> str:
-        return f"pipe the output of `{method} -dc {self.name}` into `--trace -`"
-
-
-def _compression(start: bytes) -> str | None:
-    return next((method for signature, method in _SIGNATURES.items() if start.startswith(signature)), None)
-
-
-def _decompressor(method: str, stream: io.BufferedReader) -> tuple[Any, tuple[type[Exception], ...]]:
-    """The content of a compressed stream, and the errors that damaged data causes."""
-    if method == "gzip":
-        import gzip
-        import zlib
-
-        return gzip.GzipFile(fileobj=stream), (OSError, EOFError, zlib.error)
-    if method == "bzip2":
-        import bz2
-
-        return bz2.BZ2File(stream), (OSError, EOFError)
-    import lzma
-
-    return lzma.LZMAFile(stream), (lzma.LZMAError, EOFError)

@@ -11,13 +11,13 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from os import PathLike
-from os.path import normpath
+from os.path import exists, normpath
 from pathlib import Path
 from typing import TypeAlias, cast
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.parser import parse, parse_head, read_source
-from quorate.source import SUFFIXES, Diagnostic, Source, Span, SpecError
+from quorate.source import SUFFIXES, Diagnostic, Source, Span, SpecError, has_spec_suffix
 from quorate.support.frozen import frozen
 
 Reader: TypeAlias = Callable[[str], Source]
@@ -76,6 +76,8 @@ def base_file(word: s.Word, source: Source) -> str:
     """The file of a base. It has the suffix of the spec that extends it, so that a new file never takes its place."""
     here = Path(source.name)
     file = here.parent / (word.text + (here.suffix if here.suffix in SUFFIXES else SUFFIXES[0]))
+    if has_spec_suffix(here) and here.suffix not in SUFFIXES and not exists(file):  # such as `.SPEC`
+        file = file.with_suffix(here.suffix)
     return normpath(file) if word.text.startswith("../") else str(file)
 
 

@@ -10,11 +10,12 @@ import re
 import unicodedata
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import islice
 from typing import Literal, cast
 
 from quorate.language.syntax.keywords import BINARY, words
+from quorate.language.syntax.look_alikes import look_alike_errors, plain
 from quorate.source import Diagnostic, Edit, Fix, Source, Span, replacing
 from quorate.support.frozen import frozen
 
@@ -63,7 +64,7 @@ class LogicalLine:
 
 def read_lines(source: Source) -> tuple[tuple[LogicalLine, ...], tuple[Diagnostic, ...]]:
     """The top-level lines of a source, each with its block, and the errors in lexemes, brackets and indentation."""
-    diagnostics: list[Diagnostic] = []
+    diagnostics = list(look_alike_errors(source))
     every = [_row(source, number, diagnostics) for number in range(1, len(source.lines) + 1)]
     rows = [row for row in every if row.lexemes]
     tabs = _tabs(rows)
@@ -88,6 +89,7 @@ _LEXEME = re.compile(
       | (?P<symbol><=>|=>|==|!=|<=|>=|:=|->|\.\./?|[-+*<>=:,.?|(){}\[\]])
       | (?P<blank>[ \t\r\f\v]+|\A\ufeff)
       | (?P<comment>\#.*)
+      | (?P<foreign_comment>(?://|/\*|\\\*).*)
       | (?P<alien>"[^"]*"?|(?<=[A-Za-z0-9_])'|'[^']*'?|&&?|/\\|\\/|[^\x00-\x7f]+|[\x00-\x1f\x7f]+|.)""",
     re.VERBOSE | re.DOTALL,
 )
@@ -122,7 +124,7 @@ class _Row:
 def _row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row:
     """The lexemes of a line. Foreign symbols are reported, and replaced by their equivalent."""
     row = _Row()
-    text = source.line(number)
+    text = plain(source.line(number))
     known: set[str] = set()  # the same mistake is reported once for each line
     for match in islice(_LEXEME.finditer(text), 3 * MAX_LEXEMES):  # enough to detect a line that is too long
         kind = match.lastgroup
@@ -130,6 +132,9 @@ def _row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row:
             continue
         found, start = match.group(), match.start()
         span = Span(source, number, start + 1, number, start + 1 + len(found))
+        if kind == "foreign_comment":
+            diagnostics.append(_foreign_comment(replace(span, end_column=span.column + 2)))
+            continue
         if not row.lexemes:
             row.column = len(text[:start].lstrip(_MARK).expandtabs(4)) + 1
         if kind == "word" or kind == "symbol":
@@ -177,7 +182,14 @@ def _problem(kind: str | None, text: str, span: Span) -> Diagnostic | None:
             return None
 
 
+def _foreign_comment(span: Span) -> Diagnostic:
+    message = f"`{span.text}` is not a symbol of the language"
+    return Diagnostic("Q0103", message, span, "comments begin with `#`", fixes=replacing(span, "#"))
+
+
 def _alien(text: str, span: Span) -> Diagnostic:
+    if any(character == "\ufffd" or "\udc80" <= character <= "\udcff" for character in text):
+        return Diagnostic("Q0103", "there is a byte here that is not UTF-8", span, _ASCII)
     if text[0] in "\"'":
         if text == "'":
             return Diagnostic(

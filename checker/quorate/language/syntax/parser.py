@@ -13,7 +13,7 @@ import sys
 import tempfile
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from pathlib import Path
 from typing import Any, TypeAlias, cast
@@ -21,12 +21,13 @@ from typing import Any, TypeAlias, cast
 import lark
 from lark import Lark, Token, UnexpectedToken
 
+from quorate.files import STANDARD_INPUT, read_bytes, text_of
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.errors import Failure, explain
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, words
 from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_head, read_lines
 from quorate.language.syntax.tree_builder import Builder, Leaf
-from quorate.source import SUFFIXES, Diagnostic, Source, Span, SpecError, did_you_mean, text_of
+from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean, has_spec_suffix
 from quorate.support.cache_directory import directory
 from quorate.support.frozen import frozen
 
@@ -35,37 +36,28 @@ MAX_DEPTH = 100  # nesting of operations and statements; later stages recurse ov
 MAX_ERRORS = 100  # reported for one file
 
 
-def read_source(path: str | os.PathLike[str]) -> Source:
-    """The text of a file, with line ends as `\\n` and without a byte order mark.
+def read_source(path: str | os.PathLike[str], errors: str = "replace") -> Source:
+    """The text of a file, with line ends as `\\n`. `errors` is the codec's handler for bytes that are not UTF-8.
 
-    Raises SpecError with a diagnostic Q0701 to Q0705 if the file cannot be read as text.
+    Raises SpecError (Q0701 to Q0705, Q1020) if the file cannot be read as text.
     """
     name = os.fspath(path)
     try:
-        if Path(name).is_dir():
-            raise _unreadable("Q0702", f"`{name}` is a directory", "name one of its `.spec` files")
-        with open(name, "rb") as file:
-            content = file.read(MAX_BYTES + 1)
-    except FileNotFoundError:
-        raise _unreadable("Q0701", f"there is no file `{name}`", _files_nearby(name)) from None
-    except (OSError, ValueError) as error:
-        reason = error.strerror if isinstance(error, OSError) and error.strerror else str(error)
-        raise _unreadable("Q0705", f"`{name}` cannot be read: {reason}", "check its name and its permissions") from None
-    return source_of(name, content)
+        content = read_bytes(name, MAX_BYTES)
+    except SpecError as error:
+        raise SpecError(
+            replace(each, hint=_files_nearby(name)) if each.code == "Q0701" else each for each in error.diagnostics
+        ) from None
+    return source_of("<stdin>" if name == STANDARD_INPUT else name, content, errors)
 
 
-def source_of(name: str, content: bytes) -> Source:
+def source_of(name: str, content: bytes, errors: str = "replace") -> Source:
     """The source with this content. Raises SpecError (Q0703, Q0704) if it is not text, or larger than `MAX_BYTES`."""
     if b"\0" in content:
         raise _unreadable("Q0703", f"`{name}` is not a text file", "save it as plain text, encoded as UTF-8")
     if len(content) > MAX_BYTES:
         raise _unreadable("Q0704", f"`{name}` is larger than 4 MiB", "check that it is a spec")
-    try:
-        return Source(name, text_of(content))
-    except UnicodeDecodeError as error:
-        line = content.count(b"\n", 0, error.start) + 1
-        message = f"`{name}` is not encoded as UTF-8 (line {line}, byte {error.start})"
-        raise _unreadable("Q0703", message, "save it with the encoding UTF-8") from None
+    return Source(name, text_of(content, errors))
 
 
 def _unreadable(code: str, message: str, hint: str) -> SpecError:
@@ -74,7 +66,7 @@ def _unreadable(code: str, message: str, hint: str) -> SpecError:
 
 def _files_nearby(name: str) -> str:
     try:
-        specs = sorted(path.name for path in Path(name).parent.iterdir() if path.suffix in SUFFIXES)[:8]
+        specs = sorted(path.name for path in Path(name).parent.iterdir() if has_spec_suffix(path))[:8]
     except (OSError, ValueError):
         specs = []
     return f"the directory contains {', '.join(f'`{spec}`' for spec in specs)}" if specs else "check the path"

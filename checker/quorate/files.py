@@ -1,0 +1,195 @@
+"""The one way to read a file that a user names.
+
+A file can be compressed, `-` is standard input, and text can be UTF-8, UTF-16 or UTF-32, with or without a byte order
+mark. All readers get UTF-8 without the mark. Bytes that are not valid UTF-8 are passed on, because only the reader of
+a format knows whether they matter.
+"""
+
+from __future__ import annotations
+
+import codecs
+import io
+import re
+from collections.abc import Generator, Iterable, Iterator
+from contextlib import closing
+from typing import Any, Final, TypeVar
+
+from quorate.source import Diagnostic, SpecError
+
+STANDARD_INPUT: Final = "-"
+BLOCK: Final = 1 << 16
+
+_LONGEST_LINE = 1 << 26
+_COMPRESSED = re.compile(rb"(?P<gzip>\x1f\x8b)|(?P<bzip2>BZh[1-9][1\x17])|(?P<xz>\xfd7zXZ)|(?P<zstd>\x28\xb5\x2f\xfd)")
+# Without a byte order mark, the zero bytes of the first character show the encoding, as in RFC 4627.
+_WIDE = {
+    "utf-32-le": re.compile(rb"\xff\xfe\0\0|[\t-~]\0\0\0"),
+    "utf-32-be": re.compile(rb"\0\0\xfe\xff|\0\0\0[\t-~]"),
+    "utf-16-le": re.compile(rb"\xff\xfe|[\t-~]\0"),
+    "utf-16-be": re.compile(rb"\xfe\xff|\0[\t-~]"),
+}
+
+_Pause = TypeVar("_Pause", bytes, None)
+"""None stands for "nothing new yet" in a file that is still being written."""
+
+
+def read_bytes(name: str, most: int | None = None) -> bytes:
+    """The content of a file as UTF-8, or its start if it has more than `most` bytes. Raises SpecError."""
+    content = bytearray()
+    with closing(blocks(name)) as parts:
+        for block in parts:
+            content += block
+            if most is not None and len(content) > most:
+                break
+    return bytes(content)
+
+
+def read_text(name: str) -> str:
+    """The text of a file in which each byte matters. Raises SpecError, with Q0703 for a byte that is not UTF-8."""
+    content = read_bytes(name)
+    try:
+        return text_of(content, "strict")
+    except UnicodeDecodeError as error:
+        line = content.count(b"\n", 0, error.start) + 1
+        raise refused("Q0703", name, f"line {line} is not UTF-8", "save it with the encoding UTF-8") from None
+
+
+def read_toml(name: str) -> dict[str, Any]:
+    """The content of a TOML file. Raises SpecError if it cannot be read, and ValueError if it is not TOML."""
+    import tomllib
+
+    content = read_bytes(name)
+    try:
+        found = tomllib.loads(text_of(content))
+        if repr(found) != repr(tomllib.loads(text_of(content, "ignore"))):
+            raise ValueError("a text in it is not UTF-8")
+    except RecursionError:
+        raise ValueError("it is nested too deeply") from None
+    return found
+
+
+def text_of(content: bytes, errors: str = "replace") -> str:
+    """UTF-8 as text, with line ends as `\\n` and without a byte order mark."""
+    return content.decode("utf-8-sig", errors).replace("\r\n", "\n").replace("\r", "\n")
+
+
+def lines(name: str) -> Iterator[bytes]:
+    """The lines of a file as UTF-8, with their line ends. Raises SpecError."""
+    return split_lines(name, blocks(name))
+
+
+def blocks(name: str) -> Generator[bytes, None, None]:
+    """The content of a file as UTF-8, in parts. Raises SpecError (Q0701, Q0702, Q0705, Q1020)."""
+    with opened(name) as stream:
+        try:
+            yield from as_utf8(_unpacked(name, stream))
+        except OSError as error:
+            raise unreadable(name, error) from None
+
+
+def opened(name: str) -> io.BufferedReader:
+    """The bytes of a file as they are stored. Raises SpecError (Q0701, Q0702, Q0705)."""
+    try:
+        return open(0, "rb", closefd=False) if name == STANDARD_INPUT else open(name, "rb")
+    except (OSError, ValueError) as error:
+        raise unreadable(name, error) from None
+
+
+def unreadable(name: str, error: OSError | ValueError) -> SpecError:
+    """The error for a file that cannot be opened or read."""
+    if isinstance(error, FileNotFoundError):
+        return SpecError([Diagnostic("Q0701", f"there is no file `{name}`", hint="check the path")])
+    if isinstance(error, IsADirectoryError):
+        return SpecError([Diagnostic("Q0702", f"`{name}` is a directory", hint="name one of its files")])
+    reason = error.strerror if isinstance(error, OSError) and error.strerror else str(error)
+    return refused("Q0705", name, reason, "check its name and its permissions")
+
+
+def refused(code: str, name: str, reason: str, hint: str) -> SpecError:
+    return SpecError([Diagnostic(code, f"`{name}` cannot be read: {reason}", hint=hint)])
+
+
+# --- compression ------------------------------------------------------------------------------------
+
+
+def compression(start: bytes) -> str | None:
+    """The program that compressed a file with this start, or None."""
+    found = _COMPRESSED.match(start)
+    return found and found.lastgroup
+
+
+def pipe_hint(method: str, name: str) -> str:
+    return f"pipe the output of `{method} -dc {name}` into the command, and name the file `-`"
+
+
+def _unpacked(name: str, stream: io.BufferedReader) -> Iterator[bytes]:
+    method = compression(stream.peek(8))
+    if method == "zstd":
+        raise refused("Q1020", name, "it is compressed with zstd", pipe_hint(method, name))
+    content, damage = (stream, ()) if method is None else _decompressor(method, stream)
+    try:
+        while block := content.read1(BLOCK):
+            yield block
+    except damage:
+        reason = f"its {method} data is damaged or incomplete"
+        raise refused("Q1020", name, reason, f"test it with `{method} -t`") from None
+
+
+def _decompressor(method: str, stream: io.BufferedReader) -> tuple[Any, tuple[type[Exception], ...]]:
+    """The content of a compressed stream, and the errors that damaged data causes."""
+    if method == "gzip":
+        import gzip
+        import zlib
+
+        return gzip.GzipFile(fileobj=stream), (OSError, EOFError, zlib.error)
+    if method == "bzip2":
+        import bz2
+
+        return bz2.BZ2File(stream), (OSError, EOFError)
+    import lzma
+
+    return lzma.LZMAFile(stream), (lzma.LZMAError, EOFError)
+
+
+# --- encodings and lines ----------------------------------------------------------------------------
+
+
+def encoding_of(start: bytes) -> str:
+    """The encoding of a text with these first four bytes."""
+    return next((name for name, pattern in _WIDE.items() if pattern.match(start)), "utf-8")
+
+
+def as_utf8(parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
+    """The parts of a text in UTF-8, without a byte order mark."""
+    start, rest = b"", iter(parts)
+    for part in rest:
+        if part is None:
+            yield part
+        elif len(start := start + part) >= 4:
+            break
+    encoding = encoding_of(start)
+    if encoding == "utf-8":
+        yield start.removeprefix(codecs.BOM_UTF8)
+        yield from rest
+        return
+    decode = codecs.getincrementaldecoder(encoding)("replace").decode
+    yield decode(start).removeprefix("\ufeff").encode()
+    for part in rest:
+        yield part if part is None else decode(part).encode()
+    yield decode(b"", True).encode()
+
+
+def split_lines(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
+    """The lines in the parts of a text. CR alone ends a line only in a file without any LF."""
+    rest, has_lf = bytearray(), False
+    for part in parts:
+        if part is None:
+            yield part
+        elif end := part.rfind(b"\n") + 1:
+            yield from io.BytesIO(rest + part[:end])
+            rest, has_lf = bytearray(part[end:]), True
+        else:
+            rest += part
+            if len(rest) > _LONGEST_LINE:
+                raise refused("Q1020", name, "a line is longer than 64 MiB", "write one event on each line")
+    yield from io.BytesIO(rest if has_lf else rest.replace(b"\r", b"\n"))

@@ -1,0 +1,164 @@
+"""Each way to save a file gives the result of the plain file, in every command."""
+
+import bz2
+import gzip
+import io
+import lzma
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from quorate import files
+from quorate.cli import run
+from quorate.source import SpecError
+
+SPEC = """spec Lamp
+state lit: Bool = false  # é
+action flip
+    lit := not lit
+reachable Lit
+    lit
+instance one
+    expect states 2
+"""
+WRONG = SPEC.replace("instance one\n    expect states 2\n", "invariant Dark\n    not lit\ninstance one\n")
+SAVED = {
+    "plain": str.encode,
+    "bom": lambda text: text.encode("utf-8-sig"),
+    "crlf": lambda text: text.replace("\n", "\r\n").encode(),
+    "cr": lambda text: text.replace("\n", "\r").encode(),
+    "latin-1": lambda text: text.encode("latin-1"),
+    "utf-16": lambda text: text.replace("\n", "\r\n").encode("utf-16"),
+    "utf-16-be": lambda text: text.encode("utf-16-be"),
+    "utf-32": lambda text: text.encode("utf-32"),
+    "gzip": lambda text: gzip.compress(text.encode("utf-16")),
+    "bzip2": lambda text: bz2.compress(text.encode()),
+    "xz": lambda text: lzma.compress(text.encode()),
+}
+
+
+@pytest.fixture(autouse=True)
+def here(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / ".git").mkdir()
+
+
+@pytest.fixture
+def quorate(capsys):
+    def call(*words):
+        code = run(words)
+        return code, "".join(capsys.readouterr())
+
+    return call
+
+
+def write(name, text, form="plain"):
+    Path(name).parent.mkdir(exist_ok=True)
+    Path(name).write_bytes(SAVED[form](text))
+
+
+@pytest.mark.parametrize("form", SAVED)
+def test_each_command_reads_each_form(form, quorate):
+    write("lamp.spec", SPEC, form)
+    write("run.ndjson", '{"action": "toggle", "set": {"lit": true}}\n{"action": "toggle"}\n', form)
+    write("map.toml", '# é\n[actions]\ntoggle = "flip"\n', form)
+    assert quorate("check", "lamp.spec", "--json=saved.json")[0] == 0
+    code, text = quorate("conform", "lamp.spec", "run.ndjson", "--map", "map.toml")
+    assert (code, "2 events" in text) == (0, True), text
+    write("again.json", Path("saved.json").read_text(), form)
+    assert quorate("show", "again.json") == quorate("show", "saved.json")
+
+
+@pytest.mark.parametrize("form", ["bom", "utf-16", "latin-1"])
+def test_settings_and_specs_of_a_project_can_have_any_form(form, quorate):
+    write("lamp.spec", WRONG, form)
+    write("quorate.toml", '# é\nbaseline = ["./lamp.spec:one:Dark", "./lamp.spec:proof:Dark"]\n', form)
+    code, text = quorate("ci", "--no-cache")
+    assert (code, "known" in text) == (0, True), text
+
+
+@pytest.mark.parametrize("size", [1, 3, 7])
+@pytest.mark.parametrize("form", ["bom", "utf-16", "utf-32"])
+def test_a_text_can_arrive_in_parts_of_any_size(form, size):
+    stream = io.BytesIO(SAVED[form]("a\U0001f600\nb\n"))
+    parts = [each for part in iter(lambda: stream.read(size), b"") for each in (None, part)]
+    found = [line.rstrip() for line in files.split_lines("log", files.as_utf8(parts)) if line]
+    assert found == ["a\U0001f600".encode(), b"b"]
+
+
+def test_a_stray_byte_that_matters_is_an_error(quorate):
+    write("lamp.spec", SPEC.replace("flip", "flipé"), "latin-1")
+    code, text = quorate("lint", "lamp.spec")
+    assert (code, "not UTF-8" in text, "lamp.spec:3:12" in text) == (2, True, True)
+    write("map.toml", 'name = "é"\n', "latin-1")
+    with pytest.raises(ValueError, match="not UTF-8"):
+        files.read_toml("map.toml")
+    with pytest.raises(SpecError, match="line 1 is not UTF-8"):
+        files.read_text("map.toml")
+
+
+def test_a_spec_can_come_from_standard_input():
+    ran = subprocess.run([sys.executable, "-m", "quorate", "check", "-"], input=WRONG, capture_output=True, text=True)
+    assert (ran.returncode, "<stdin>:" in ran.stdout) == (1, True)
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "code"),
+    [("BAD.SPEC", WRONG, 1), ("bad.spec", "// a lamp\n" + WRONG, 2), ("bad.spec", WRONG.replace("spec", "Spec"), 2)],
+)
+def test_no_spec_of_a_directory_is_skipped(name, text, code, quorate):
+    write("specs/good.spec", SPEC)
+    write("specs/package.spec", "Name: lamp\n%description\nspec files\n")
+    assert quorate("check", "specs")[0] == 0
+    write(f"specs/{name}", text)
+    assert quorate("check", "specs")[0] == quorate("ci", "--no-cache")[0] == code
+
+
+def test_a_directory_without_specs_is_an_error(quorate):
+    code, text = quorate("lint", ".")
+    assert (code, "there is no spec in the directory" in text) == (2, True)
+
+
+def test_two_names_of_a_file_are_one_file(quorate):
+    write("lamp.spec", SPEC)
+    assert quorate("parse", "lamp.spec", "./lamp.spec", ".") == quorate("parse", "lamp.spec")
+
+
+@pytest.mark.parametrize("form", ["plain", "crlf", "latin-1", "utf-16", "utf-16-be"])
+@pytest.mark.parametrize("indentation", ["\t", "  "])
+def test_fmt_repairs_the_indentation_and_keeps_the_encoding(form, indentation, quorate):
+    write("lamp.spec", SPEC.replace("    ", indentation), form)
+    assert quorate("fmt", "lamp.spec")[0] == 0
+    assert Path("lamp.spec").read_bytes() == SAVED[form](SPEC)
+
+
+def test_no_break_spaces_are_one_error_that_fmt_repairs(quorate):
+    write("lamp.spec", SPEC.replace("    ", "\u00a0" * 4).replace("not lit", "not\u00a0lit"))
+    code, text = quorate("lint", "lamp.spec")
+    assert (code, text.count("error["), "no-break space" in text) == (2, 1, True)
+    assert quorate("fmt", "lamp.spec")[0] == 0
+    assert Path("lamp.spec").read_text() == SPEC
+
+
+def test_fmt_does_not_guess_the_width_of_a_tab(quorate):
+    text = SPEC.replace("    lit := not lit\n", "    if lit\n        skip\n\tlit := not lit\n")
+    write("lamp.spec", text)
+    assert quorate("fmt", "lamp.spec")[0] == 2
+    assert Path("lamp.spec").read_text() == text
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "hint"),
+    [
+        ("# é", "// \u5207\u6362", "comments begin with `#`"),
+        ("# é", "/* a */", "comments begin with `#`"),
+        ("#", "\uff03", "write `#`"),
+        ("lit: ", "lit\uff1a", "write `:`"),
+        (":=", "\uff1a\uff1d", "write `:=`"),
+    ],
+)
+def test_a_foreign_symbol_is_one_error_with_its_replacement(old, new, hint, quorate):
+    write("lamp.spec", SPEC.replace(old, new))
+    code, text = quorate("lint", "lamp.spec")
+    assert (code, text.count("error["), hint in text) == (2, 1, True), text
