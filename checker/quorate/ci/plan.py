@@ -133,7 +133,7 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
         tuple(
             (d.name, Place(file, d.span.line, d.span.column, d.span.source.line(d.span.line))) for d in spec.instances
         ),
-        bool(spec.proofs or spec.rankings) or any(p.kind == "lemma" for p in spec.properties),
+        spec.has_proof,
         loaded.warnings,
     )
     if not outline.warnings:  # warnings must be reported each time, and are not cached
