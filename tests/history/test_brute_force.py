@@ -12,26 +12,26 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from quorate.history.check import check
-from quorate.history.linearizability import general_search
-from quorate.history.models import LEVELS, MODELS
-from quorate.history.mutex import without_first_pairs
-from quorate.history.objects import REGISTER, Object
+from quorate.history.models import MODELS, levels_of
+from quorate.history.objects.base import Object
+from quorate.history.objects.mutex import without_first_pairs
+from quorate.history.objects.register import REGISTER
 from quorate.history.operations import Operation
-from quorate.history.register_shortcuts import short_search, stale_read
-from quorate.history.sequential_consistency import is_sequential
-from quorate.history.session_guarantees import SESSIONS
-from quorate.history.shrink import smallest
+from quorate.history.orders import register_search
+from quorate.history.orders.linearizability import general_search, quick_answer
+from quorate.history.orders.sequential_consistency import is_sequential
+from quorate.history.orders.session_guarantees import SESSIONS
+from quorate.history.orders.shrink import smallest
 from quorate.history.undecided import NotDecidable
 
 KEYS = ("x", "y")
 
 
 def is_linearizable(operations: Sequence[Operation], of: Object) -> bool:
-    """The answer of the general search, with which the shortcuts for registers must agree."""
+    """The answer of the general search, with which the shortcuts must agree."""
     answer = general_search(operations, of)
-    if of is REGISTER:
-        assert short_search(operations) in (answer, None)
-        assert not (answer and stale_read(operations))
+    assert quick_answer(operations, of) in (answer, None)
+    assert not (answer and of.find_fault(operations))
     return answer
 
 
@@ -321,6 +321,45 @@ def test_the_shortcuts_agree_with_the_general_search_on_longer_histories(runs: i
     assert answers == {False, True}
 
 
+def correct_run(rng: random.Random, size: int) -> list[Operation]:
+    """A linearizable register with few values."""
+    found, state = [], None
+    for i in range(size):
+        f, new = rng.choice(["read", "write", "cas"]), rng.randrange(3)
+        value = {"read": None, "write": new, "cas": (state, new)}[f]
+        begin, end = 2 * (size * (i - rng.randrange(3)) + i), 2 * (size * (i + rng.randrange(3)) + i) + 1
+        state = state if f == "read" else new
+        found.append(
+            Operation(i, f, None, value, state, begin + 4 * size, end + 4 * size if rng.random() < 0.9 else None)
+        )
+    return found
+
+
+@pytest.mark.parametrize("runs", RUNS)
+def test_a_search_in_pieces_agrees_with_the_general_search(runs: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    answers = []
+    for rng in map(random.Random, range(runs)):
+        monkeypatch.setattr(register_search, "_PIECE", rng.choice([1, 3, 10, 20]))
+        operations = correct_run(rng, 40)
+        at = rng.randrange(40)
+        operations[at] = replace(operations[at], result=rng.randrange(3))
+        answers.append((is_linearizable(operations, REGISTER), quick_answer(operations, REGISTER)))
+    assert answers.count((True, True)) > runs / 3 and (False, None) in answers
+
+
+@given(registers(keys=("x",)) | registers(once=True, most=6))
+@settings(max_examples=100)
+def test_a_start_value_takes_the_place_of_null(operations: list[Operation]) -> None:
+    def moved(value: Any) -> Any:
+        return tuple(map(moved, value)) if isinstance(value, tuple) else "start" if value is None else value
+
+    others = [replace(o, value=moved(o.value), result=moved(o.result)) for o in operations]
+    for level in levels_of("kv"):
+        assert (
+            check(others, "kv", level, of=REGISTER.starting_at("start")).answer == check(operations, "kv", level).answer
+        )
+
+
 def test_omitting_the_first_pairs_of_a_lock_causes_no_fault() -> None:
     lock, _ = MODELS["mutex"]
     runs = [random_run(random.Random(seed), "mutex", 10) for seed in range(200)]
@@ -563,7 +602,7 @@ def test_eventual_convergence(operations: list[Operation]) -> None:
 @given(registers(once=True, most=6))
 @settings(max_examples=200)
 def test_strong_implies_weak(operations: list[Operation]) -> None:
-    answers = {level: check(operations, "kv", level).answer for level in LEVELS}
+    answers = {level: check(operations, "kv", level).answer for level in levels_of("kv")}
     if answers["linearizable"] == "consistent":
         assert "inconsistent" not in answers.values()
 

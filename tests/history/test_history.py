@@ -14,12 +14,14 @@ import pytest
 from click.testing import CliRunner
 from quorate.cli.app import quorate
 from quorate.cli.exit_codes import Exit
-from quorate.history import edn
 from quorate.history.check import check, check_history
-from quorate.history.events import read_log
-from quorate.history.models import LEVELS
-from quorate.history.operations import Operation, operations_of
-from quorate.history.search import _Search
+from quorate.history.fit import operations_of
+from quorate.history.models import MODELS, levels_of
+from quorate.history.operations import Operation
+from quorate.history.orders.search import _Search
+from quorate.history.read import edn
+from quorate.history.read.events import Log
+from quorate.history.values import immutable, literal
 from quorate.report.text.history import report
 from quorate.report.text.style import Look
 from quorate.source import SpecError
@@ -58,26 +60,28 @@ def history(tmp_path: Path, events: list[dict[str, Any]]) -> str:
 def test_jepsen_notation_and_the_timeline(tmp_path: Path) -> None:
     path = tmp_path / "stale.edn"
     path.write_text(STALE)
-    operations = operations_of(read_log([str(path)]).events, keyed=True)
+    operations = operations_of(Log([str(path)]), "kv", MODELS["kv"][0])
     assert [o.f for o in operations] == ["write", "write", "read", "read"]
     assert [o.known for o in operations] == [True, False, True, True]
-    answer = check(operations, "kv", "linearizable", file="stale")
+    answer = replace(check(operations, "kv", "linearizable"), file="stale")
     assert report(answer, Look(100)).splitlines()[:7] == TIMELINE.splitlines()[:7]
 
 
 def test_a_single_vector_is_read_like_separate_lines(tmp_path: Path) -> None:
     path = tmp_path / "one.edn"
     path.write_text("[" + STALE + "]")
-    assert len(operations_of(read_log([str(path)]).events, keyed=True)) == 4
+    assert len(operations_of(Log([str(path)]), "kv", MODELS["kv"][0])) == 4
 
 
 def test_edn_values() -> None:
     text = """
-        1 -2 3.5 nil true :key "a\\n\\"b\\u0041" sym #{1 2} (3) {:a {:b [1]}} #inst "2020" \\c \\newline \\u0041
-        #_ #_ first second #tag #_ not this ##Inf ^{:doc "x"} with [#_ nothing] #jepsen.history.Op{:f :r} 7N ; end"""
-    assert [value for value, _ in edn.values(text)] == [
-        *(1, -2, 3.5, None, True, "key", 'a\n"bA', "sym", frozenset({1, 2}), (3,), {"a": {"b": (1,)}}, "2020", "c"),
-        *("\n", "A", "this", "##Inf", "with", (), {"f": "r"}, 7),
+        1 -2 3.5 nil true :key "a\\n\\"b\\u0041" sym #{1 2} (3) {:a {:b [1]}} [#inst "2020"] \\c \\u0041 1.50M
+        #_ #_ first second #tag #_ not this ##Inf ^{:doc "x"} with [#_ nothing] #jepsen.history.Op{:f :r} 7N
+        #'some.space/name #<Object a@1> [#:n{:a 1, :b/c 2, :_/d 3}] ; end"""
+    assert [literal(immutable(value), edn=True) for value, _ in edn.values(text)] == [
+        *("1", "-2", "3.5", "nil", "true", ":key", '"a\\n\\"bA"', "sym", "#{1, 2}", "[3]", '{"a" {:b [1]}}'),
+        *('[#inst "2020"]', "\\c", "\\A", "1.50M", "this", "##Inf", "with", "[]", '{"f" :r}', "7"),
+        *("#'some.space/name", "#<Object a@1>", "[{:b/c 2, :d 3, :n/a 1}]"),
     ]
 
 
@@ -106,12 +110,15 @@ INVOKE = {"process": 0, "type": "invoke", "f": "write", "value": ["x", 1]}
         ([{**INVOKE, "value": 3}], "Q1001", "must be a pair `.key, value.`"),
         ([{**INVOKE, "f": "push"}], "Q1006", "no operation `push`"),
         ([{**INVOKE, "f": "cas"}], "Q1006", "must be a pair `.old, new.`"),
-        ([{**INVOKE, "process": "c1"}], "Q1001", "must be an integer or nemesis, got 'c1'"),
-        ([{**INVOKE, "process": True}], "Q1001", "must be an integer or nemesis"),
+        ([{**INVOKE, "process": True}], "Q1001", "must be an integer or a name, got true"),
         ([INVOKE, {**INVOKE, "type": "ok", "f": "read"}], "Q1001", "invoked `write`, but `read` completes"),
         ([INVOKE, {**INVOKE, "type": "ok", "value": ["y", 1]}], "Q1001", "result is for another key"),
         ([{**INVOKE, "index": 1}, {**INVOKE, "type": "ok", "index": 0}], "Q1001", "`index` 0 comes after 1"),
-        ([{**INVOKE, "time": 20}, {**INVOKE, "type": "ok", "time": 10}], "Q1001", "`time` 10 comes after 20"),
+        (
+            [{**INVOKE, "time": 15}, {**INVOKE, "type": "ok", "time": 20}, {**INVOKE, "time": 10}],
+            "Q1001",
+            "`time` 10 comes after 20",
+        ),
         ([{**INVOKE, "value": ["x", float("nan")]}], "Q1001", "this line is not valid JSON"),
         ([{**INVOKE, "value": ["x", eval("[" * 150 + "]" * 150)]}], "Q1001", "nested too deeply"),
     ],
@@ -150,7 +157,7 @@ def test_a_timeout_is_inconclusive(steps: list[Operation]) -> None:
     """The search checks the time often enough."""
     operations = scarce(4)
     answer = check(operations, "register", "linearizable", timeout=0.0)
-    assert answer.answer == "inconclusive" and answer.reason == "out of time"
+    assert answer.answer == "inconclusive" and (answer.cut, answer.reason) == ("time", "out of time")
     assert len(steps) < 100 * len(operations)
 
 
@@ -190,7 +197,14 @@ def answer_for(tmp_path: Path, text: str, name: str = "h.json", model: str = "re
 
 @pytest.mark.parametrize(
     ("written", "read"),
-    [("true", "1"), ("1", "true"), ('"1"', "1"), ('{"a": 1}', '[["a", 1]]'), ("[1, 2]", "[2, 1]")],
+    [
+        ("true", "1"),
+        ("1", "true"),
+        ('"1"', "1"),
+        ('{"a": 1}', '[["a", 1]]'),
+        ("[1, 2]", "[2, 1]"),
+        ("0.10000000000000000001", "0.10000000000000000002"),
+    ],
 )
 def test_values_of_different_types_are_different(tmp_path: Path, written: str, read: str) -> None:
     text = f"""{{"process": 0, "type": "invoke", "f": "write", "value": {written}}}
@@ -234,7 +248,7 @@ def test_a_client_may_continue_after_an_unanswered_operation(tmp_path: Path) -> 
     """The unanswered operation can take effect after the client's next ones."""
     path = tmp_path / "h.edn"
     path.write_text(UNKNOWN.replace(":process 4", ":process 0"))
-    for level in LEVELS:
+    for level in levels_of("kv"):
         assert check_history(str(path), "kv", level).answer in ("consistent", "inconclusive"), level
 
 
@@ -305,7 +319,6 @@ def test_a_stale_read_is_reported_with_few_operations(level: str) -> None:
     assert fault.begin == operations[at].begin
 
 
-@pytest.mark.slow
 def test_a_set_that_lost_an_element() -> None:
     operations = [Operation(i % 7, "add", None, i, i, 2 * i, 2 * i + 1) for i in range(3000)]
     found = tuple(i for i in range(3000) if i != 1234)

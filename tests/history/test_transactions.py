@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from collections import Counter
 from collections.abc import Callable, Hashable, Sequence
-from itertools import count
+from itertools import combinations, count
 from typing import Any
 
 import pytest
@@ -18,6 +18,7 @@ from quorate.history.transactions.reading import KeyAccess, Transaction
 from quorate.history.undecided import NotDecidable, OutOfTime
 
 SERIAL, SNAPSHOT = "serializable", "snapshot-isolation"
+WEAK = ("read-committed", "read-atomic")
 
 
 def parsed(text: str) -> tuple[list[Transaction], bool]:
@@ -77,15 +78,36 @@ def test_anomalies_have_their_usual_names(text: str, expected: str) -> None:
     assert names(*parsed(text), SNAPSHOT) == [name for name in expected.split() if name != "G2-item"]
 
 
+@pytest.mark.parametrize(
+    ("text", "committed", "atomic"),
+    [
+        ("a+1 b+2, a+3 b+4, a?13, b?42", "G0", "G0"),
+        ("a=1, a=2 fail, a?2", "G1a", "G1a"),
+        ("a=1, a=2 a=3, a?2", "G1b", "G1b"),
+        ("a=1 c?3, b=2 a?1, c=3 b?2", "G1c", "G1c"),
+        ("a=1, a=2 a?1", "internal", "internal"),
+        ("a=1, a? a?1", "", "internal"),  # non-repeatable read
+        ("a+1, a? a?1", "", "internal"),
+        ("a+1 b+2, a?1 b?", "", "fractured-read"),
+        ("a=1 b=2, a?1 a=3 b=4, a?1 b?4", "", "fractured-read"),
+        ("a=1 b=2, a=3 b=4, a?1 b?4", "", "fractured-read"),
+        ("a=1, a?1 a=2, a?1 a=3", "", ""),  # lost update
+        ("a=1, a?1 b=2, b?2 a?", "", ""),  # not causal
+    ],
+)
+def test_the_weak_levels_allow_more(text: str, committed: str, atomic: str) -> None:
+    assert [names(*parsed(text), level) for level in WEAK] == [committed.split(), atomic.split()]
+
+
 def test_write_skew_is_forbidden_if_both_append_to_a_list_that_nobody_reads() -> None:
     assert names(*parsed("a? b+1 c+2, b? a+3 c+4"), SNAPSHOT) == ["G-single"]
 
 
 def test_a_stale_read_violates_only_the_levels_with_an_order() -> None:
     history, _ = parsed("a+1, b+1, a?")
-    assert [names(history, True, level) for level in ISOLATION] == 2 * [[], [], ["G-single-realtime"]]
+    assert [names(history, True, level) for level in ISOLATION] == 2 * [[], [], ["G-single-realtime"]] + [[], []]
     alone = [t._replace(process=0) for t in history]
-    assert [names(alone, True, level) for level in ISOLATION] == 2 * [[], ["G-single-process"], ["G-single-process"]]
+    assert [names(alone, True, level) for level in ISOLATION] == 2 * [[], *2 * [["G-single-process"]]] + [[], []]
 
 
 @pytest.mark.parametrize("text", ["a=1, a=1", "a+1 a+1", "a+1, a+1 info", "a=, a?"])
@@ -143,12 +165,25 @@ def is_possible(history: Sequence[Transaction], lists: bool, level: str) -> bool
             if a.is_read
         )
 
+    def fits_weakly(t: Transaction, done: list[Transaction]) -> bool:
+        def sees(i: int, seen: Sequence[Transaction]) -> bool:
+            read, before = t.accesses[i], [a for other in seen for a in other.accesses]
+            whole = value_after([a for other in (*done, t) for a in other.accesses], read.key, lists)
+            is_prefix = not lists or read.value == whole[: len(read.value)]
+            return is_prefix and read.value == value_after([*before, *t.accesses[:i]], read.key, lists)
+
+        reads, sizes = [i for i, a in enumerate(t.accesses) if a.is_read], range(len(done) + 1)
+        if level == "read-committed":
+            return all(any(sees(i, done[:n]) for n in sizes) for i in reads)
+        return any(all(sees(i, some) for i in reads) for n in sizes for some in combinations(done, n))
+
     def extends(done: list[Transaction], rest: list[Transaction]) -> bool:
         snapshots = range(len(done) + 1) if "snapshot" in level else [len(done)]
         return all(t.outcome == "info" for t in rest) or any(
             extends([*done, t], [other for other in rest if other is not t])
             for t in rest
-            if not any(precedes(other, t) for other in rest) and any(fits(t, done[:n], done[n:]) for n in snapshots)
+            if not any(precedes(other, t) for other in rest)
+            and (fits_weakly(t, done) if level in WEAK else any(fits(t, done[:n], done[n:]) for n in snapshots))
         )
 
     return extends([], [t for t in history if t.outcome != "fail"])
@@ -203,10 +238,21 @@ def is_supported(edge: Dependency, history: Sequence[Transaction], lists: bool) 
 def check_cycle(finding: FoundAnomaly, history: Sequence[Transaction], lists: bool) -> None:
     pairs = list(zip(finding.cycle, finding.cycle[1:] + finding.cycle[:1], strict=True))
     assert all(a.target == b.source and is_supported(a, history, lists) for a, b in pairs)
+    if finding.name == "fractured-read":
+        forced = [edge for edge in finding.cycle if edge.reader is not None]
+        assert forced and all(KeyAccess(True, e.key, e.new) in history[e.reader].accesses for e in forced)
+        return
     assert len(set(finding.transactions)) == len(pairs) > 1
     kinds = Counter(edge.kind for edge in finding.cycle)
     several = "G2-item" if any(a.kind == b.kind == "rw" for a, b in pairs) else "G-nonadjacent"
     assert finding.name.startswith({0: "G1c" if kinds["wr"] else "G0", 1: "G-single"}.get(kinds["rw"], several))
+
+
+def starting_at(initial: Hashable, history: Sequence[Transaction]) -> list[Transaction]:
+    def moved(access: KeyAccess) -> KeyAccess:
+        return access._replace(value=initial) if access.value is None else access
+
+    return [t._replace(accesses=tuple(map(moved, t.accesses))) for t in history]
 
 
 def compare(seeds: range) -> Counter[str]:
@@ -218,6 +264,10 @@ def compare(seeds: range) -> Counter[str]:
         for level in ISOLATION:
             findings = find_anomalies(history, lists, ISOLATION[level])
             assert (not findings) == is_possible(history, lists, level), (seed, level)
+            if not lists and seed % 4 == 1:
+                assert bool(find_anomalies(starting_at(0.5, history), lists, ISOLATION[level], initial=0.5)) == bool(
+                    findings
+                )
             seen.update([finding.name for finding in findings] or ["holds"])
             for finding in findings:
                 if finding.cycle:
@@ -228,7 +278,7 @@ def compare(seeds: range) -> Counter[str]:
 
 def test_answers_agree_with_all_executions() -> None:
     seen = compare(range(300))
-    assert 400 < seen["holds"] < 1400 and seen["assumed"]
+    assert 600 < seen["holds"] < 1900 and seen["assumed"]
 
 
 @pytest.mark.slow
@@ -338,4 +388,4 @@ def test_long_histories_need_few_decisions(
     history = database(size, lists, serial)
     for level in ISOLATION:
         found = {name.removesuffix("-realtime").removesuffix("-process") for name in names(history, lists, level)}
-        assert found == (set() if serial or "snapshot" in level else {"G2-item"})
+        assert found == (set() if serial or "snapshot" in level or level in WEAK else {"G2-item"})

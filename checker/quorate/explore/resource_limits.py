@@ -14,14 +14,14 @@ from types import FrameType, TracebackType
 from typing import Any, Literal, Self, TypeVar
 
 from quorate.explore.search import memory_used
-from quorate.verdict import Conformance, Consistency, Verdict
+from quorate.verdict import Conformance, Verdict
 
 GRACE = 10.0
 """Extra seconds, besides half of the time limit, in which an engine that is out of time can replay its findings."""
 
 _EVERY = 0.25  # seconds between two checks
 
-_Answer = TypeVar("_Answer", Verdict, Conformance, Consistency)
+_Answer = TypeVar("_Answer", Verdict, Conformance)
 
 
 class Exceeded(Exception):
@@ -49,15 +49,18 @@ class ResourceGuard:
 
     An engine answers an interrupt with a partial result, in which `corrected` changes the reason. Anything else ends
     with Exceeded. Only the main thread can be interrupted, so the limits do not apply in other threads.
+
+    The limits are `strict` for work that needs no extra time or memory to end with a result.
     """
 
-    def __init__(self, seconds: float | None = None, memory: int | None = None) -> None:
+    def __init__(self, seconds: float | None = None, memory: int | None = None, *, strict: bool = False) -> None:
+        self.strict = strict
         self.limit: Literal["", "time", "memory"] = ""
         self.seconds = seconds
         self.end: float | None = None
         self.renew()
         # Engines can slightly exceed their own limits.
-        self.memory = None if memory is None else memory * 5 // 4 + (256 << 20)
+        self.memory = memory if memory is None or strict else memory * 5 // 4 + (256 << 20)
         self.before: Any = None
         self.timer = (0.0, 0.0)
 
@@ -82,7 +85,7 @@ class ResourceGuard:
     def renew(self) -> None:
         """Start the time limit again. It then limits the time without progress."""
         if self.seconds is not None and not self.limit:
-            self.end = time.monotonic() + 1.5 * self.seconds + GRACE
+            self.end = time.monotonic() + (self.seconds + _EVERY if self.strict else 1.5 * self.seconds + GRACE)
 
     def with_reason(self, answer: _Answer) -> _Answer:
         """The answer, with the exceeded limit as its reason instead of an interrupt."""

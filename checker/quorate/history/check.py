@@ -1,194 +1,176 @@
-"""Checks a history for a consistency level, and finds a small inconsistent part if it fails."""
+"""Checks a history for consistency levels."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
+from shlex import quote
+from typing import TypeVar
 
-from quorate.history.events import ClientEvent, Log, error_at, read_log
-from quorate.history.linearizability import is_linearizable
+from quorate.history.fit import operations_of
 from quorate.history.models import MODELS, TRANSACTIONAL, levels_of
-from quorate.history.mutex import Mutex
-from quorate.history.objects import REGISTER, Object
-from quorate.history.operations import Operation, operations_of
-from quorate.history.register_shortcuts import stale_read
-from quorate.history.sequential_consistency import is_sequential
-from quorate.history.session_guarantees import SESSIONS, Inconsistency, by_key, eventual_convergence
-from quorate.history.shrink import Test, smallest
-from quorate.history.transactions.levels import ISOLATION
-from quorate.history.undecided import NotDecidable, OutOfTime
-from quorate.history.values import shown
-from quorate.source import Diagnostic, SpecError, did_you_mean
-from quorate.verdict import Answered, Consistency
+from quorate.history.objects.bank import Bank
+from quorate.history.objects.base import Object
+from quorate.history.objects.register import REGISTER
+from quorate.history.operations import Operation
+from quorate.history.orders.describe import described
+from quorate.history.orders.faults import find_fault
+from quorate.history.read.events import Log
+from quorate.history.read.notations import Notation, value_of
+from quorate.history.undecided import CUTS, NotDecidable, cut_of
+from quorate.history.values import literal, shown
+from quorate.source import Diagnostic, SpecError
+from quorate.support.frozen import frozen
+from quorate.verdict import Consistency, Cut
 
-EMPTY = "the history has no operations"
+_Object = TypeVar("_Object", bound=Object)
+
+_Decide = Callable[[Consistency, float | None], Consistency]
+"""Gives the answer for a level and a deadline. Its argument is the inconclusive answer, which names the level."""
+
+
+@frozen
+class Workload:
+    """What a history is about. `initial` is the start value of its objects, as text."""
+
+    model: str
+    initial: str | None = None
+    negative_balances: bool = False
 
 
 def check_history(path: str, model: str, level: str, timeout: float | None = None) -> Consistency:
     """Whether the history in a file is consistent. Raises SpecError if the file is not a valid history."""
-    return check_log(read_log([path]), model, level, timeout, path)
+    return next(check_files([path], Workload(model), [level], timeout))
 
 
-def check_log(log: Log, model: str, level: str, timeout: float | None = None, file: str = "") -> Consistency:
-    """Like `check_history`, for events that are already read."""
-    if level not in levels_of(model):
-        models = [name for name in (*MODELS, *TRANSACTIONAL) if level in levels_of(name)]
-        hint = f"use `--consistency {levels_of(model)[0]}`, or `--model` with one of {', '.join(models)}"
-        raise SpecError([Diagnostic("Q1006", f"`{level}` is not defined for the model `{model}`", hint=hint)])
-    if model in TRANSACTIONAL:
-        found = _check_transactions(log.events, model, level, timeout, file)
-    else:
-        found = check(_operations(log.events, model), model, level, timeout, file)
-    if all(members["type"] == "info" for members, _, _ in log.events):
-        return replace(found, answer="inconclusive", reason=EMPTY, notes=log.notes)
-    if not any(members["type"] == "ok" for members, _, _ in log.events):
-        return replace(found, notes=(*log.notes, "no operation succeeded, so this history cannot show a fault"))
-    return replace(found, notes=log.notes)
+def check_files(
+    paths: Sequence[str], workload: Workload, levels: Sequence[str], timeout: float | None = None, merge: bool = False
+) -> Iterator[Consistency]:
+    """The answer for each level about one history. Raises SpecError.
 
-
-def _operations(events: Sequence[ClientEvent], model: str) -> list[Operation]:
-    """The operations, if they fit the model. Raises SpecError."""
-    of, keyed = MODELS[model]
-    names = tuple(of.operations)  # `f` may not be hashable
-    for event in events:
-        if event[0].get("f") not in names and event[0]["type"] != "info":
-            raise _unknown_operation(event, model)
-    operations = operations_of(events, keyed)
-    for operation in operations:
-        if (problem := of.problem(operation)) is not None:
-            raise error_at(events[operation.end or operation.begin], problem, code="Q1006")
-    return operations
-
-
-def _unknown_operation(event: ClientEvent, model: str) -> SpecError:
-    f, own = event[0].get("f"), MODELS[model][0].operations
-    others = TRANSACTIONAL if f in ("txn", None) else [n for n, (of, _) in MODELS.items() if str(f) in of.operations]
-    use = "use " + " or ".join(f"`--model {name}`" for name in others)
-    if not isinstance(f, str):
-        hint = f"for transactions, {use}" if others else None
-        return error_at(event, "the event has no `f`, the name of its operation", hint)
-    hint = use if others else did_you_mean(f, own) or f"it has {', '.join(sorted(own))}"
-    return error_at(event, f"the model `{model}` has no operation `{f}`", hint, "Q1006")
+    Each level has the whole time limit. The time of the first one includes reading the files. If that is cut
+    short, there is only one answer.
+    """
+    _check_options(workload, levels)
+    began, about = time.monotonic(), _unknown(" + ".join(paths), workload.model)
+    cut: Cut = ""
+    try:
+        about, decide = _read(Log(paths, merge, None if timeout is None else began + timeout), workload, about)
+    except CUTS as error:
+        cut = cut_of(error)
+    if cut:
+        yield replace(about, level=levels[0], seconds=time.monotonic() - began).cut_by(cut)
+        return
+    for level in levels:
+        yield _timed(decide, replace(about, level=level), began, timeout)
+        began = time.monotonic()
 
 
 def check(
-    operations: Sequence[Operation], model: str, level: str, timeout: float | None = None, file: str = ""
+    operations: Sequence[Operation], model: str, level: str, timeout: float | None = None, of: Object | None = None
 ) -> Consistency:
-    """Like `check_history`, for operations that are already read."""
-    holds = Consistency(file, model, level, "consistent", len(operations), len({o.key for o in operations}))
-
-    def decide(deadline: float | None) -> Consistency:
-        broken = _find_fault(operations, MODELS[model][0], level, deadline)
-        if broken is None:
-            return holds
-        fault = broken.operations[-1]
-        part = tuple(_shown(o, o is fault) for o in _in_order(broken))
-        key = None if fault.key is None else str(fault.key)
-        return replace(holds, answer="inconsistent", part=part, key=key, message=broken.message)
-
-    return _timed(decide, holds, timeout)
+    """Like `check_history`, for operations that are already read. `of` is the object, if it has a start value."""
+    about = replace(_sized(_unknown("", model), operations), level=level)
+    decide = partial(_of_operations, operations, of or MODELS[model][0], Notation.JSON)
+    return _timed(decide, about, time.monotonic(), timeout)
 
 
-def _check_transactions(
-    events: Sequence[ClientEvent], model: str, level: str, timeout: float | None, file: str
-) -> Consistency:
-    from quorate.history.transactions.describe import described
-    from quorate.history.transactions.isolation import find_anomalies
-    from quorate.history.transactions.reading import transactions_of
-
-    lists = model == "list-append"
-    transactions = transactions_of(events, lists)
-    counted = [t for t in transactions if t.outcome != "fail"]
-    holds = Consistency(
-        file, model, level, "consistent", len(counted), len({a.key for t in counted for a in t.accesses})
-    )
-
-    def decide(deadline: float | None) -> Consistency:
-        anomalies = described(find_anomalies(transactions, lists, ISOLATION[level], deadline), transactions, lists)
-        message = ", ".join(anomaly.name for anomaly in anomalies)
-        return replace(holds, answer="inconsistent", anomalies=anomalies, message=message) if anomalies else holds
-
-    return _timed(decide, holds, timeout)
+def _check_options(workload: Workload, levels: Sequence[str]) -> None:
+    model = workload.model
+    for level in levels:
+        if level not in levels_of(model):
+            models = [name for name in (*MODELS, *TRANSACTIONAL) if level in levels_of(name)]
+            hint = f"use `--consistency {levels_of(model)[0]}`, or `--model` with one of {', '.join(models)}"
+            raise SpecError([Diagnostic("Q1006", f"`{level}` is not defined for the model `{model}`", hint=hint)])
+    if workload.negative_balances and model != "bank":
+        raise SpecError([Diagnostic("Q1006", "`--negative-balances` needs `--model bank`")])
+    if workload.initial is not None and model == "list-append":
+        raise SpecError([Diagnostic("Q1006", "the lists of `list-append` start empty", hint="remove `--initial`")])
 
 
-def _timed(decide: Callable[[float | None], Consistency], about: Consistency, timeout: float | None) -> Consistency:
-    """The answer with its duration. It is inconclusive if the check does not finish."""
-    began = time.monotonic()
+def _unknown(file: str, model: str) -> Consistency:
+    are_transactions = model in TRANSACTIONAL
+    has_keys = are_transactions or MODELS[model][1]
+    return Consistency(file, model, "", "inconclusive", 0, 0, has_keys=has_keys, are_transactions=are_transactions)
+
+
+def _sized(about: Consistency, operations: Sequence[Operation]) -> Consistency:
+    return replace(about, operations=len(operations), keys=len({o.key for o in operations}))
+
+
+def _read(log: Log, workload: Workload, about: Consistency) -> tuple[Consistency, _Decide]:
+    """The size of a history with the notes about its files, and the function that checks it."""
+    notation = log.notations[0]
+    decide: _Decide
+    if workload.model in TRANSACTIONAL:
+        about, decide = _read_transactions(log, workload, about)
+    else:
+        of = Bank(negative_balances=True) if workload.negative_balances else MODELS[workload.model][0]
+        of = _started(of, workload.initial, notation)
+        operations = operations_of(log, workload.model, of)
+        about, decide = _sized(about, operations), partial(_of_operations, operations, of, notation)
+    if log.types <= {"info"}:
+        about, decide = replace(about, is_empty=True, reason="the history has no operations"), lambda empty, _: empty
+    elif "ok" not in log.types:
+        log.notes.append("no operation succeeded, so this history cannot show a fault")
+    return replace(about, notes=tuple(log.notes)), decide
+
+
+def _started(of: _Object, initial: str | None, notation: Notation) -> _Object:
     try:
-        return replace(decide(None if timeout is None else began + timeout), seconds=time.monotonic() - began)
-    except OutOfTime:
-        reason = "out of time"
+        return of if initial is None else of.starting_at(value_of(initial, notation))
+    except ValueError as error:
+        raise SpecError([Diagnostic("Q1006", f"`--initial {initial}` is not valid: {error}")]) from None
+
+
+def _start_hint(value: Hashable, notation: Notation) -> tuple[str, ...]:
+    if value is None:
+        return ()
+    option = f"--initial {quote(literal(value, notation is not Notation.JSON))}"
+    advice = f"add `{option}`" if len(option) <= 80 else "give it with `--initial`"
+    return (f"objects start empty, but the first read suggests {shown(value)}; if this is the start value, {advice}",)
+
+
+def _of_operations(
+    operations: Sequence[Operation], of: Object, notation: Notation, about: Consistency, deadline: float | None
+) -> Consistency:
+    fault = find_fault(operations, of, about.level, deadline)
+    if fault is None:
+        return replace(about, answer="consistent", notes=(*about.notes, *of.notes(operations)))
+    if of.initial == type(of).initial and not fault.cut:
+        start = of.suggested_start([o for o in operations if o.key == fault.operations[-1].key])
+        about = replace(about, notes=(*about.notes, *_start_hint(start, notation)))
+    return described(fault, of, about)
+
+
+def _read_transactions(log: Log, workload: Workload, about: Consistency) -> tuple[Consistency, _Decide]:
+    from quorate.history.transactions import describe, isolation, levels, reading
+
+    lists, notation = workload.model == "list-append", log.notations[0]
+    initial = _started(REGISTER, workload.initial, notation).initial
+    transactions = reading.transactions_of(log, lists)
+    counted = [t for t in transactions if t.outcome != "fail"]
+
+    def decide(about: Consistency, deadline: float | None) -> Consistency:
+        found = isolation.find_anomalies(transactions, lists, levels.ISOLATION[about.level], deadline, initial)
+        if not (anomalies := describe.described(found, transactions, lists)):
+            return replace(about, answer="consistent")
+        start = reading.suggested_start(transactions) if initial is None and not lists else None
+        message, notes = ", ".join(a.name for a in anomalies), (*about.notes, *_start_hint(start, notation))
+        return replace(about, answer="inconsistent", anomalies=anomalies, message=message, notes=notes)
+
+    return replace(about, operations=len(counted), keys=len({a.key for t in counted for a in t.accesses})), decide
+
+
+def _timed(decide: _Decide, about: Consistency, began: float, timeout: float | None) -> Consistency:
+    """The answer with its duration. It is inconclusive if the check does not finish."""
+    cut: Cut = ""
+    try:
+        about = decide(about, None if timeout is None else began + timeout)
     except NotDecidable as error:
-        reason = str(error)
-    except KeyboardInterrupt:
-        reason = "interrupted"
-    return replace(about, answer="inconclusive", reason=reason, seconds=time.monotonic() - began)
-
-
-def _find_fault(
-    operations: Sequence[Operation], of: Object, level: str, deadline: float | None
-) -> Inconsistency | None:
-    if level == "eventual":
-        return eventual_convergence(operations)
-    keys = [*by_key(operations).values()]
-    everything = [list(operations)]
-    goal = "alternates between acquire and release" if isinstance(of, Mutex) else "explains the reads"
-    match level:
-        case "linearizable":
-            message = f"no order of these operations {goal}"
-            if of is REGISTER and (stale := next(filter(None, map(stale_read, keys)), None)):
-                return Inconsistency(message, stale)
-            return _first_broken(keys, of, lambda part, until: is_linearizable(part, of, until), message, deadline)
-        case "sequential":  # not a local property, but a fault that one key shows is clearest on that key
-            message = f"no single order of these operations {goal} of all clients"
-            parts = keys + everything if len(keys) > 1 else keys
-            return _first_broken(parts, of, lambda part, until: is_sequential(part, of, until), message, deadline)
-        case _:
-            holds = SESSIONS[level]
-            return _first_broken(everything, of, lambda part, _: holds(part), _BROKEN[level], deadline)
-
-
-_BROKEN = {
-    "read-your-writes": "a client does not read its own write",
-    "monotonic-reads": "a client reads an older value than before",
-    "monotonic-writes": "the writes of one client are seen in another order",
-    "writes-follow-reads": "a write is seen before a write that its writer had read",
-}
-
-
-def _first_broken(
-    parts: Iterable[list[Operation]], of: Object, test: Test, message: str, deadline: float | None
-) -> Inconsistency | None:
-    """The fault in the first part that fails. Raises OutOfTime if no part is known to fail and one was not decided."""
-    late: OutOfTime | None = None
-    for part in parts:
-        try:
-            if not test(part, deadline):
-                return smallest(part, of, test, message)
-        except OutOfTime as error:
-            late = error
-    if late is not None:
-        raise late
-    return None
-
-
-# --- presentation ---------------------------------------------------------------------------------
-
-
-def _in_order(broken: Inconsistency) -> list[Operation]:
-    return sorted(broken.operations, key=lambda o: o.begin)
-
-
-def _shown(operation: Operation, at_fault: bool) -> Answered:
-    key = "" if operation.key is None else f" {operation.key}"
-    match operation.f, operation.value:
-        case "cas", (old, new):
-            text = f"cas{key} {shown(old)} to {shown(new)}"
-        case ("acquire" | "release") as f, _:
-            text = f
-        case ("read" | "get" | "dequeue") as f, _:
-            text = f"{f}{key}" + (f" gives {shown(operation.result)}" if operation.known else "")
-        case f, value:
-            text = f"{f}{key} {shown(value)}"
-    return Answered(operation.process, text, operation.begin, operation.end, at_fault)
+        about = replace(about, reason=str(error))
+    except CUTS as error:
+        cut = cut_of(error)  # the memory of the check is free only after this block
+    return replace(about.cut_by(cut) if cut else about, seconds=time.monotonic() - began)

@@ -4,10 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from quorate.history.lists import AppendList, Text
-from quorate.history.mutex import Mutex
-from quorate.history.objects import REGISTER, FifoQueue, GrowingSet, Object
-from quorate.history.session_guarantees import SESSIONS
+from quorate.history.objects.bank import Bank
+from quorate.history.objects.base import Object
+from quorate.history.objects.counter import SharedCounter
+from quorate.history.objects.lists import AppendList, Text
+from quorate.history.objects.mutex import Mutex
+from quorate.history.objects.queues import FifoQueue
+from quorate.history.objects.register import REGISTER
+from quorate.history.objects.sets import GrowingSet
+from quorate.history.orders.session_guarantees import SESSIONS
 from quorate.history.transactions.levels import ISOLATION
 
 MODELS: Mapping[str, tuple[Object, bool]] = {
@@ -19,17 +24,26 @@ MODELS: Mapping[str, tuple[Object, bool]] = {
     "list": (AppendList(), False),
     "kv-list": (AppendList(), True),
     "kv-string": (Text(), True),
+    "counter": (SharedCounter(), False),
+    "bank": (Bank(), False),
 }
 """The objects by name, and whether the history has one for each key."""
 
 TRANSACTIONAL = ("list-append", "rw-register")
 
-LEVELS = ("linearizable", "sequential", *SESSIONS, "eventual")
+_ORDERS = ("linearizable", "sequential")
+_OF_REGISTERS = (*_ORDERS, *SESSIONS, "eventual")
+_LEVELS: Mapping[str, tuple[str, ...]] = {
+    "kv": _OF_REGISTERS,
+    "register": _OF_REGISTERS,
+    "counter": (*_ORDERS, "within-bounds"),
+    "bank": ("constant-total", *_ORDERS),
+}
+
+LEVELS = tuple(dict.fromkeys(level for levels in _LEVELS.values() for level in levels))
 """The levels for single operations."""
 
 
 def levels_of(model: str) -> tuple[str, ...]:
     """The levels that are defined for a model. The first one is the default."""
-    if model in TRANSACTIONAL:
-        return tuple(ISOLATION)
-    return LEVELS if MODELS[model][0] is REGISTER else LEVELS[:2]
+    return tuple(ISOLATION) if model in TRANSACTIONAL else _LEVELS.get(model, _ORDERS)

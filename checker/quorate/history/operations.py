@@ -5,13 +5,14 @@ An operation that failed had no effect and is left out. An operation without a k
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator
 from dataclasses import dataclass
-from operator import attrgetter
-from typing import Any
+from typing import Any, NamedTuple
 
-from quorate.history.events import ClientEvent, error_at
-from quorate.history.values import immutable, shown
+from quorate.history.read.events import ClientEvent, ClientName, error_at
+from quorate.history.values import immutable
+from quorate.support.frozen import frozen
+from quorate.verdict import Cut
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,10 +20,11 @@ class Operation:
     """One operation, invoked at event `begin` of the history and completed at event `end`.
 
     `end` is None if the outcome is unknown: the operation may take effect at any later time, or never. `value` is the
-    argument, `result` the answer. `key` is None if the history has a single object.
+    argument, `result` the answer. `key` is None if the history has a single object. Operations with the same `begin`
+    are the steps of one invocation, and take effect in the order in which they are listed.
     """
 
-    process: int
+    process: ClientName
     f: str
     key: Hashable
     value: Hashable
@@ -39,56 +41,50 @@ class Operation:
         return self.end is not None and self.end < other.begin
 
 
-def paired(events: Sequence[ClientEvent]) -> Iterator[tuple[int, int, str]]:
-    """The positions of each invocation and its completion, and the outcome: ok, fail or info. Raises SpecError.
+@frozen
+class Inconsistency:
+    """Operations that are inconsistent together. The last one is reported as the fault.
 
-    An invocation without a completion is paired with itself.
+    `preposition` joins the message and a key. `cut` says why the operations were not reduced to a few.
     """
-    pending: dict[int, int] = {}
+
+    message: str
+    operations: tuple[Operation, ...]
+    preposition: str = "of"
+    cut: Cut = ""
+
+
+def unwritten(read: Operation) -> Inconsistency:
+    """The fault of a read whose result no operation had written."""
+    return Inconsistency("the value that was read had not been written", (read,), "to")
+
+
+class Exchange(NamedTuple):
+    """An invocation and its completion, with their positions. Without a completion, both are the invocation."""
+
+    begin: int
+    end: int
+    invocation: ClientEvent
+    completion: ClientEvent
+
+
+def exchanges(events: Iterable[ClientEvent]) -> Iterator[Exchange]:
+    """Each invocation with its completion. Raises SpecError."""
+    pending: dict[ClientName, tuple[int, ClientEvent]] = {}
     for number, event in enumerate(events):
-        members = event[0]
-        process, kind = members["process"], members["type"]
-        if kind == "invoke":
+        process = event.process
+        if event.type == "invoke":
             if process in pending:
                 raise error_at(event, f"process {process} invokes an operation before its last one has completed")
-            pending[process] = number
+            pending[process] = number, event
         elif process in pending:
-            begin = pending.pop(process)
-            if (f := events[begin][0].get("f")) != members.get("f"):
-                raise error_at(event, f"process {process} invoked `{f}`, but `{members.get('f')}` completes")
-            yield begin, number, kind
-        elif kind != "info":  # a message of the test harness
+            begin, invocation = pending.pop(process)
+            if invocation.f != event.f:
+                raise error_at(event, f"process {process} invoked `{invocation.f}`, but `{event.f}` completes")
+            yield Exchange(begin, number, invocation, event)
+        elif event.type != "info":  # a message of the test harness
             raise error_at(event, f"process {process} completes an operation that it has not invoked")
-    yield from ((begin, begin, "info") for begin in pending.values())
-
-
-def operations_of(events: Sequence[ClientEvent], keyed: bool) -> list[Operation]:
-    """The operations in the order of their invocations. `keyed`: each one names a key. Raises SpecError."""
-    found = []
-    for begin, end, outcome in paired(events):
-        if outcome == "fail":
-            continue
-        members = events[begin][0]
-        key, value = _key_and_value(events[begin], keyed)
-        other, result = _key_and_value(events[end], keyed) if outcome == "ok" else (key, value)
-        if key != other:
-            hint = f"the operation was invoked with key {shown(key)}"
-            raise error_at(events[end], "the result is for another key", hint)
-        known_end = end if outcome == "ok" else None
-        found.append(Operation(members["process"], members["f"], key, value, result, begin, known_end))
-    return sorted(found, key=attrgetter("begin"))
-
-
-def _key_and_value(event: ClientEvent, keyed: bool) -> tuple[Hashable, Hashable]:
-    value = event[0].get("value")
-    if not keyed:
-        return None, value if value is None or type(value) is int else frozen_at(event, value)
-    if "key" in event[0]:
-        return frozen_at(event, event[0]["key"]), frozen_at(event, value)
-    if not isinstance(value, list | tuple) or len(value) != 2:
-        hint = "for a single object without a key, use `--model register` or `--model list`"
-        raise error_at(event, "the value must be a pair `[key, value]`", hint)
-    return frozen_at(event, value[0]), frozen_at(event, value[1])
+    yield from (Exchange(begin, begin, event, event) for begin, event in pending.values())
 
 
 def frozen_at(event: ClientEvent, value: Any) -> Hashable:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import time
 
+from quorate.verdict import Cut
+
 
 class OutOfTime(Exception):
     """The deadline passed before the search ended."""
@@ -11,6 +13,15 @@ class OutOfTime(Exception):
 
 class NotDecidable(Exception):
     """The history does not contain enough information; the message says why."""
+
+
+CUTS = (OutOfTime, MemoryError, KeyboardInterrupt)
+"""The exceptions that cut a check short."""
+
+
+def cut_of(error: BaseException) -> Cut:
+    """The reason for one of `CUTS`."""
+    return "time" if isinstance(error, OutOfTime) else "memory" if isinstance(error, MemoryError) else "interrupted"
 
 
 def check_time(deadline: float | None) -> None:

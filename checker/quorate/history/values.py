@@ -1,6 +1,7 @@
 """Values read from JSON and EDN in a hashable form, and their text.
 
-Two values are equal here only if they are equal in the file: Python treats `True` as 1 and cannot hash lists or dicts.
+Two values are equal here only if they are equal in the file. Python treats `True` and `1.0` as 1, has no keywords, and
+cannot hash lists or dicts.
 """
 
 from __future__ import annotations
@@ -27,17 +28,40 @@ class Dictionary:
     items: frozenset[tuple[Hashable, Hashable]]
 
 
+class EdnType(Enum):
+    """The types of EDN whose values Python would confuse with strings or integers, and how they are written."""
+
+    KEYWORD = ":{}"
+    SYMBOL = "{}"
+    CHARACTER = "\\{}"
+    FLOAT = "{!r}"
+    DECIMAL = "{}M"
+
+
+@frozen
+class EdnValue:
+    """A value with its type, or with a tag such as `#uuid`."""
+
+    tag: EdnType | str
+    content: Hashable
+
+
+def content(value: Any) -> Any:
+    """The value without its EDN type or tag, for places where only a name, a number or a collection makes sense."""
+    return value.content if type(value) is EdnValue else value
+
+
 def immutable(value: Any, depth: int = 0) -> Hashable:
     """The value in a hashable form. Raises ValueError if it is nested too deeply."""
+    if type(value) in _PLAIN:
+        return value  # type: ignore[no-any-return]
     if depth > _DEEPEST:
         raise ValueError("it is nested too deeply")
     match value:
-        case _ if type(value) in _PLAIN:
-            return value  # type: ignore[no-any-return]
-        case bool():
-            return Truth.TRUE if value else Truth.FALSE
         case list() | tuple():
             return tuple([item if type(item) in _PLAIN else immutable(item, depth + 1) for item in value])
+        case bool():
+            return Truth.TRUE if value else Truth.FALSE
         case set() | frozenset():
             return frozenset(immutable(item, depth + 1) for item in value)
         case dict():
@@ -48,34 +72,48 @@ def immutable(value: Any, depth: int = 0) -> Hashable:
 
 
 def shown(value: Hashable) -> str:
-    """The value as text. Strings have quotes only where they could be mistaken for another value."""
-    text = _text(value)
+    """The value as short text. Strings have quotes only where they could be mistaken for another value."""
     if value is None:
-        text = "nothing"
-    elif isinstance(value, str) and value != "nothing" and not _is_json(value):
-        text = value
+        return "nothing"
+    is_word = isinstance(value, str) and value != "nothing" and value[:1] not in ":\\#" and not _is_json(value)
+    text = str(value) if is_word else literal(value)
     return text if len(text) <= _WIDEST else text[: _WIDEST - 3] + "..."
 
 
-def _text(value: Hashable) -> str:
+def shown_key(key: Hashable) -> str:
+    """A key as short text. A keyword has no colon."""
+    return shown(content(key))
+
+
+def literal(value: Hashable, edn: bool = False) -> str:
+    """The complete text of a value, in EDN or as close to JSON as its types allow."""
     match value:
         case Truth():
             return value.value
         case tuple():
-            return f"[{', '.join(map(_text, value))}]"
+            return f"[{', '.join(literal(item, edn) for item in value)}]"
         case frozenset():
-            return f"{{{', '.join(_text(item) for item in _sorted(value))}}}"
+            return f"{'#' * edn}{{{', '.join(literal(item, edn) for item in _sorted(value))}}}"
         case Dictionary(items):
-            return f"{{{', '.join(f'{_text(k)}: {_text(v)}' for k, v in _sorted(items))}}}"
-        case None | str() | int() | float():
+            entries = (
+                f"{literal(k, edn)}{':' * (not edn and type(k) is str)} {literal(v, edn)}" for k, v in _sorted(items)
+            )
+            return f"{{{', '.join(entries)}}}"
+        case EdnValue(EdnType() as kind, inside):
+            return kind.value.format(inside)
+        case EdnValue(tag, inside):
+            return f"{tag} {literal(inside, edn)}"
+        case None:
+            return "nil" if edn else "null"
+        case str():
             return json.dumps(value)
         case _:
             return str(value)
 
 
 def _sorted(items: frozenset[Any]) -> list[Any]:
-    """Numbers in numerical order, then everything else in the order of its text."""
-    return sorted(items, key=lambda v: (0, v, "") if isinstance(v, int | float) else (1, 0, _text(v)))
+    """Integers in numerical order, then everything else in the order of its text."""
+    return sorted(items, key=lambda v: (0, v, "") if isinstance(v, int) else (1, 0, literal(v)))
 
 
 def _is_json(text: str) -> bool:

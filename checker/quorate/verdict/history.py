@@ -2,20 +2,26 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Literal
 
 from quorate.support.frozen import frozen
+from quorate.verdict.outcome import Cut
 
 
 @frozen
 class Answered:
-    """One operation of a client. `begin` and `end` are numbers of events; `end` is None if there was no response."""
+    """One operation of a client. `begin` and `end` are numbers of events; `end` is None if there was no response.
+
+    A client with a `name` has a `process` only to distinguish it from the others in the same part.
+    """
 
     process: int
     text: str
     begin: int
     end: int | None
     at_fault: bool = False
+    name: str | None = None
 
 
 @frozen
@@ -35,7 +41,8 @@ class Consistency:
 
     If it is inconsistent, `part` is a small inconsistent subset of its operations, one of them marked as at fault, and
     `message` describes the error. Transactions have `anomalies` instead of a part. `reason` explains an inconclusive
-    answer, and `notes` say what was skipped or assumed.
+    answer, and `notes` say what was skipped or assumed. `cut` says what stopped the check, or the search for a small
+    part. A history without operations `is_empty`.
     """
 
     file: str
@@ -51,3 +58,12 @@ class Consistency:
     seconds: float = 0.0
     anomalies: tuple[Anomaly, ...] = ()
     notes: tuple[str, ...] = ()
+    cut: Cut = ""
+    is_empty: bool = False
+    has_keys: bool = False
+    are_transactions: bool = False
+
+    def cut_by(self, cut: Cut) -> Consistency:
+        """This answer, if a limit or an interrupt stopped the check."""
+        reason = "interrupted" if cut == "interrupted" else f"out of {cut}"
+        return replace(self, cut=cut, reason=reason if self.answer == "inconclusive" else "")

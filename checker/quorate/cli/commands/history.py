@@ -2,20 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
+from itertools import chain
 from typing import TYPE_CHECKING
 
 import click
 
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, worst
-from quorate.cli.options import console_options, duration
+from quorate.cli.options import console_options, duration, memory
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import STDOUT, JsonCommand, json_option
-from quorate.history.check import EMPTY, check_log
-from quorate.history.events import read_log
+from quorate.explore.resource_limits import ResourceGuard
+from quorate.history.check import Workload, check_files
 from quorate.history.models import LEVELS, MODELS, TRANSACTIONAL, levels_of
 from quorate.history.transactions.levels import ISOLATION
+from quorate.source import Diagnostic
 
 if TYPE_CHECKING:
     from quorate.verdict import Consistency
@@ -37,20 +39,26 @@ if TYPE_CHECKING:
     metavar="LEVEL",
     multiple=True,
     help=f"The level to check; repeatable. For objects: {', '.join(LEVELS)}. For transactions: {', '.join(ISOLATION)}. "
-    "The first one is the default.",
+    "The default is the first one, or constant-total for a bank.",
 )
+@click.option("--initial", metavar="VALUE", help="The start value of each object, such as 0. By default it is empty.")
+@click.option("--negative-balances", is_flag=True, help="Allow the accounts of a bank to be negative.")
 @click.option("--merge", is_flag=True, help="Check the files as one history, ordered by the times of their events.")
 @click.option("--concatenate", is_flag=True, help="Check the files as one history, one file after the other.")
 @click.option("--timeout", callback=duration, metavar="SECONDS", help="Time limit for each check: 90, 5m.")
+@click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G.")
 @json_option
 @console_options
 def command(
     files: tuple[str, ...],
     model: str,
     levels: tuple[str, ...],
+    initial: str | None,
+    negative_balances: bool,
     merge: bool,
     concatenate: bool,
     timeout: float | None,
+    memory: int | None,
     json_target: str | None,
     console: Console,
 ) -> Exit:
@@ -64,36 +72,38 @@ def command(
     if merge and concatenate:
         raise usage("Q1040", "`--merge` and `--concatenate` exclude each other", "remove one of them")
     histories = [files] if merge or concatenate else [(file,) for file in files]
-    answers = list(_answers(histories, merge, model, levels or levels_of(model)[:1], timeout))
+    workload, levels = Workload(model, initial, negative_balances), levels or levels_of(model)[:1]
+    checks = (check_files(paths, workload, levels, timeout, merge) for paths in histories)
+    answers = list(_within_limits(chain.from_iterable(checks), timeout, memory))
     if json_target != STDOUT:
         console.out("\n\n".join(report(answer, console.look) for answer in answers))
     if json_target is not None:
         from quorate.cli.output.output_files import save_document
 
         save_document(to_json(answers), json_target, console)
-    return worst(_code(answer.answer, answer.reason) for answer in answers)
+    if any(answer.cut == "memory" and answer.answer == "inconclusive" for answer in answers):
+        hint = "give the command more memory, or check a shorter history"
+        console.diagnose([Diagnostic("Q0722", "out of memory before the result", hint=hint)])
+    return worst(map(_code, answers))
 
 
-def _answers(
-    histories: Sequence[Sequence[str]], merge: bool, model: str, levels: Sequence[str], timeout: float | None
-) -> Iterator[Consistency]:
-    """The answer for each history and level, until one is interrupted."""
-    from quorate.explore.resource_limits import ResourceGuard
-
-    for files in histories:
-        with ResourceGuard(timeout):
-            log = read_log(files, merge)
-        for level in levels:
-            with ResourceGuard(timeout) as limits:
-                answer = limits.with_reason(check_log(log, model, level, timeout, " + ".join(files)))
-            yield answer
-            if answer.reason == "interrupted":
-                return
+def _within_limits(answers: Iterator[Consistency], timeout: float | None, memory: int | None) -> Iterator[Consistency]:
+    """The answers, each computed within the limits, until one is interrupted."""
+    while True:
+        with ResourceGuard(timeout, memory, strict=True) as guard:
+            answer = next(answers, None)
+        if answer is None:
+            return
+        if answer.cut == "interrupted" and guard.limit:
+            answer = answer.cut_by(guard.limit)
+        yield answer
+        if answer.cut == "interrupted":
+            return
 
 
-def _code(answer: str, reason: str) -> Exit:
-    if reason == "interrupted":
+def _code(answer: Consistency) -> Exit:
+    if answer.cut == "interrupted":
         return Exit.INTERRUPTED
-    if reason == EMPTY:
+    if answer.is_empty:
         return Exit.NOTHING
-    return {"consistent": Exit.OK, "inconsistent": Exit.VIOLATED}.get(answer, Exit.INCONCLUSIVE)
+    return {"consistent": Exit.OK, "inconsistent": Exit.VIOLATED, "inconclusive": Exit.INCONCLUSIVE}[answer.answer]

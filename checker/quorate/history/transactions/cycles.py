@@ -179,6 +179,8 @@ def shortened(finding: FoundAnomaly, transactions: Sequence[Transaction]) -> Fou
 
 
 def _is_overwritten(first: Dependency, second: Dependency) -> bool:
+    if first.reader is not None or second.reader is not None:
+        return False
     return first.kind == second.kind == "ww" and (first.key, first.new) == (second.key, second.old)
 
 

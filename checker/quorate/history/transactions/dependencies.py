@@ -9,19 +9,21 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
-from itertools import pairwise
+from itertools import pairwise, takewhile
+from operator import itemgetter
 from typing import Any, Literal, NamedTuple
 
-from quorate.history.transactions.levels import ClientOrder
+from quorate.history.transactions.levels import ClientOrder, Visibility
 from quorate.history.transactions.reading import Transaction
 from quorate.history.undecided import NotDecidable, check_time
-from quorate.history.values import shown
+from quorate.history.values import literal, shown, shown_key
 
 
 class Dependency(NamedTuple):
     """`source` comes before `target`. `old` is the value of the source, and `new` the value that the target wrote.
 
-    `assumed`: the edge depends on an order of writes that no read shows.
+    `assumed`: the edge depends on an order of writes that no read shows. `reader`: the transaction whose reads are
+    atomic only in this order.
     """
 
     source: int
@@ -31,6 +33,7 @@ class Dependency(NamedTuple):
     old: Hashable = None
     new: Hashable = None
     assumed: bool = False
+    reader: int | None = None
 
 
 class FoundAnomaly(NamedTuple):
@@ -68,10 +71,19 @@ def overwrites(old: Version, new: Version) -> Iterator[Dependency]:
 class Dependencies:
     """The certain `edges` and `findings`, and for each key the chains whose order is not known (`unordered`).
 
-    Raises NotDecidable and OutOfTime.
+    `initial` is the start value of registers. Raises NotDecidable and OutOfTime.
     """
 
-    def __init__(self, transactions: Sequence[Transaction], lists: bool, deadline: float | None) -> None:
+    def __init__(
+        self,
+        transactions: Sequence[Transaction],
+        lists: bool,
+        reads: Visibility,
+        initial: Hashable,
+        deadline: float | None,
+    ) -> None:
+        self.reads = reads
+        self.initial = initial
         self.transactions = transactions
         self.deadline = deadline
         self.edges: list[Dependency] = []
@@ -80,6 +92,7 @@ class Dependencies:
         self.committed = {i for i, t in enumerate(transactions) if t.outcome == "ok"}
         accesses: dict[Hashable, _Accesses] = defaultdict(lambda: defaultdict(list))
         for i, transaction in enumerate(transactions):
+            check_time(deadline)
             for is_read, name, value in transaction.accesses:
                 accesses[name][i].append((is_read, value))
         keys = [(_List if lists else _Register)(self, name, found) for name, found in accesses.items()]
@@ -91,7 +104,7 @@ class Dependencies:
         for chain in (first, *others):
             check_time(self.deadline)
             for old, new in pairwise(chain if chain is first else (first[-1], *chain)):
-                self.edges += overwrites(old, new)
+                self.edges += overwrites(old if self.reads is Visibility.ONE_MOMENT else old._replace(readers=()), new)
         if len(others) > 1:
             self.unordered.append(others)
 
@@ -99,7 +112,7 @@ class Dependencies:
         """Edges whose transitive closure is the order. A transaction without a known outcome precedes nothing."""
         moments = [(self.transactions[i].begin, False, i) for i in self.committed]
         moments += [(t.end, True, i) for i, t in enumerate(self.transactions) if t.outcome == "ok"]
-        latest: dict[int, list[int]] = defaultdict(list)  # completed, and not before another completed one
+        latest: dict[Hashable, list[int]] = defaultdict(list)  # completed, and not before another completed one
         for _, is_end, i in sorted(moments):
             check_time(self.deadline)
             group = self.transactions[i].process if order == "process" else 0
@@ -135,10 +148,10 @@ class _Key:
                     self.writes.setdefault(i, []).append(value)
 
     def ambiguous(self, what: str) -> NotDecidable:
-        return NotDecidable(f"{what} to key {shown(self.key)}, so it is unknown which write a read saw")
+        return NotDecidable(f"{what} to key {shown_key(self.key)}, so it is unknown which write a read saw")
 
     def report(self, name: str, text: str, *transactions: int) -> None:
-        self.whole.findings.append(FoundAnomaly(name, transactions, f"key {shown(self.key)}: {text}"))
+        self.whole.findings.append(FoundAnomaly(name, transactions, f"key {shown_key(self.key)}: {text}"))
 
     def observe(self, reader: int, value: Hashable) -> None:
         """Record that the writer of a value committed, or report that it cannot have."""
@@ -162,8 +175,11 @@ class _Key:
         return False
 
     def updater(self, value: Hashable, readers: Sequence[int]) -> int | None:
-        """The transaction that read a value and then wrote the key. Two of them are an anomaly."""
-        found = [i for i in readers if i in self.writes]
+        """The transaction that read a value and then wrote the key. Two of them are an anomaly.
+
+        The weak levels allow other writes between the read and the write, so they have no such transaction.
+        """
+        found = [i for i in readers if i in self.writes] if self.whole.reads is Visibility.ONE_MOMENT else []
         if len(found) > 1:
             self.report("lost-update", f"T1 and T2 both read {shown(value)}, and both wrote the key", *found[:2])
         return found[0] if len(found) == 1 else None
@@ -174,18 +190,19 @@ class _Register(_Key):
 
     def __init__(self, whole: Dependencies, key: Hashable, accesses: _Accesses) -> None:
         super().__init__(whole, key, accesses)
-        if None in self.writer:
-            raise self.ambiguous("the initial value `null` is written")
+        if whole.initial in self.writer:
+            raise self.ambiguous(f"the initial value `{literal(whole.initial)}` is written")
         self.readers: dict[Hashable, list[int]] = defaultdict(list)
         for i, mine in accesses.items():
-            for (_, before), (is_read, value) in pairwise(mine):
+            external = len([*takewhile(itemgetter(0), mine)]) if whole.reads is Visibility.COMMITTED else 1
+            for (_, before), (is_read, value) in pairwise(mine[max(0, external - 1) :]):
                 if is_read and value != before:
                     self.report("internal", f"T1 read {shown(value)} after it had read or written {shown(before)}", i)
-            is_read, value = mine[0]
-            if is_read and value is not None:
-                self.observe(i, value)
-            if is_read and (value not in self.writer or self.read_from(i, value)):
-                self.readers[value].append(i)
+            for value in (value for is_read, value in mine[:external] if is_read):
+                if value != whole.initial:
+                    self.observe(i, value)
+                if value not in self.writer or self.read_from(i, value):
+                    self.readers[value].append(i)
 
     def chains(self) -> tuple[Chain, list[Chain]]:
         """The chain that begins with the initial value, and the others."""
@@ -198,11 +215,12 @@ class _Register(_Key):
             return [Version(self.key, v, self.writer.get(v), self.readers.get(v, ())) for v in values]
 
         for value in self.readers:
-            if value is not None and value not in self.writer:  # already an anomaly, but there may be cycles as well
+            # A value without a writer is already an anomaly, but there may be cycles as well.
+            if value != self.whole.initial and value not in self.writer:
                 self.whole.add(chain(value), [])
         updaters = set(following.values())
         heads = [values[-1] for i, values in self.writes.items() if i in self.whole.committed and i not in updaters]
-        return chain(None), [chain(value) for value in heads]
+        return chain(self.whole.initial), [chain(value) for value in heads]
 
 
 class _List(_Key):
@@ -210,7 +228,7 @@ class _List(_Key):
 
     def __init__(self, whole: Dependencies, key: Hashable, accesses: _Accesses) -> None:
         super().__init__(whole, key, accesses)
-        reads = [(i, *found) for i, mine in accesses.items() if (found := self._reads(i, mine))]
+        reads = [(i, *found) for i, mine in accesses.items() for found in self._reads(i, mine)]
         owner, _, self.longest = max(reads, key=lambda read: len(read[2]), default=(0, (), ()))
         self.is_ordered = self._check_elements(owner, self.longest)
         self.readers: dict[int, list[int]] = defaultdict(list)  # by the length of the snapshot
@@ -221,24 +239,25 @@ class _List(_Key):
             if (not snapshot or self.read_from(i, snapshot[-1])) and snapshot == self.longest[: len(snapshot)]:
                 self.readers[len(snapshot)].append(i)
 
-    def _reads(self, i: int, mine: Sequence[tuple[bool, Any]]) -> tuple[tuple[Any, ...], tuple[Any, ...]] | None:
-        """The list before the appends of a transaction, and its last read. None if it has no valid reads."""
+    def _reads(self, i: int, mine: Sequence[tuple[bool, Any]]) -> list[tuple[tuple[Any, ...], tuple[Any, ...]]]:
+        """The lists that a transaction saw before its appends, each with its last read. Empty if one is invalid."""
         own: tuple[Hashable, ...] = ()
-        found = None
+        found: list[tuple[tuple[Any, ...], tuple[Any, ...]]] = []
         for is_read, value in mine:
             if not is_read:
                 own += (value,)
                 continue
-            snapshot: tuple[Any, ...] = found[0] if found else value[: len(value) - len(own)]
+            repeats = bool(found) and self.whole.reads is not Visibility.COMMITTED
+            snapshot: tuple[Any, ...] = found.pop()[0] if repeats else value[: len(value) - len(own)]
             if value != snapshot + own:
-                expected = shown(snapshot + own) if found else f"a list that ends with {shown(own)}"
+                expected = shown(snapshot + own) if repeats else f"a list that ends with {shown(own)}"
                 self.report("internal", f"T1 read {shown(value)} instead of {expected}", i)
-                return None
-            found = snapshot, value
+                return []
+            found.append((snapshot, value))
         for value in own:
-            if found and value in found[0]:
+            if any(value in snapshot for snapshot, _ in found):
                 self.read_from(i, value)
-                return None
+                return []
         return found
 
     def _check_elements(self, reader: int, elements: Sequence[Hashable]) -> bool:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from quorate.history.transactions.dependencies import Dependency, FoundAnomaly
 from quorate.history.transactions.reading import KeyAccess, Transaction
-from quorate.history.values import shown
+from quorate.history.values import shown, shown_key
 from quorate.verdict import Anomaly
 
 MEANINGS = {
@@ -19,6 +19,7 @@ MEANINGS = {
     "G1a": "a read from an aborted transaction",
     "G1b": "a read of an intermediate value",
     "G1c": "a cycle of reads and writes",
+    "fractured-read": "a transaction sees only some writes of another one",
     "lost-update": "two transactions update the same version",
     "G-single": "a cycle with one missed write",
     "G-nonadjacent": "a cycle with several missed writes, none directly after another",
@@ -42,7 +43,7 @@ def _kind(finding: FoundAnomaly) -> str:
 
 def _anomaly(finding: FoundAnomaly, count: int, transactions: Sequence[Transaction], lists: bool) -> Anomaly:
     names = {i: f"T{number}" for number, i in enumerate(finding.transactions, start=1)}
-    reasons = [_reason(edge, names[edge.source], names[edge.target], lists) for edge in finding.cycle]
+    reasons = [_reason(edge, names, lists) for edge in finding.cycle]
     if any(edge.assumed for edge in finding.cycle):
         reasons.append("No read shows the assumed order of writes. Each other order also gives a forbidden cycle.")
     texts = tuple(_transaction(transactions[i], lists) for i in finding.transactions)
@@ -56,14 +57,15 @@ def _transaction(transaction: Transaction, lists: bool) -> str:
 
 
 def _access(access: KeyAccess, lists: bool) -> str:
-    key, value = shown(access.key), shown(access.value)
+    key, value = shown_key(access.key), shown(access.value)
     if access.is_read and lists and value.endswith("..."):  # the last elements identify the version
         value = f"[..., {shown(access.value[-3:])[1:]}"
     return f"read {key} gives {value}" if access.is_read else f"{'append' if lists else 'write'} {key} {value}"
 
 
-def _reason(edge: Dependency, first: str, second: str, lists: bool) -> str:
-    key, old, new = f"key {shown(edge.key)}", shown(edge.old), shown(edge.new)
+def _reason(edge: Dependency, names: Mapping[int, str], lists: bool) -> str:
+    first, second = names[edge.source], names[edge.target]
+    key, old, new = f"key {shown_key(edge.key)}", shown(edge.old), shown(edge.new)
     wrote = "appended" if lists else "wrote"
     text = {
         "ww": f"{first} {wrote} {old} to {key}, and {second} {wrote} {new} later",
@@ -72,5 +74,7 @@ def _reason(edge: Dependency, first: str, second: str, lists: bool) -> str:
         "process": f"the same process completed {first} before it began {second}",
         "realtime": f"{first} completed before {second} began",
     }[edge.kind]
+    if edge.reader is not None:
+        text = f"{names[edge.reader]} saw {first}, which wrote {old} to {key}, but read {new}, which {second} wrote"
     assumption = f" (assuming that {old} is older than {new})" if edge.assumed else ""
     return f"{first} before {second} ({edge.kind}): {text}{assumption}"

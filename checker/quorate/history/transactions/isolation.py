@@ -8,18 +8,23 @@ from itertools import pairwise
 
 from quorate.history.transactions.cycles import Graph, forbidden_cycles, graph_of, ranks, shortened
 from quorate.history.transactions.dependencies import Chain, Dependencies, Dependency, FoundAnomaly, Version, overwrites
-from quorate.history.transactions.levels import IsolationLevel
+from quorate.history.transactions.fractured_reads import fractured_reads
+from quorate.history.transactions.levels import IsolationLevel, Visibility
 from quorate.history.transactions.reading import Transaction
-from quorate.history.transactions.replay import explains
+from quorate.history.transactions.replay import explains, explains_weakly
 from quorate.history.transactions.write_order import NoOrder, schedule
 from quorate.history.undecided import NotDecidable, OutOfTime
 
 
 def find_anomalies(
-    transactions: Sequence[Transaction], lists: bool, level: IsolationLevel, deadline: float | None = None
+    transactions: Sequence[Transaction],
+    lists: bool,
+    level: IsolationLevel,
+    deadline: float | None = None,
+    initial: Hashable = None,
 ) -> list[FoundAnomaly]:
     """Anomalies that the level forbids. Empty only if an execution exists. Raises NotDecidable and OutOfTime."""
-    known = Dependencies(transactions, lists, deadline)
+    known = Dependencies(transactions, lists, level.reads, initial, deadline)
     findings, edges = list(known.findings), list(known.edges)
     try:
         findings += forbidden_cycles(edges, level.snapshot, deadline)
@@ -35,12 +40,24 @@ def find_anomalies(
         findings += forbidden_cycles(edges, level.snapshot, deadline)
     if findings:
         return [shortened(finding, transactions) for finding in findings]
+    if level.reads is not Visibility.ONE_MOMENT:
+        return _weak_anomalies(known, lists)
     found = _schedule(known, edges, level.snapshot)
     if isinstance(found, NoOrder):
         return [shortened(_example(known, edges, found, level.snapshot), transactions)]
-    if not explains(found, transactions, lists, level):
+    if not explains(found, transactions, lists, level, initial):
         raise AssertionError("the order that was found does not explain the history")
     return []
+
+
+def _weak_anomalies(known: Dependencies, lists: bool) -> list[FoundAnomaly]:
+    """The remaining anomalies of read committed and read atomic. They need no search: any topological order will do."""
+    findings, edges = fractured_reads(known, lists) if known.reads is Visibility.ATOMIC else ([], [])
+    if not findings:
+        order = [moment // 2 for moment in ranks(_graph(known, [*known.edges, *edges], False))]
+        if not explains_weakly(order, known.transactions, lists, known.reads, known.initial):
+            raise AssertionError("the order that was found does not explain the history")
+    return findings
 
 
 def _graph(known: Dependencies, edges: Sequence[Dependency], snapshot: bool) -> Graph:

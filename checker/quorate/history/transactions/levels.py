@@ -3,9 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from enum import Enum, auto
 from typing import Literal, NamedTuple
 
 ClientOrder = Literal["process", "realtime"]
+
+
+class Visibility(Enum):
+    """What the reads of a transaction must show."""
+
+    COMMITTED = auto()  # each one some committed value
+    ATOMIC = auto()  # all or none of the writes of each committed transaction
+    ONE_MOMENT = auto()  # the state at one moment
 
 
 class IsolationLevel(NamedTuple):
@@ -16,6 +25,7 @@ class IsolationLevel(NamedTuple):
 
     snapshot: bool
     orders: tuple[ClientOrder, ...]
+    reads: Visibility = Visibility.ONE_MOMENT
 
 
 ISOLATION: Mapping[str, IsolationLevel] = {
@@ -25,4 +35,6 @@ ISOLATION: Mapping[str, IsolationLevel] = {
     "snapshot-isolation": IsolationLevel(True, ()),
     "strong-session-snapshot-isolation": IsolationLevel(True, ("process",)),
     "strong-snapshot-isolation": IsolationLevel(True, ("process", "realtime")),
+    "read-atomic": IsolationLevel(False, (), Visibility.ATOMIC),
+    "read-committed": IsolationLevel(False, (), Visibility.COMMITTED),
 }

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
+from itertools import chain
+from operator import attrgetter
 from typing import Any, NamedTuple
 
-from quorate.history.events import ClientEvent, error_at
-from quorate.history.operations import frozen_at, paired
-from quorate.history.values import shown
+from quorate.history.operations import Exchange, exchanges, frozen_at
+from quorate.history.read.events import ClientEvent, ClientName, error_at
+from quorate.history.values import content, shown
 
 
 class KeyAccess(NamedTuple):
@@ -25,7 +27,7 @@ class Transaction(NamedTuple):
     is the file and line of the event that has the accesses.
     """
 
-    process: int
+    process: ClientName
     outcome: str
     accesses: tuple[KeyAccess, ...]
     begin: int
@@ -33,27 +35,33 @@ class Transaction(NamedTuple):
     place: str = ""
 
 
-def transactions_of(events: Sequence[ClientEvent], lists: bool) -> list[Transaction]:
+def transactions_of(events: Iterable[ClientEvent], lists: bool) -> list[Transaction]:
     """The transactions in the order of their invocations. A history may have only completions. Raises SpecError."""
-    if any(members["type"] == "invoke" for members, _, _ in events):
-        pairs = sorted(paired(events))
-    else:
-        pairs = [(i, i, members["type"]) for i, (members, _, _) in enumerate(events)]
     found = []
-    for begin, end, outcome in pairs:
-        members, line, source = event = events[end if outcome == "ok" else begin]
+    for begin, end, invocation, completion in _exchanges(iter(events)):
+        outcome = "info" if completion.type == "invoke" else completion.type
+        event = completion if outcome == "ok" else invocation
         accesses = _accesses(event, lists, reads=outcome == "ok")
-        found.append(Transaction(members["process"], outcome, accesses, begin, end, f"{source.name}:{line}"))
-    return found
+        found.append(Transaction(event.process, outcome, accesses, begin, end, f"{event.source.name}:{event.line}"))
+    return sorted(found, key=attrgetter("begin"))
+
+
+def _exchanges(events: Iterator[ClientEvent]) -> Iterator[Exchange]:
+    first: list[ClientEvent] = []
+    for event in events:
+        first.append(event)
+        if event.type == "invoke":
+            return exchanges(chain(first, events))
+    return (Exchange(i, i, event, event) for i, event in enumerate(first))
 
 
 def _accesses(event: ClientEvent, lists: bool, reads: bool) -> tuple[KeyAccess, ...]:
-    items = frozen_at(event, event[0].get("value"))
+    items = frozen_at(event, event.value)
     if not isinstance(items, tuple):
         raise error_at(event, "the value of a transaction must be a list of reads and writes", code="Q1041")
     found = []
     for item in items:
-        match item:
+        match (content(item[0]), *item[1:]) if isinstance(item, tuple) and item else item:
             case "r" | "read", _, _ if not reads:
                 pass
             case "r" | "read", key, value if not lists:
@@ -72,3 +80,11 @@ _FORMS = (
     "`--model list-append` has `[:r key list]` and `[:append key value]`; "
     "`--model rw-register` has `[:r key value]` and `[:w key value]`"
 )
+
+
+def suggested_start(transactions: Sequence[Transaction]) -> Hashable:
+    """The only value of registers that is read and was not written to them, or None."""
+    accesses = [access for transaction in transactions for access in transaction.accesses]
+    written = {(a.key, a.value) for a in accesses if not a.is_read}
+    others: set[Hashable] = {a.value for a in accesses if a.is_read and (a.key, a.value) not in written}
+    return others.pop() if len(others) == 1 else None

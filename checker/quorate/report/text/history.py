@@ -5,10 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from quorate.report.text.style import Look, Tone, printable, seconds, wrap
+from quorate.report.text.style import Look, Tone, count, printable, seconds, wrap
 from quorate.verdict import Anomaly, Answered, Consistency
 
 _TONES: dict[str, Tone] = {"consistent": "good", "inconsistent": "bad", "inconclusive": "warn"}
+
+_ADJECTIVES = {
+    "linearizable": "linearizable",
+    "sequential": "sequentially consistent",
+    "eventual": "eventually convergent",
+    "within-bounds": "within the bounds of its adds",
+    "constant-total": "consistent with a constant total",
+    "serializable": "serializable",
+    "strong-session-serializable": "strong session serializable",
+    "strict-serializable": "strict serializable",
+}
 
 _WIDEST = 6
 """The most columns for one event of a timeline."""
@@ -29,19 +40,14 @@ def report(found: Consistency, look: Look) -> str:
         blocks.append("\n".join(timeline(found.part, look)))
     blocks += ["\n".join(_anomaly(anomaly, look)) for anomaly in found.anomalies]
     notes = [line for note in found.notes for line in _indented(f"note: {note}", 2, look)]
-    blocks.append("\n".join([*notes, look.paint(f"  {_size(found)}, {seconds(found.seconds)}", "soft")]))
+    size = "" if found.cut and not found.operations else f"{_size(found)}, "
+    blocks.append("\n".join([*notes, look.paint(f"  {size}{seconds(found.seconds)}", "soft")]))
     return "\n\n".join(blocks)
 
 
-def _has_transactions(found: Consistency) -> bool:
-    return found.level.endswith(("serializable", "isolation"))
-
-
 def _size(found: Consistency) -> str:
-    noun = "transaction" if _has_transactions(found) else "operation"
-    keyed = _has_transactions(found) or found.model.startswith("kv")
-    keys = f" on {found.keys:,} key{'s' * (found.keys != 1)}" if keyed else ""
-    return f"{found.operations:,} {noun}{'s' * (found.operations != 1)}{keys}"
+    keys = f" on {count(found.keys, 'key')}" if found.has_keys else ""
+    return count(found.operations, "transaction" if found.are_transactions else "operation") + keys
 
 
 def _anomaly(anomaly: Anomaly, look: Look) -> Iterator[str]:
@@ -59,28 +65,15 @@ def _indented(text: str, by: int, look: Look) -> list[str]:
 
 def sentence(found: Consistency) -> tuple[str, str]:
     """The outcome, and a sentence that explains it."""
-    level = found.level if found.level in ("linearizable", "sequential") else found.level.replace("-", " ")
+    adjective = _ADJECTIVES.get(found.level, f"consistent with {found.level.replace('-', ' ')}")
     match found.answer:
         case "consistent":
-            model = f"{found.model} transactions" if _has_transactions(found) else f"a {found.model}"
-            return "holds", f"{found.file} is {_adjective(level)} (as {model})"
+            model = f"{found.model} transactions" if found.are_transactions else f"a {found.model}"
+            return "holds", f"{found.file} is {adjective} (as {model})"
         case "inconsistent":
-            where = f" of key {found.key}" if found.key is not None else ""
-            return "violated", f"{found.file} is not {_adjective(level)}: {found.message}{where}"
-        case _:
-            return "inconclusive", f"{found.reason}; {found.file} may or may not be {_adjective(level)}"
-
-
-def _adjective(level: str) -> str:
-    match level:
-        case _ if level.endswith(("linearizable", "serializable")):
-            return level
-        case "sequential":
-            return "sequentially consistent"
-        case "eventual":
-            return "eventually convergent"
-        case _:
-            return f"consistent with {level}"
+            return "violated", f"{found.file} is not {adjective}: {found.message}"
+        case "inconclusive":
+            return "inconclusive", f"{found.reason}; {found.file} may or may not be {adjective}"
 
 
 def timeline(part: tuple[Answered, ...], look: Look) -> Iterator[str]:
@@ -92,7 +85,7 @@ def timeline(part: tuple[Answered, ...], look: Look) -> Iterator[str]:
         yield look.paint(f"  ({len(part) - _MOST:,} operations that began before these are not shown)", "soft")
         part = part[-_MOST:]
     moments = sorted({m for o in part for m in (o.begin, o.end) if m is not None})
-    names = [f"process {o.process}" for o in part]
+    names = [f"process {o.process if o.name is None else o.name}" for o in part]
     width = max(map(len, names))
     widths = width, min(60, max(len(o.text) for o in part), max(_LEAST, look.width - width - _LEAST - 12))
     room = max(_LEAST, look.width - sum(widths) - 12)

@@ -9,14 +9,16 @@ from collections.abc import Callable, Container, Hashable, Sequence
 from dataclasses import replace
 from typing import Any, Literal
 
-from quorate.history.objects import KeyedValue, Lookahead, Object, ObjectState
+from quorate.history.objects.base import READS, KeyedValue, Lookahead, Object, ObjectState, is_answer
 from quorate.history.operations import Operation
-
-_READS = ("read", "get")
+from quorate.history.values import EdnType, EdnValue, content
 
 
 class _Appendable(Object):
     """A sequence that can be read, appended to, or replaced by `put`."""
+
+    empty: Any
+    initial: Any
 
     @abstractmethod
     def written(self, operation: Operation) -> Any:
@@ -28,10 +30,10 @@ class _Appendable(Object):
 
     def read(self, operation: Operation) -> Any:
         """The result of a read; `null` is the empty sequence."""
-        return self.initial if operation.result is None else operation.result
+        return self.empty if operation.result is None else operation.result
 
     def step(self, state: ObjectState, operation: Operation) -> tuple[ObjectState] | None:
-        if operation.f in _READS:
+        if operation.f in READS:
             return (state,) if not operation.known or self.read(operation) == state else None
         return (state + self.written(operation) if operation.f == "append" else self.written(operation),)
 
@@ -40,29 +42,33 @@ class _Appendable(Object):
 
     def may_keep_only(self, some: Sequence[Operation], whole: Sequence[Operation]) -> bool:
         kept, is_visible = {o.begin for o in some}, self.visible(some)
-        return not any(is_visible(o) for o in whole if o.f not in _READS and o.begin not in kept)
-
-
-def _is_answer(operation: Operation) -> bool:
-    return operation.f in _READS and operation.known
+        return not any(is_visible(o) for o in whole if o.f not in READS and o.begin not in kept)
 
 
 class AppendList(_Appendable):
     """A list with `append` of one element, and `read`, which returns all elements in order."""
 
     operations = frozenset({"append", "read"})
-    initial = ()
+    initial = empty = ()
 
-    def problem(self, operation: Operation) -> str | None:
-        wrong = _is_answer(operation) and not isinstance(self.read(operation), tuple)
-        return "the result of a `read` of a list must be an array" if wrong else None
+    def state_of(self, value: Hashable) -> ObjectState:
+        if not isinstance(value, tuple):
+            raise ValueError("the start value of a list must be an array")
+        return value
+
+    def parsed(self, operation: Operation) -> Operation:
+        if not is_answer(operation):
+            return operation
+        if not isinstance(elements := content(self.read(operation)), tuple):
+            raise ValueError("the result of a `read` of a list must be an array")
+        return replace(operation, result=elements) if isinstance(operation.result, EdnValue) else operation
 
     def written(self, operation: Operation) -> Any:
         return (operation.value,)
 
     def visible(self, operations: Sequence[Operation]) -> Callable[[Operation], bool]:
         seen: dict[Hashable, set[Hashable]] = defaultdict(set)
-        for read in filter(_is_answer, operations):
+        for read in filter(is_answer, operations):
             seen[read.key].update(self.read(read))
         return lambda write: write.value in seen[write.key]
 
@@ -70,32 +76,48 @@ class AppendList(_Appendable):
         return KeyedValue(operation.key, operation.value) if operation.f == "append" else None
 
     def limited(self, operation: Operation, made: Container[Hashable]) -> Operation:
-        if not _is_answer(operation):
+        if not is_answer(operation):
             return operation
-        return replace(operation, result=tuple(e for e in self.read(operation) if (operation.key, e) in made))
+        kept = (e for e in self.read(operation) if (operation.key, e) in made or e in self.initial)
+        return replace(operation, result=tuple(kept))
 
     def invents(self, operation: Operation, made: Container[Hashable]) -> bool:
-        return _is_answer(operation) and any((operation.key, e) not in made for e in self.read(operation))
+        elements = self.read(operation) if is_answer(operation) else ()
+        return any((operation.key, e) not in made and e not in self.initial for e in elements)
 
 
 class Text(_Appendable):
     """A string with `get`, `put` and `append`."""
 
     operations = frozenset({"get", "put", "append"})
-    initial = ""
+    initial = empty = ""
 
-    def problem(self, operation: Operation) -> str | None:
-        value = self.read(operation) if operation.f == "get" else operation.value
-        return None if isinstance(value, str) else f"the value of `{operation.f}` must be a string"
+    def state_of(self, value: Hashable) -> ObjectState:
+        return _string(value, "the start value")
+
+    def parsed(self, operation: Operation) -> Operation:
+        what = f"the value of `{operation.f}`"
+        if operation.f != "get":
+            return replace(operation, value=_string(operation.value, what))
+        return replace(operation, result=_string(operation.result, what)) if operation.result is not None else operation
 
     def written(self, operation: Operation) -> Any:
         return operation.value
 
     def visible(self, operations: Sequence[Operation]) -> Callable[[Operation], bool]:
         seen: dict[Hashable, set[str]] = defaultdict(set)
-        for read in filter(_is_answer, operations):
+        for read in filter(is_answer, operations):
             seen[read.key].add(self.read(read))
         return lambda write: any(self.written(write) in text for text in seen[write.key])
+
+
+def _string(value: Hashable, what: str) -> str:
+    """A string, which a text log may have without quotes. Raises ValueError."""
+    match value:
+        case str(text) | EdnValue(EdnType.SYMBOL, str(text)):
+            return text
+        case _:
+            raise ValueError(f"{what} must be a string")
 
 
 class _Prefixes(Lookahead):
@@ -107,13 +129,13 @@ class _Prefixes(Lookahead):
         self.reads: dict[Hashable, list[Any]] = defaultdict(list)  # sorted
         self.puts: dict[Hashable, Counter[Any]] = defaultdict(Counter)
         is_visible = of.visible(operations)
-        self.shown = {id(o) for o in operations if o.f not in _READS and is_visible(o)}
+        self.shown = {id(o) for o in operations if o.f not in READS and is_visible(o)}
         for operation in operations:
             self.count(operation, 1)
 
     def is_free(self, operation: Operation, state: ObjectState) -> bool:
         """A write that no read shows can be next if no read shows the present value either."""
-        if operation.f in _READS:
+        if operation.f in READS:
             return True
         return id(operation) not in self.shown and not self._continuations(operation.key, state)
 
@@ -136,7 +158,7 @@ class _Prefixes(Lookahead):
     def count(self, operation: Operation, by: Literal[1, -1]) -> None:
         if operation.f == "put":
             self.puts[operation.key][operation.value] += by
-        elif _is_answer(operation):
+        elif is_answer(operation):
             reads, read = self.reads[operation.key], self._sortable(self.of.read(operation))
             if by == 1:
                 insort(reads, read)

@@ -13,20 +13,11 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Seq
 from graphlib import CycleError, TopologicalSorter
 from itertools import pairwise
 
-from quorate.history.objects import KeyedValue, place_made, place_needed
-from quorate.history.operations import Operation
+from quorate.history.objects.base import KeyedValue
+from quorate.history.objects.register import place_made, place_needed
+from quorate.history.operations import Inconsistency, Operation, unwritten
 from quorate.history.undecided import NotDecidable
-from quorate.history.values import shown
-from quorate.support.frozen import frozen
-
-
-@frozen
-class Inconsistency:
-    """Operations that are inconsistent together. The last one is reported as the fault."""
-
-    message: str
-    operations: tuple[Operation, ...]
-
+from quorate.history.values import shown, shown_key
 
 _Edge = tuple[Operation | None, Operation | None]
 """Two writes, where the first must not be newer than the second. None is the initial value."""
@@ -46,14 +37,15 @@ def _reads(operation: Operation) -> bool:
 class _Key:
     """The operations on one key, and the write of each value. Raises NotDecidable."""
 
-    def __init__(self, operations: Sequence[Operation]) -> None:
+    def __init__(self, operations: Sequence[Operation], initial: Hashable) -> None:
         self.operations = operations
-        self.writer: dict[KeyedValue | None, Operation | None] = {KeyedValue(operations[0].key, None): None}
+        self.writer: dict[KeyedValue | None, Operation | None] = {KeyedValue(operations[0].key, initial): None}
         for operation in operations:
             if (made := place_made(operation)) is None:
                 continue
             if made in self.writer:
-                twice = "written twice" + (f" to {shown(made.key)}" if made.key is not None else "")
+                twice = "the start value and is also written" if made.value == initial else "written twice"
+                twice += f" to {shown_key(made.key)}" if made.key is not None else ""
                 raise NotDecidable(f"the value {shown(made.value)} is {twice}, so it is unknown which write a read saw")
             self.writer[made] = operation
         self.is_sane = all(self.was_written(o) for o in operations if _reads(o))
@@ -78,18 +70,22 @@ def by_key(operations: Sequence[Operation]) -> Mapping[Hashable, list[Operation]
     return found
 
 
+def _keys(operations: Sequence[Operation], initial: Hashable) -> Mapping[Hashable, _Key]:
+    return {name: _Key(found, initial) for name, found in by_key(operations).items()}
+
+
 def by_session(operations: Sequence[Operation]) -> Mapping[int, list[Operation]]:
-    """The operations of each process, in program order."""
-    found: dict[int, list[Operation]] = {}
+    """The operations of each process, in program order. The processes get new numbers."""
+    found: dict[Hashable, list[Operation]] = {}
     for operation in sorted(operations, key=lambda o: o.begin):
         found.setdefault(operation.process, []).append(operation)
-    return found
+    return dict(enumerate(found.values()))
 
 
 # --- session guarantees ---------------------------------------------------------------------------
 
 
-def read_your_writes(operations: Sequence[Operation]) -> bool:
+def read_your_writes(operations: Sequence[Operation], initial: Hashable = None) -> bool:
     """After a client has written a key, it reads this value or a newer one."""
 
     def edges(key: _Key) -> Iterator[_Edge]:
@@ -101,37 +97,37 @@ def read_your_writes(operations: Sequence[Operation]) -> bool:
                 if _writes(operation) and operation.known:
                     mine = operation
 
-    return all(key.is_sane and _have_order(key, edges(key)) for key in map(_Key, by_key(operations).values()))
+    return all(key.is_sane and _have_order(key, edges(key)) for key in _keys(operations, initial).values())
 
 
-def monotonic_reads(operations: Sequence[Operation]) -> bool:
+def monotonic_reads(operations: Sequence[Operation], initial: Hashable = None) -> bool:
     """A client never reads a value older than one that it has read before."""
 
     def edges(key: _Key) -> Iterator[_Edge]:
         for session in by_session(key.operations).values():
             yield from pairwise(key.seen(o) for o in session if _reads(o))
 
-    return all(key.is_sane and _have_order(key, edges(key)) for key in map(_Key, by_key(operations).values()))
+    return all(key.is_sane and _have_order(key, edges(key)) for key in _keys(operations, initial).values())
 
 
-def monotonic_writes(operations: Sequence[Operation]) -> bool:
+def monotonic_writes(operations: Sequence[Operation], initial: Hashable = None) -> bool:
     """A client that has seen a write of another client sees all earlier writes of that client: it does not read an
     older value of any key that they wrote."""
 
     def earlier(operation: Operation, key: _Key) -> tuple[int, Operation | None]:
         return 1, operation if _writes(operation) and operation.known else None
 
-    return _are_seen_in_order(operations, earlier)
+    return _are_seen_in_order(operations, initial, earlier)
 
 
-def writes_follow_reads(operations: Sequence[Operation]) -> bool:
+def writes_follow_reads(operations: Sequence[Operation], initial: Hashable = None) -> bool:
     """A client that has seen a write also sees the writes that its writer had read before: it does not read an older
     value of their keys, nor, on the key of the write, the value that the writer had read."""
 
     def earlier(operation: Operation, key: _Key) -> tuple[int, Operation | None]:
         return 0, key.seen(operation) if _reads(operation) else None
 
-    return _are_seen_in_order(operations, earlier)
+    return _are_seen_in_order(operations, initial, earlier)
 
 
 PrecedingWrite = Callable[[Operation, _Key], tuple[int, Operation | None]]
@@ -139,12 +135,12 @@ PrecedingWrite = Callable[[Operation, _Key], tuple[int, Operation | None]]
 operation's own write, else 1."""
 
 
-def _are_seen_in_order(operations: Sequence[Operation], earlier: PrecedingWrite) -> bool:
+def _are_seen_in_order(operations: Sequence[Operation], initial: Hashable, earlier: PrecedingWrite) -> bool:
     """Whether a client that has seen a write never misses a write that is ordered before it.
 
     On the key of the later write, the client must not read the earlier one either.
     """
-    keys = {name: _Key(found) for name, found in by_key(operations).items()}
+    keys = _keys(operations, initial)
     if not all(key.is_sane for key in keys.values()):
         return False
     sessions = by_session(operations)
@@ -227,7 +223,7 @@ def _have_order(key: _Key, edges: Iterable[_Edge]) -> bool:
     return True
 
 
-SESSIONS: Mapping[str, Callable[[Sequence[Operation]], bool]] = {
+SESSIONS: Mapping[str, Callable[[Sequence[Operation], Hashable], bool]] = {
     "read-your-writes": read_your_writes,
     "monotonic-reads": monotonic_reads,
     "monotonic-writes": monotonic_writes,
@@ -239,19 +235,19 @@ SESSIONS: Mapping[str, Callable[[Sequence[Operation]], bool]] = {
 # --- eventual convergence -------------------------------------------------------------------------
 
 
-def eventual_convergence(operations: Sequence[Operation]) -> Inconsistency | None:
+def eventual_convergence(operations: Sequence[Operation], initial: Hashable = None) -> Inconsistency | None:
     """After all writes have completed, the last reads of all clients return the same value, that of a last write.
 
     Raises NotDecidable if no two clients read a key after its last write.
     """
     compared, unknown = False, False
     for found in by_key(operations).values():
-        key = _Key(found)
+        key = _Key(found, initial)
         if not key.is_sane:
             phantom = next(o for o in found if _reads(o) and not key.was_written(o))
-            return Inconsistency("the value that was read had not been written", (phantom,))
+            return unwritten(phantom)
         over = max((o.end for o in found if _writes(o) and o.end is not None), default=-1)
-        last: dict[int, Operation] = {}
+        last: dict[Hashable, Operation] = {}
         for operation in found:
             if operation.f == "read" and operation.known and operation.begin > over:
                 last[operation.process] = operation

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 
-from quorate.history.objects import Lookahead, Object, ObjectState
+from quorate.history.objects.base import Lookahead, Object, ObjectState
 from quorate.history.operations import Operation
 
 
@@ -13,6 +13,12 @@ class Mutex(Object):
 
     operations = frozenset({"acquire", "release"})
     initial = False
+
+    def state_of(self, value: Hashable) -> ObjectState:
+        raise ValueError("a lock is always free at the start")
+
+    def text(self, operation: Operation) -> str:
+        return ""
 
     def step(self, state: ObjectState, operation: Operation) -> tuple[ObjectState] | None:
         held = operation.f == "acquire"

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import Protocol
 
-from quorate.history.objects import Object, ObjectState
+from quorate.history.objects.base import Object, ObjectState
 from quorate.history.operations import Operation
 from quorate.history.undecided import check_time
 
@@ -86,12 +86,9 @@ class _Search:
     def run(self, deadline: float | None) -> bool:
         if self.lookahead.is_hopeless:
             return False
-        steps = 0
         while True:
-            steps += 1
-            if steps % 64 == 0:
-                check_time(deadline)
-            self.append_free()
+            check_time(deadline)
+            self.append_free(deadline)
             if not self.left:
                 return True
             self.marks.append(len(self.trail))
@@ -101,9 +98,10 @@ class _Search:
 
     # --- steps without a choice -------------------------------------------------------------------
 
-    def append_free(self) -> None:
+    def append_free(self, deadline: float | None) -> None:
         """Appends operations that can be next in every order."""
         while free := [*self.free_known()] or [*self.free_unknown()]:
+            check_time(deadline)
             for choice in free:
                 if self.is_free(self.operation(choice)):  # the operations before it may have changed that
                     self.do(choice)

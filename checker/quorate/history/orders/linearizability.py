@@ -16,27 +16,39 @@ from collections.abc import Callable, Hashable, Iterator, Sequence
 from itertools import pairwise
 from math import inf
 
-from quorate.history.objects import REGISTER, KeyedValue, Object, place_made, place_needed
+from quorate.history.objects.base import KeyedValue, Object
+from quorate.history.objects.register import Register, place_made, place_needed
 from quorate.history.operations import Operation
-from quorate.history.register_shortcuts import short_search
-from quorate.history.search import is_explained
+from quorate.history.orders.register_search import short_search
+from quorate.history.orders.search import is_explained
 
 
 def is_linearizable(operations: Sequence[Operation], of: Object, deadline: float | None = None) -> bool:
     """Whether operations on one object are linearizable. Raises OutOfTime."""
-    quick = short_search(operations) if of is REGISTER else None
+    quick = quick_answer(operations, of, deadline)
     return general_search(operations, of, deadline) if quick is None else quick
 
 
+def quick_answer(operations: Sequence[Operation], of: Object, deadline: float | None = None) -> bool | None:
+    """Like `is_linearizable`, but None if the answer needs more than about linear time."""
+    if isinstance(of, Register):
+        return short_search(operations, of.initial, deadline)
+    if of.find_fault(operations) is not None:
+        return False
+    return None if of.needs_search(operations) else True
+
+
 def general_search(operations: Sequence[Operation], of: Object, deadline: float | None = None) -> bool:
-    """Like `is_linearizable`, without the shortcut for short histories of a register."""
-    return not _are_in_conflict(_intervals(operations)) and is_explained(_RealTime(operations), of, deadline)
+    """Like `is_linearizable`, without `quick_answer`."""
+    if isinstance(of, Register) and _are_in_conflict(_intervals(operations, of.initial)):
+        return False
+    return is_explained(_RealTime(operations), of, deadline)
 
 
 # --- intervals of values --------------------------------------------------------------------------
 
 
-def _intervals(operations: Sequence[Operation]) -> Iterator[tuple[float, float]]:
+def _intervals(operations: Sequence[Operation], initial: Hashable) -> Iterator[tuple[float, float]]:
     """For each value that is written once: the first end and the last begin of the operations that write or read it."""
     makers = Counter(place for o in operations if (place := place_made(o)) is not None)
     found: dict[KeyedValue, tuple[float, float]] = {}
@@ -44,8 +56,8 @@ def _intervals(operations: Sequence[Operation]) -> Iterator[tuple[float, float]]
         end = inf if operation.end is None else operation.end
         seen = place_needed(operation) if operation.known else None
         for place in filter(None, {place_made(operation), seen}):
-            if makers[place] + (place.value is None) == 1:
-                first, last = found.get(place, (-1 if place.value is None else inf, -1))
+            if makers[place] + (place.value == initial) == 1:
+                first, last = found.get(place, (-1 if place.value == initial else inf, -1))
                 found[place] = min(first, end), max(last, operation.begin)
     yield from found.values()
 
@@ -75,16 +87,17 @@ def _are_in_conflict(intervals: Iterator[tuple[float, float]]) -> bool:
 class _RealTime:
     """A frontier in real time: an operation can be next if it began before any remaining operation ended.
 
-    Of two equal operations, the one that ended first can be linearized first.
+    Of two equal operations, the one that ended first can be linearized first, unless some are the steps of one
+    invocation.
     """
-
-    first_will_do = True
 
     def __init__(self, operations: Sequence[Operation]) -> None:
         ordered = sorted(operations, key=lambda o: o.begin)
         self.known = [o for o in ordered if o.known]
         self.unknown = [o for o in ordered if not o.known]
         self.spans = [(o.begin, o.end) for o in self.known if o.end is not None]
+        self.steps = {i for i, (a, b) in enumerate(pairwise(self.known), start=1) if a.begin == b.begin}
+        self.first_will_do = not self.steps
         self.first = 0  # all operations before this index are linearized
         self.others = 0  # bit mask of the linearized operations from there on
 
@@ -94,7 +107,7 @@ class _RealTime:
 
     def ready(self) -> list[int]:
         found, _ = self._ready()
-        return found
+        return [i for j, i in pairwise([-1, *found]) if i not in self.steps or j != i - 1] if self.steps else found
 
     def end(self, i: int) -> int:
         return self.spans[i][1]

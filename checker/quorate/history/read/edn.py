@@ -1,22 +1,26 @@
 """A reader for EDN, the notation of Jepsen's histories, limited to what those histories contain.
 
-The format is described at https://github.com/edn-format/edn. Keywords become strings without their colon, vectors and
-lists become tuples, sets frozensets and maps dicts. Tags (`#jepsen.history.Op{…}`) and metadata are skipped.
+The format is described at https://github.com/edn-format/edn. Vectors and lists become tuples, sets frozensets and maps
+dicts. Keywords, symbols, characters, numbers with a point and tagged values become an `EdnValue`. Metadata is skipped.
+A map at the top level is a record: it loses its tag (`#jepsen.history.Op{…}`), and its keys become strings.
+
+Jepsen prints with Clojure's `prn`, so this also reads `#'var`, `#:namespace{…}` and `#<object>`.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Hashable, Iterator
-from contextlib import suppress
+from decimal import Decimal
 from functools import lru_cache
 from typing import Any
 
-from quorate.history.values import immutable
+from quorate.history.read.times import instant
+from quorate.history.values import EdnType, EdnValue, content, immutable
 
 _TOKEN = re.compile(
     r"[\s,]+|;[^\n]*|("
-    r'#_|#\{|[\[\](){}]|"(?:[^"\\]|\\.)*"|\\(?:u[0-9a-fA-F]{4}|[a-zA-Z]+|\S)|\^(?=[{"])|#?[^\s,;\[\](){}"]+)',
+    r'#_|#\{|#<[^\n]*?>(?=[\s,\])}]|$)|[\[\](){}]|"(?:[^"\\]|\\.)*"|\\(?:u[0-9a-fA-F]{4}|[a-zA-Z]+|\S)|\^(?=[{"])|#?[^\s,;\[\](){}"]+)',
     re.DOTALL,
 )
 _PLAIN_MAP = re.compile(r'([\s,]*+)(?:#jepsen\.history\.Op)?\{([^{}()";#^\\]*+)\}')
@@ -46,7 +50,16 @@ def values(text: str) -> Iterator[tuple[Any, int]]:
 def first_pair(text: str) -> tuple[Any, Any]:
     """The first two values of a text. Raises ValueError."""
     reader = _Reader(text)
-    return reader.value(0), reader.value(0)
+    return reader.value(1), reader.value(1)
+
+
+def only_value(text: str) -> Any:
+    """The value of a text that has exactly one. Raises ValueError."""
+    reader = _Reader(text)
+    value = reader.value(1)
+    if reader.next_token() is not None:
+        raise reader.error("there is text after the value")
+    return value
 
 
 class _End:
@@ -83,24 +96,24 @@ class _Reader:
             value = self.value(0, closer, closer is None)
             if value is _END:
                 return
-            yield value, self.begun
+            yield {content(k): v for k, v in value.items()} if type(value) is dict else value, self.begun
 
-    def plain_maps(self) -> list[tuple[Any, int]]:
+    def plain_maps(self) -> Iterator[tuple[Any, int]]:
         """The next maps, as long as they have only atoms and vectors, and a comma after each entry.
 
         Jepsen writes nearly all events so, and most of their entries repeat. This is much faster than `value`.
         """
-        maps: list[tuple[Any, int]] = []
-        text, at, line = self.text, self.at, self.line_of(self.at)
-        with suppress(ValueError):
-            while found := _PLAIN_MAP.match(text, at):
-                space, entries = found.groups()
-                line += space.count("\n")
-                maps.append((dict(map(_plain_entry, entries.split(","))), line))
-                line += entries.count("\n")
-                at = found.end()
-        self.at = at
-        return maps
+        line = self.line_of(self.at)
+        while found := _PLAIN_MAP.match(self.text, self.at):
+            space, entries = found.groups()
+            try:
+                members = dict(map(_plain_entry, entries.split(",")))
+            except ValueError:
+                return
+            line += space.count("\n")
+            yield members, line
+            line += entries.count("\n")
+            self.at = found.end()
 
     def value(self, depth: int, closer: str | None = None, may_end: bool = False) -> Any:
         """The next value; `_END` at `closer`, and at the end of the text if `may_end`."""
@@ -123,20 +136,24 @@ class _Reader:
             return self.collection(token, depth)
         if token in ("]", ")", "}"):
             raise self.error(f"`{token}` has no opening bracket")
-        if token[0] == "#" and token[:2] != "##":  # a tag; its value is read as it is
-            return self.value(depth + 1)
-        return _atom(token)
+        if token[0] == "#" and token[:2] not in ("##", "#'", "#<"):
+            value = self.value(depth + 1)
+            return _tagged(token, value) if depth else value
+        try:
+            return _atom(token)
+        except ValueError as error:
+            raise self.error(str(error)) from None
 
     def collection(self, opener: str, depth: int) -> Any:
         items = []
         while (value := self.value(depth + 1, _CLOSERS[opener])) is not _END:
             items.append(value)
         if opener == "#{":
-            return frozenset(map(_hashable, items))
+            return frozenset(map(immutable, items))
         if opener == "{":
             if len(items) % 2:
                 raise self.error("a map has a key without a value")
-            return dict(zip(map(_hashable, items[::2]), items[1::2], strict=True))
+            return dict(zip(map(immutable, items[::2]), items[1::2], strict=True))
         return tuple(items)
 
     def next_token(self) -> str | None:
@@ -182,35 +199,58 @@ def _plain_entry(text: str) -> tuple[str, Any]:
         else:
             raise ValueError(text)
     key, value = items
-    if outer or not isinstance(key, str):
+    if outer or not isinstance(content(key), str):
         raise ValueError(text)
-    return key, value
+    return content(key), value
 
 
 @lru_cache(maxsize=4096)
 def _atom(token: str) -> Any:
+    """Raises ValueError for a number that is too large."""
     match token:
         case "nil":
             return None
         case "true" | "false":
             return token == "true"
     if token[0] == ":":
-        return token[1:]
+        return EdnValue(EdnType.KEYWORD, token[1:])
     if token[0] == '"':
-        return re.sub(r"\\(u[0-9a-fA-F]{4}|.)", lambda m: _escaped(m[1]), token[1:-1], flags=re.DOTALL)
+        text = re.sub(r"\\(u[0-9a-fA-F]{4}|.)", lambda m: _escaped(m[1]), token[1:-1], flags=re.DOTALL)
+        return text.encode("utf-16", "surrogatepass").decode("utf-16", "surrogatepass")  # joins surrogate pairs
     if token[0] == "\\":
-        return _CHARACTERS.get(token[1:]) or (_escaped(token[1:]) if len(token) == 6 else token[1:])
-    if re.fullmatch(r"[+-]?\d+N?", token):
-        return int(token.rstrip("N"))
-    if re.fullmatch(r"[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?", token):
-        return float(token.rstrip("M"))
-    return token
+        name = token[1:]
+        is_code = re.fullmatch(r"u[0-9a-fA-F]{4}", name)
+        return EdnValue(EdnType.CHARACTER, _escaped(name) if is_code else _CHARACTERS.get(name, name))
+    if not re.fullmatch(r"[+-]?\d+(N|(\.\d*)?([eE][+-]?\d+)?M?)", token):
+        return EdnValue(EdnType.SYMBOL, token)
+    try:
+        if token[-1] == "M":
+            return EdnValue(EdnType.DECIMAL, Decimal(token[:-1]))
+        return EdnValue(EdnType.FLOAT, float(token)) if re.search("[.eE]", token) else int(token.rstrip("N"))
+    except (ValueError, ArithmeticError):
+        raise ValueError("a number is too large") from None
 
 
 def _escaped(text: str) -> str:
     return chr(int(text[1:], 16)) if len(text) == 5 else _ESCAPES.get(text, text)
 
 
-def _hashable(value: Any) -> Hashable:
-    """The form of set elements and map keys; keys of events are strings and stay as they are."""
-    return value if isinstance(value, str) else immutable(value)
+def _tagged(tag: str, value: Any) -> Any:
+    """A value with a tag, in one form for all ways to write it."""
+    match tag, value:
+        case "#uuid", str():
+            value = value.lower()
+        case "#inst", str():
+            value = str(instant(value) or value)
+        case _, dict() if tag.startswith("#:"):
+            return {_qualified(key, tag[2:]): item for key, item in value.items()}
+    return EdnValue(tag, immutable(value))
+
+
+def _qualified(key: Hashable, namespace: str) -> Hashable:
+    """A key of a map that is written as `#:namespace{…}`."""
+    match key:
+        case EdnValue(EdnType.KEYWORD | EdnType.SYMBOL as kind, str(name)):
+            return EdnValue(kind, name.removeprefix("_/") if "/" in name else f"{namespace}/{name}")
+        case _:
+            return key

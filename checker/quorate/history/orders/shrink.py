@@ -5,12 +5,14 @@ from __future__ import annotations
 import time
 from bisect import bisect_left
 from collections.abc import Callable, Hashable, Iterator, Sequence
+from dataclasses import replace
+from math import inf
 
-from quorate.history.mutex import Mutex, without_first_pairs
-from quorate.history.objects import Object
-from quorate.history.operations import Operation
-from quorate.history.session_guarantees import Inconsistency
-from quorate.history.undecided import OutOfTime, check_time
+from quorate.history.objects.base import READS, Object
+from quorate.history.objects.mutex import Mutex, without_first_pairs
+from quorate.history.operations import Inconsistency, Operation, unwritten
+from quorate.history.undecided import CUTS, check_time, cut_of
+from quorate.verdict import Cut
 
 _SHRINKING = 30.0
 """The most seconds that are spent on making a failing history smaller."""
@@ -18,18 +20,21 @@ _SHRINKING = 30.0
 Test = Callable[[Sequence[Operation], float | None], bool]
 
 
-def smallest(operations: Sequence[Operation], of: Object, test: Test, message: str) -> Inconsistency:
+def smallest(
+    operations: Sequence[Operation], of: Object, test: Test, message: str, deadline: float | None = None
+) -> Inconsistency:
     """A small inconsistent part of the operations. The last one is the operation whose result makes it inconsistent."""
     part = list(operations)
+    cut: Cut = ""
     try:
-        for smaller in _smaller(operations, of, test, time.monotonic() + _SHRINKING):
+        for smaller in _smaller(operations, of, test, min(time.monotonic() + _SHRINKING, deadline or inf)):
             part = smaller
-    except OutOfTime:
-        message += " (out of time: some of these operations may be irrelevant)"
-    last = max((o for o in part if o.end is not None), key=lambda o: o.end or 0)
+    except CUTS as error:
+        cut = cut_of(error)
+    last = max((o for o in reversed(part) if o.end is not None), key=lambda o: o.end or 0)
     if of.invents(last, {of.made(o) for o in part}):
-        message = "the value that was read had not been written"
-    return Inconsistency(message, (*(o for o in part if o is not last), last))
+        return replace(unwritten(last), cut="interrupted" if cut == "interrupted" else "")
+    return Inconsistency(message, (*(o for o in part if o is not last), last), cut=cut)
 
 
 def _smaller(whole: Sequence[Operation], of: Object, test: Test, until: float) -> Iterator[list[Operation]]:
@@ -72,17 +77,24 @@ def _fewer(part: list[Operation], fault: int, of: Object, test: Test, until: flo
         check_time(until)
         return of.may_keep_only(some, part) and not test(some, until)
 
-    for some in _recent(part, of):
+    def is_optional(operation: Operation) -> bool:
+        return operation.begin != fault and (operation.f in READS or not of.accumulates)
+
+    for some in _recent(part, of) if not of.accumulates else ():
         if will_do(some):
             yield (part := some)
             break
-    size = max(1, len(part) // 2)
+    optional = [*filter(is_optional, part)]
+    size = max(1, len(optional) // 2)
     while size:
         i = 0
-        while i < len(part):
-            fewer = _limited([o for j, o in enumerate(part) if not i <= j < i + size or o.begin == fault], of)
-            if len(fewer) < len(part) and any(o.begin == fault for o in fewer) and will_do(fewer):
+        while i < len(optional):
+            check_time(until)
+            omitted = {id(o) for o in optional[i : i + size]}
+            fewer = _limited([o for o in part if id(o) not in omitted], of)
+            if any(o.begin == fault for o in fewer) and will_do(fewer):
                 yield (part := fewer)
+                optional = [*filter(is_optional, part)]
             else:
                 i += size
         size //= 2

@@ -6,18 +6,20 @@ The definition is from Lamport, "How to Make a Multiprocessor Computer That Corr
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from graphlib import CycleError, TopologicalSorter
 from itertools import pairwise
 
-from quorate.history.objects import KeyedValue, Object, place_made, place_needed
+from quorate.history.objects.base import KeyedValue, Object
+from quorate.history.objects.register import place_made, place_needed
 from quorate.history.operations import Operation
-from quorate.history.search import is_explained
+from quorate.history.orders.search import is_explained
 
 
 def is_sequential(operations: Sequence[Operation], of: Object, deadline: float | None = None) -> bool:
     """Whether the operations are sequentially consistent. Raises OutOfTime."""
-    frontier = _InProgramOrder(operations)
+    frontier = _InProgramOrder(operations, of.initial)
     return not frontier.is_circular() and is_explained(frontier, of, deadline)
 
 
@@ -30,11 +32,11 @@ class _InProgramOrder:
 
     first_will_do = False
 
-    def __init__(self, operations: Sequence[Operation]) -> None:
+    def __init__(self, operations: Sequence[Operation], initial: Hashable) -> None:
         ordered = sorted(operations, key=lambda o: o.begin)
         self.known = [o for o in ordered if o.known]
         self.unknown = [o for o in ordered if not o.known]
-        names: dict[int, int] = {}
+        names: dict[Hashable, int] = {}
         self.of = [names.setdefault(o.process, len(names)) for o in self.known]  # the process of each operation
         self.sequences: list[list[int]] = [[] for _ in names]
         self.rank: list[int] = []  # the position of each operation in its process
@@ -44,17 +46,17 @@ class _InProgramOrder:
         self.ends = [o.end for o in self.known if o.end is not None]
         self.done = [0] * len(names)
         self.after = [self._after(o, names) for o in self.unknown]
-        self.makers = self._makers()
+        self.makers = self._makers(initial)
         self.waits_for = self._waits_for()
 
-    def _after(self, operation: Operation, names: dict[int, int]) -> tuple[int, int] | None:
+    def _after(self, operation: Operation, names: dict[Hashable, int]) -> tuple[int, int] | None:
         """The process of an operation of `unknown`, and the number of completed operations that precede it there."""
         process = names.get(operation.process)
         if process is None:
             return None
-        return process, sum(self.known[i].begin < operation.begin for i in self.sequences[process])
+        return process, bisect_left(self.sequences[process], operation.begin, key=lambda i: self.known[i].begin)
 
-    def _makers(self) -> Mapping[int, int]:
+    def _makers(self, initial: Hashable) -> Mapping[int, int]:
         """For each operation that reads a value, the operation that writes it, if it is the only one.
 
         The result is an index into `known`, or the complement (`~`) of an index into `unknown`.
@@ -65,7 +67,7 @@ class _InProgramOrder:
         found: dict[int, int] = {}
         for i, operation in enumerate(self.known):
             place = place_needed(operation)
-            match makers.get(place, ()) if place is not None and place.value is not None else ():
+            match makers.get(place, ()) if place is not None and place.value != initial else ():
                 case [maker]:
                     found[i] = maker
         return found

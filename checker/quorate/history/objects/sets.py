@@ -1,0 +1,170 @@
+"""The sequential specification of a set that only grows, and a check of its linearizability without a search."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Container, Hashable, Iterable, Sequence
+from dataclasses import replace
+from itertools import groupby
+from math import inf
+from operator import attrgetter
+from typing import Any, Literal
+
+from quorate.history.objects.base import NO_ORDER, KeyedValue, Lookahead, Object, ObjectState, first_read, is_answer
+from quorate.history.operations import Inconsistency, Operation, unwritten
+from quorate.history.values import content
+
+
+class GrowingSet(Object):
+    """A grow-only set with `add` and `read`, which returns all elements."""
+
+    operations = frozenset({"add", "read"})
+    initial: frozenset[Hashable] = frozenset()
+
+    def state_of(self, value: Hashable) -> ObjectState:
+        if not isinstance(value, tuple | frozenset):
+            raise ValueError("the start value of a set must be an array")
+        return frozenset(value)
+
+    def suggested_start(self, operations: Sequence[Operation]) -> Hashable:
+        first = first_read(operations)
+        added = {o.value for o in operations if o.f == "add"}
+        return None if first is None else tuple(e for e in _listed(first) if e not in added) or None
+
+    def parsed(self, operation: Operation) -> Operation:
+        if is_answer(operation) and not isinstance(_listed(operation), tuple | frozenset):
+            raise ValueError("the result of a `read` of a set must be an array")
+        return operation
+
+    def step(self, state: ObjectState, operation: Operation) -> tuple[ObjectState] | None:
+        assert isinstance(state, frozenset)
+        if operation.f == "add":
+            return (state | {operation.value},)
+        return (state,) if not operation.known or _elements(operation) == state else None
+
+    def lookahead(self, operations: Sequence[Operation]) -> Lookahead:
+        return _Elements(operations, self.initial)
+
+    def find_fault(self, operations: Sequence[Operation]) -> Inconsistency | None:
+        return _Growth(operations, self.initial).fault()
+
+    def needs_search(self, operations: Sequence[Operation]) -> bool:
+        return False
+
+    def made(self, operation: Operation) -> Hashable | None:
+        return KeyedValue(None, operation.value) if operation.f == "add" else None
+
+    def limited(self, operation: Operation, made: Container[Hashable]) -> Operation:
+        if not is_answer(operation):
+            return operation
+        kept = frozenset(e for e in _listed(operation) if (None, e) in made or e in self.initial)
+        return replace(operation, result=kept)
+
+    def invents(self, operation: Operation, made: Container[Hashable]) -> bool:
+        return is_answer(operation) and any((None, e) not in made for e in _elements(operation) - self.initial)
+
+
+def _listed(read: Operation) -> Any:
+    return content(read.result)
+
+
+def _elements(read: Operation) -> frozenset[Hashable]:
+    return frozenset(_listed(read))
+
+
+class _Growth:
+    """Linearizes the operations in the time that it takes to read them.
+
+    The results of the reads must contain each other, so their sizes give their order. All adds of an element come after
+    the reads without it, and one comes before the reads with it. Each operation is placed as early as possible. This
+    fails only if it ends before the begin of `latest`, an operation that must come before it.
+    """
+
+    def __init__(self, operations: Sequence[Operation], initial: frozenset[Hashable]) -> None:
+        self.initial = initial
+        self.reads = sorted(((len(_elements(o)), o) for o in operations if is_answer(o)), key=lambda each: each[0])
+        self.adds: dict[Hashable, list[Operation]] = defaultdict(list)
+        for operation in operations:
+            if operation.f == "add":
+                self.adds[operation.value].append(operation)
+        self.latest: list[Operation] = []  # it is the first item; an add is followed by a read that shows it
+
+    def fault(self) -> Inconsistency | None:
+        present, before = self.initial, list[Operation]()  # the last result, and one read that has it
+        for _, group in groupby(self.reads, key=lambda each: each[0]):
+            reads = [read for _, read in group]
+            first = min(reads, key=_end)
+            new = _elements(first) - present
+            for read in reads:
+                elements = _elements(read)
+                if invented := [e for e in elements - present if e not in self.adds]:
+                    return unwritten(replace(read, result=frozenset(invented)))
+                if not self.initial <= elements:
+                    return Inconsistency("a read lacks an element of the start value", (read,))
+                if not present <= elements:
+                    return self.part([*before, read], *_first(present - elements), *_first(elements - present))
+                if not new <= elements:
+                    return self.part([first, read], *_first(new - elements), *_first(elements - present - new))
+            if missed := self.missed(new):
+                return missed
+            for element in new:
+                self.place(min(self.adds[element], key=attrgetter("begin")), first)
+            if self.latest and first.precedes(self.latest[0]):
+                shown = [self.latest[0].value] if self.latest[0].f == "add" else _first(new)
+                return self.part([self.latest[-1], first], *shown)
+            self.place(max(reads, key=attrgetter("begin")))
+            present, before = present | new, [first]
+        return self.missed(self.adds.keys() - present)
+
+    def place(self, operation: Operation, *shown_by: Operation) -> None:
+        if not self.latest or self.latest[0].begin < operation.begin:
+            self.latest = [operation, *shown_by]
+
+    def missed(self, elements: Iterable[Hashable]) -> Inconsistency | None:
+        """The fault if an add of an element that all reads so far lack is too early to follow these reads."""
+        first = min((add for element in elements for add in self.adds[element]), key=_end, default=None)
+        if first is None or not self.latest or not first.precedes(self.latest[0]):
+            return None
+        return self.part(self.latest[-1:], first.value, *(o.value for o in self.latest if o.f == "add"))
+
+    def part(self, reads: Sequence[Operation], *elements: Hashable) -> Inconsistency:
+        """Some reads with only these elements, and the adds of the elements."""
+        kept = self.initial.union(elements)
+        adds = [add for element in elements for add in self.adds[element]]
+        limited = {replace(read, result=_elements(read) & kept) for read in reads}
+        return Inconsistency(NO_ORDER, (*adds, *sorted(limited, key=_end)))
+
+
+def _first(elements: frozenset[Hashable]) -> list[Hashable]:
+    """One of the elements, if there are any. It is the same one in each run."""
+    return [min(elements, key=str)] if elements else []
+
+
+def _end(operation: Operation) -> float:
+    return inf if operation.end is None else operation.end
+
+
+class _Elements(Lookahead):
+    """How many reads remain, and how many of them contain each element."""
+
+    def __init__(self, operations: Sequence[Operation], initial: frozenset[Hashable]) -> None:
+        self.reads = 0
+        self.seen: Counter[Hashable] = Counter()  # the number of remaining reads that contain each element
+        for operation in operations:
+            self.count(operation, 1)
+        self.is_hopeless = not self.seen.keys() <= initial.union(o.value for o in operations if o.f == "add")
+
+    def is_free(self, operation: Operation, state: ObjectState) -> bool:
+        return operation.f == "read" or not self.blocks(operation, state)
+
+    def blocks(self, operation: Operation, state: ObjectState) -> bool:
+        return operation.f == "add" and self.seen[operation.value] < self.reads
+
+    def is_needed(self, operation: Operation) -> bool:
+        return operation.f == "add" and self.seen[operation.value] > 0
+
+    def count(self, operation: Operation, by: Literal[1, -1]) -> None:
+        if is_answer(operation):
+            self.reads += by
+            for element in _elements(operation):
+                self.seen[element] += by

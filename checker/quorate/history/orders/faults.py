@@ -1,0 +1,84 @@
+"""Decides a consistency level of single operations, and finds a small inconsistent part if it fails."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from quorate.history.objects.bank import Bank
+from quorate.history.objects.base import NO_ORDER, Object
+from quorate.history.objects.counter import SharedCounter
+from quorate.history.objects.mutex import Mutex
+from quorate.history.operations import Inconsistency, Operation
+from quorate.history.orders.linearizability import general_search, is_linearizable, quick_answer
+from quorate.history.orders.sequential_consistency import is_sequential
+from quorate.history.orders.session_guarantees import SESSIONS, by_key, eventual_convergence
+from quorate.history.orders.shrink import Test, smallest
+from quorate.history.undecided import check_time
+
+_ALTERNATES = "alternates between acquire and release"
+
+_BROKEN = {
+    "read-your-writes": "a client does not read its own write",
+    "monotonic-reads": "a client reads an older value than before",
+    "monotonic-writes": "the writes of one client are seen in another order",
+    "writes-follow-reads": "a write is seen before a write that its writer had read",
+}
+
+
+def find_fault(operations: Sequence[Operation], of: Object, level: str, deadline: float | None) -> Inconsistency | None:
+    """None if the level holds. Raises NotDecidable and OutOfTime."""
+    if isinstance(of, Bank) and (wrong := of.wrong_balances(operations)):
+        return wrong
+    match level:
+        case "linearizable":
+            return _against_real_time([*by_key(operations).values()], of, deadline)
+        case "sequential":
+            return _against_program_order(operations, of, deadline)
+        case "eventual":
+            return eventual_convergence(operations, of.initial)
+        case "within-bounds":
+            assert isinstance(of, SharedCounter)
+            return of.out_of_bounds(operations)
+        case "constant-total":
+            assert isinstance(of, Bank)
+            return None
+        case _:
+            holds = SESSIONS[level]
+            return _first_broken([operations], of, lambda part, _: holds(part, of.initial), _BROKEN[level], deadline)
+
+
+def _against_real_time(keys: Sequence[Sequence[Operation]], of: Object, deadline: float | None) -> Inconsistency | None:
+    """Tries the cheap methods on all keys first, so that a hard key does not hide the fault of another one."""
+
+    def shrunk(part: Sequence[Operation]) -> Inconsistency:
+        message = f"no order of these operations {_ALTERNATES}" if isinstance(of, Mutex) else NO_ORDER
+        return smallest(part, of, lambda some, until: is_linearizable(some, of, until), message, deadline)
+
+    for part in keys:
+        check_time(deadline)
+        if fault := of.find_fault(part):
+            return fault
+    hard = []
+    for part in filter(of.needs_search, keys):
+        if (answer := quick_answer(part, of, deadline)) is None:
+            hard.append(part)
+        elif not answer:
+            return shrunk(part)
+    return next((shrunk(part) for part in hard if not general_search(part, of, deadline)), None)
+
+
+def _against_program_order(operations: Sequence[Operation], of: Object, deadline: float | None) -> Inconsistency | None:
+    """This level is not local, but a fault that one key shows is clearest on that key."""
+    if not of.needs_search(operations) and of.find_fault(operations) is None:
+        return None  # linearizable
+    keys = [*by_key(operations).values()]
+    goal = _ALTERNATES if isinstance(of, Mutex) else "explains the reads"
+    message = f"no single order of these operations {goal} of all clients"
+    parts = [*keys, operations] if len(keys) > 1 else keys
+    return _first_broken(parts, of, lambda part, until: is_sequential(part, of, until), message, deadline)
+
+
+def _first_broken(
+    parts: Iterable[Sequence[Operation]], of: Object, test: Test, message: str, deadline: float | None
+) -> Inconsistency | None:
+    return next((smallest(part, of, test, message, deadline) for part in parts if not test(part, deadline)), None)

@@ -1,0 +1,1 @@
+"""Files of histories as events. The entry point is `events.Log`."""
