@@ -12,7 +12,7 @@ from quorate.source import SpecError
 
 from tests.fuzz.case import CLAIMS, Case, Finding
 from tests.fuzz.checks import export, interruption, liveness, renaming, safety
-from tests.fuzz.formula_specs import formulas_text
+from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
 from tests.fuzz.liveness_specs import liveness_text
 
@@ -46,8 +46,14 @@ LIVENESS: Mapping[Check, int] = {
     interruption.cuts_prove_nothing: 3,
 }
 FORMULAS: Mapping[Check, int] = {export.export_agrees: 2, renaming.names_for_tla: 1}
+QUANTIFIERS: Mapping[Check, int] = {renaming.names_for_solvers: 1, interruption.cuts_prove_nothing: 5}
 
-KINDS = {"safety": (spec_text, SAFETY), "liveness": (liveness_text, LIVENESS), "formulas": (formulas_text, FORMULAS)}
+KINDS = {
+    "safety": (spec_text, SAFETY),
+    "liveness": (liveness_text, LIVENESS),
+    "formulas": (formulas_text, FORMULAS),
+    "quantifiers": (quantifiers_text, QUANTIFIERS),
+}
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th
 spec."""
 

@@ -1,4 +1,4 @@
-"""Random specs with many long formulas, for the precedence and layout of exported modules."""
+"""Random specs whose formulas stress generated text: long ones for TLA+, and quantified ones for SMT-LIB."""
 
 from __future__ import annotations
 
@@ -18,6 +18,36 @@ def formulas_text(seed: int, number: int) -> str:
             return Formulas(random).spec()
         except Stuck:
             continue
+
+
+def quantifiers_text(seed: int, number: int) -> str:
+    """The text of a small spec whose proof has bound variables and Skolem constants of the types of its state."""
+    random = Random(f"quantifiers {seed} {number}")
+
+    def atom(node: str) -> str:
+        tests = (f"{node} in up", f"{node} not in up", f"{node} not in down", f"{node} == owner", f"{node} != owner")
+        return random.choice(tests)
+
+    def clause() -> str:
+        parts = (
+            f"exists m in Node: {atom('m')}",
+            f"forall m in Node: {atom('m')}",
+            f"forall m in Node: {atom('m')} or {atom('m')}",
+            f"forall k in noted: k {random.choice(('==', '<='))} {random.choice(('0', 'count'))}",
+        )
+        return " and ".join(f"({part})" for part in random.sample(parts, random.randint(1, 3)))
+
+    effects = ("up := up union {n}", "down := down union {n}", "owner := n", "noted := noted union {count}")
+    lines = [
+        *("spec Random", "sort Node", "constant first: Node", "state owner: Node = first", "state count: 0..2 = 0"),
+        *("state up: Set[Node] = {first}", "state down: Set[Node] = {}", "state noted: Set[0..2] = {}"),
+        *("action raise", "    count := min(2, count + 1)"),
+    ]
+    for i, effect in enumerate(random.sample(effects, 2)):
+        lines += [f"action a{i}(n in Node)", *indented([f"require {atom('n')}", effect])]
+    for i in range(random.randint(1, 2)):
+        lines += [f"invariant P{i}", f"    {clause()}"]
+    return "\n".join([*lines, "instance i", "    Node = 2", "    allow deadlock", ""])
 
 
 class Formulas(Writer):

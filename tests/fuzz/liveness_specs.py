@@ -111,6 +111,8 @@ class Ranked(Generator):
 
     def claim(self, number: int, goal: str, set_: str) -> str:
         kind = self.one("eventually", "eventually", "always eventually", f"{self.formula()} leads to")
+        if self.rivals and self.advance == JUMP:  # at the end of `Time`, no node can become the first owner
+            kind = "owner != none leads to"
         lines = [self.maybe(f"assuming {self.formula()}", 0.1), self.maybe("assuming no step0", 0.05), f"{kind} {goal}"]
         ends = ("{t in Time | t > clock}", "{t in Time | clock < t <= (max u in Time)}") if self.advance else ()
         sets = [self.one(set_, *ends), self.maybe(self.one(self.set(()), *ends), 0.3)]

@@ -26,9 +26,11 @@ from quorate.native.compiler.optimise.masks import _Masks
 from quorate.prove import counterexample, obligations, prove
 from quorate.prove.instance.integers import _Names
 from quorate.prove.instance.unrolling import Unrolling
+from quorate.prove.liveness import conditions
 from quorate.prove.logic import definedness
 from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.obligations import Obligation
+from quorate.prove.solver import smtlib_names
 from quorate.prove.transitions import _Taking
 
 from tests.fuzz.solvers import without_cross_check
@@ -78,16 +80,34 @@ FAULTS = {
     "assumption_broken": fault(
         "proofs_hold", 18, (counterexample.confirmed, "not interpreter.holds(assumed, state)", "False")
     ),
-    "choices_of_one_name": fault(
-        "steps_agree",
-        110,
-        (_Taking.parameter, 'binder.name if count == 1 else f"{binder.name} {count}"', "binder.name"),
+    "capture": fault(
+        "names_for_solvers",
+        26,
+        (smtlib_names._symbol, "return symbol\n", 'return (f"{symbol.series}{symbol.number}",)\n'),
+        (smtlib_names._owner, 'return "spec", text, moment', "return text, moment"),
+        kind="quantifiers",
     ),
+    "choices_of_one_name": fault("steps_agree", 110, (_Taking.parameter, "(binder.name, count,", "(binder.name, 1,")),
     "constant_without_element": fault(
         "constants_exist", 14, (_Worlds._must_fit, "case ty.Set(item):", "case ty.Set(item) if False:")
     ),
     "disabled_but_undefined": fault(
         "induction_agrees", 2545, (_Lowering.disabled, "if not at.items", "if True or not at.items")
+    ),
+    "duel_by_pick": fault(
+        "rankings_hold",
+        3656,
+        (conditions._obstacles, "_infinite_sets(finiteness, claim.ranking)", "()"),
+        kind="liveness",
+    ),
+    "endless": fault(
+        "rankings_hold", 68, (conditions._obstacles, "_last_elements(finiteness, property_)", "()"), kind="liveness"
+    ),
+    "goal": fault(
+        "names_for_solvers",
+        83,
+        (smtlib_names._symbol, '("fact", origin.name, origin.occurrence, number)', "(origin.name, number)"),
+        kind="quantifiers",
     ),
     "greatest_in_a_branch": fault(
         "steps_agree", 9, (SymbolicEvaluator.branch, "if self.analysis.total(expr)", "if True")
@@ -159,6 +179,8 @@ def planted(name: str) -> Iterator[None]:
     The interpreter does not test proofs meanwhile, so the comparison itself has to find a false one.
     """
     with ExitStack() as stack:
+        smtlib_names.name.cache_clear()
+        stack.callback(smtlib_names.name.cache_clear)
         stack.enter_context(without_cross_check())
         for owner, attribute, value in FAULTS[name].replaced:
             stack.enter_context(patch.object(owner, attribute, value))

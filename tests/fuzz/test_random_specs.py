@@ -45,6 +45,20 @@ def test_engines_agree_on_many_specs(seed: int) -> None:
 
 
 @pytest.mark.slow
+def test_proved_rankings_hold() -> None:
+    campaign = Campaign(1, ["rankings_hold", "export_agrees"])
+    for number in range(30):
+        assert campaign.compare(number, "liveness") is None, number
+    assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)
+
+
+@pytest.mark.slow
+def test_names_change_no_proof() -> None:
+    campaign = compare(seed=1, specs=40, kind="quantifiers")
+    assert campaign.checked["names_for_solvers"] - campaign.unsupported["names_for_solvers"] > 30
+
+
+@pytest.mark.slow
 def test_exported_formulas_agree() -> None:
     campaign = compare(seed=1, specs=30, kind="formulas")
     assert campaign.checked["names_for_tla"] - campaign.unsupported["names_for_tla"] > 20

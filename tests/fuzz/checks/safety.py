@@ -26,6 +26,7 @@ from quorate.prove.instance.bounded_check import ENGINE as BOUNDED
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.instance.unrolling import Seeding, Unrolling
 from quorate.prove.logic.structure import Decoder, Structure
+from quorate.prove.logic.symbols import Stored, Uninterpreted
 from quorate.prove.obligations import plan, stated
 from quorate.prove.prove import growing
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
@@ -172,7 +173,7 @@ def _is_step(interpreter: Interpreter, *states: State) -> bool:
             unrolling.extend()
             seeding = Seeding(unrolling.e, unrolling.domains, unrolling.check.grounder)
             for v, value in zip(interpreter.spec.variables, state[:-1], strict=True):
-                seeding.fix(v.type, f"{number} {v.name}", (), value)
+                seeding.fix(v.type, Uninterpreted(Stored(v.name, number)), (), value)
         return unrolling.check.model([unrolling.literal(unrolling.step(1))]) is not None
 
 
