@@ -10,8 +10,13 @@ inputs:
     description: Arguments of `quorate ci`, separated by spaces, such as `--timeout 5m specs`
     default: ""
   sarif:
-    description: Whether to upload the results to code scanning, which needs the permission `security-events:write`
-    default: "true"
+    description: >-
+      Whether to upload the results to code scanning: `true`, `false`, or `auto`, which does not fail if the repository
+      lacks code scanning or the job lacks the permission
+    default: auto
+  category:
+    description: A name for these results in code scanning, if one job uses the action more than once
+    default: ""
 
 outputs:
   exit-code:
@@ -22,7 +27,7 @@ outputs:
     value: ${{ steps.check.outputs.outcome }}
   reports:
     description: A directory with `quorate.sarif`, `quorate.xml` (JUnit), `quorate.html` and `traces` (ITF)
-    value: ${{ steps.install.outputs.home }}/reports
+    value: ${{ steps.install.outputs.reports }}
 
 runs:
   using: composite
@@ -39,18 +44,22 @@ runs:
       shell: bash
       env:
         PYTHON: ${{ steps.python.outputs.python-path }}
+        USE: ${{ github.job }} ${{ toJSON(matrix) }} ${{ inputs.category }} ${{ inputs.arguments }}
       run: |
         home="$RUNNER_TEMP/quorate"
         "$PYTHON" -I -m venv "$home/environment"
         "$home/environment/bin/pip" install --quiet --disable-pip-version-check "$GITHUB_ACTION_PATH"
-        mkdir -p "$home/reports"
-        echo "home=$home" >> "$GITHUB_OUTPUT"
+        use=$(printf %s "$USE" | cksum | cut -d ' ' -f 1) # each use has its own cache entry and reports
+        mkdir -p "$home/reports-$use"
+        printf '%s\n' "home=$home" "use=$use" "reports=$home/reports-$use" >> "$GITHUB_OUTPUT"
 
     - uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: ${{ steps.install.outputs.home }}/cache
-        key: quorate-${{ runner.os }}-${{ github.run_id }}-${{ github.run_attempt }}
-        restore-keys: quorate-${{ runner.os }}-
+        key: quorate-${{ runner.os }}-${{ steps.install.outputs.use }}-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: |
+          quorate-${{ runner.os }}-${{ steps.install.outputs.use }}-
+          quorate-${{ runner.os }}-
 
     - name: Check the specs
       id: check
@@ -58,21 +67,44 @@ runs:
       env:
         ARGUMENTS: ${{ inputs.arguments }}
         HOME_OF_QUORATE: ${{ steps.install.outputs.home }}
+        REPORTS: ${{ steps.install.outputs.reports }}
         QUORATE_CACHE: ${{ steps.install.outputs.home }}/cache
       run: |
-        reports="$HOME_OF_QUORATE/reports"
         set -f # the shell splits the arguments into words, and expands no patterns in them
         # shellcheck disable=SC2086
-        "$HOME_OF_QUORATE/environment/bin/quorate" ci --sarif "$reports/quorate.sarif" \
-          --junit "$reports/quorate.xml" --html "$reports/quorate.html" --itf "$reports/traces" $ARGUMENTS
+        "$HOME_OF_QUORATE/environment/bin/quorate" ci --sarif "$REPORTS/quorate.sarif" \
+          --junit "$REPORTS/quorate.xml" --html "$REPORTS/quorate.html" --itf "$REPORTS/traces" $ARGUMENTS
 
     - uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       if: ${{ !cancelled() && steps.check.outputs.exit-code != '' }}
       with:
         path: ${{ steps.install.outputs.home }}/cache
-        key: quorate-${{ runner.os }}-${{ github.run_id }}-${{ github.run_attempt }}
+        key: quorate-${{ runner.os }}-${{ steps.install.outputs.use }}-${{ github.run_id }}-${{ github.run_attempt }}
+
+    # GitHub ignores `suppressions`, and a category in the file takes precedence over that of the job.
+    - name: Prepare the results for code scanning
+      id: scanning
+      if: ${{ !cancelled() && steps.check.outputs.exit-code != '' && (inputs.sarif == 'auto' || inputs.sarif == 'true') }}
+      shell: bash
+      env:
+        HOME_OF_QUORATE: ${{ steps.install.outputs.home }}
+        PYTHON: ${{ steps.python.outputs.python-path }}
+        REPORTS: ${{ steps.install.outputs.reports }}
+      run: |
+        [ -f "$REPORTS/quorate.sarif" ] || exit 0
+        "$PYTHON" -I -c '
+        import json, sys
+        log = json.load(sys.stdin)
+        for run in log["runs"]:
+            del run["automationDetails"]
+            run["results"] = [result for result in run["results"] if "suppressions" not in result]
+        json.dump(log, sys.stdout)
+        ' < "$REPORTS/quorate.sarif" > "$HOME_OF_QUORATE/upload.sarif"
+        echo "file=$HOME_OF_QUORATE/upload.sarif" >> "$GITHUB_OUTPUT"
 
     - uses: github/codeql-action/upload-sarif@8aad20d150bbac5944a9f9d289da16a4b0d87c1e # v4.36.2
-      if: ${{ !cancelled() && steps.check.outputs.exit-code != '' && inputs.sarif == 'true' }}
+      if: ${{ !cancelled() && steps.scanning.outputs.file != '' }}
+      continue-on-error: ${{ inputs.sarif == 'auto' }}
       with:
-        sarif_file: ${{ steps.install.outputs.home }}/reports/quorate.sarif
+        sarif_file: ${{ steps.scanning.outputs.file }}
+        category: ${{ inputs.category }}

@@ -114,11 +114,14 @@ class Editor:
 
 
 @contextmanager
-def session(temporary: Path, **options: object) -> Iterator[Editor]:
+def session(temporary: Path, documents: object = None, **options: object) -> Iterator[Editor]:
     command, environment = [sys.executable, "-m", "quorate", "lsp"], {**os.environ, "TMPDIR": str(temporary)}
     process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment)
     try:
-        editor, capabilities = Editor(process), {"window": {"showDocument": {"support": True}}}
+        editor, capabilities = (
+            Editor(process),
+            {"window": {"showDocument": {"support": True}}, "textDocument": documents},
+        )
         editor.request("initialize", {"capabilities": capabilities, "initializationOptions": options})
         editor.send("initialized", {})
         yield editor
@@ -158,6 +161,7 @@ def test_a_name_is_broken_and_fixed_and_an_instance_is_checked(editor: Editor) -
     editor.change(LOCK.replace("holders == {}", "true"))
     assert list(editor.lenses()) == ["prove", "check"]
     editor.request("shutdown", None)
+    assert editor.ask("hover", position=at(5, 14))["code"] == -32600
     editor.send("exit", None)
     assert editor.process.wait(PATIENCE) == 0 and not page.exists()
 
@@ -189,6 +193,23 @@ def test_requests_about_names_and_format(editor: Editor) -> None:
     for text, code in (("\0", "Q0703"), ("", "Q0107"), ("spec A extends lock", "Q0215"), ("spec \ud800", "Q0101")):
         assert [error["code"] for error in editor.change(text)] == [code]
         assert editor.ask("definition", position=at(0, 0)) is None
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("capable", [True, False])
+def test_markdown_and_nested_symbols_are_only_for_clients_that_announce_them(capable: bool, tmp_path: Path) -> None:
+    announced = {
+        "hover": {"contentFormat": ["markdown"]},
+        "documentSymbol": {"hierarchicalDocumentSymbolSupport": True},
+    }
+    with session(tmp_path, announced if capable else None) as editor:
+        editor.open((tmp_path / "a.quorate").as_uri(), "spec A\nsort Node\nrole Node\n    durable up: Bool = true\n")
+        hover, last = editor.ask("hover", position=at(3, 13))["contents"], editor.ask("documentSymbol")[-1]
+    assert (hover["kind"], "```" in hover["value"]) == ("markdown" if capable else "plaintext", capable)
+    if capable:
+        assert [child["name"] for child in last["children"]] == ["up"]
+    else:
+        assert (last["name"], last["containerName"], last["location"]["uri"]) == ("up", "role Node", editor.uri)
 
 
 @pytest.mark.slow

@@ -62,7 +62,8 @@ def test_junit_distinguishes_failures_errors_and_successes(outcome: Outcome) -> 
     failures = [a for a in answers if isinstance(a, Failure)]
     errors = [a for a in answers if isinstance(a, Error)]
     skipped = [a for a in answers if isinstance(a, Skipped)]
-    assert (suite.failures, suite.errors, suite.skipped) == (len(failures), len(errors), len(skipped))
+    counts = (suite.failures, suite.errors, sum(each.skipped for each in suite))
+    assert counts == (len(failures), len(errors), len(skipped))
     match outcome:
         case Outcome.PASSED:
             assert answers == []
@@ -197,7 +198,7 @@ def test_rules_are_listed_once_with_their_pages() -> None:
 def test_a_fingerprint_survives_a_move_and_differs_between_instances() -> None:
     def prints(verdict: Verdict, name: str = "small") -> list[str]:
         results = read_sarif(Report((replace(of_verdict(verdict), name=name),)))["results"]
-        return [r["partialFingerprints"]["primaryLocationLineHash"] for r in results]
+        return [r["partialFingerprints"]["quorate/v1"] for r in results]
 
     verdict = violated()
     first = verdict.properties[0]

@@ -129,7 +129,9 @@ def test_settings_that_are_shown_are_understood(page: str) -> None:
 def test_the_page_has_the_codes_of_the_program() -> None:
     from quorate.cli.exit_codes import Exit
 
-    assert {int(code) for code in re.findall(r"^\| (\d+) \|", TEXT, re.MULTILINE)} == {int(code) for code in Exit}
+    (link,) = re.findall(r"\[the exit codes\]\((.*?)\)", TEXT)
+    text = (ROOT / "docs" / link).read_text(encoding="utf-8")
+    assert {int(code) for code in re.findall(r"^\| (\d+) \|", text, re.MULTILINE)} == {int(code) for code in Exit}
 
 
 def test_the_page_has_all_formats() -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
@@ -104,22 +105,42 @@ def assert_violation_is_reported(runner: Runner, ran: subprocess.CompletedProces
     assert ran.returncode == 1 and "::error file=specs/flip.spec,line=5" in ran.stdout, ran.stdout + ran.stderr
     assert runner.values["steps.check.outputs.exit-code"] == "1"
     assert runner.values["steps.check.outputs.outcome"] == "violated"
-    reports = runner.temp / "quorate" / "reports"
+    reports = Path(runner.values["steps.install.outputs.reports"])
     assert {path.name for path in reports.iterdir()} == {"quorate.sarif", "quorate.xml", "quorate.html", "traces"}
     assert list((runner.temp / "quorate" / "cache" / "verdicts").iterdir())
 
 
-def test_the_action_checks_the_specs_that_its_arguments_name(runner: Runner) -> None:
+def installed(runner: Runner, arguments: str) -> None:
+    """Take the place of the step that installs Quorate."""
     home = runner.temp / "quorate"
     (home / "environment" / "bin").mkdir(parents=True)
     (home / "environment" / "bin" / "quorate").symlink_to(SCRIPTS / "quorate")
     (home / "reports").mkdir()
+    runner.values = {
+        "steps.python.outputs.python-path": sys.executable,
+        "steps.install.outputs.home": str(home),
+        "steps.install.outputs.reports": str(home / "reports"),
+        "inputs.arguments": arguments,
+    }
+
+
+def test_the_action_checks_the_specs_that_its_arguments_name(runner: Runner) -> None:
+    installed(runner, "--timeout 5m specs")
     (runner.workspace / "other.spec").write_text(FLIP)
-    runner.values = {"steps.install.outputs.home": str(home), "inputs.arguments": "--timeout 5m specs"}
-    _, check = shell_steps("action.yml")
-    ran = runner.run(check)
+    ran = runner.run(shell_steps("action.yml")[1])
     assert_violation_is_reported(runner, ran)
     assert "other.spec" not in ran.stdout
+
+
+@pytest.mark.slow
+def test_the_upload_has_no_known_violation_and_no_category(runner: Runner) -> None:
+    installed(runner, "")
+    (runner.workspace / "old.spec").write_text(FLIP)
+    (runner.workspace / "quorate.toml").write_text('baseline = ["old.spec:one:StaysFalse"]')
+    assert [runner.run(step).returncode for step in shell_steps("action.yml")[1:]] == [1, 0]
+    (run,) = json.loads(Path(runner.values["steps.scanning.outputs.file"]).read_text())["runs"]
+    assert [each["level"] for each in run["results"] if each["ruleId"] == "violated-invariant"] == ["error"]
+    assert "automationDetails" not in run
 
 
 @pytest.fixture
@@ -141,9 +162,10 @@ def test_the_action_installs_quorate(runner: Runner, sources: Path) -> None:
         (runner.workspace / f"{name}.py").write_text("raise SystemExit('planted')\n")
     runner.variables = {"GITHUB_ACTION_PATH": str(sources)}
     runner.values = {"steps.python.outputs.python-path": sys.executable, "inputs.arguments": ""}
-    install, check = shell_steps("action.yml")
-    installed = runner.run(install)
-    assert installed.returncode == 0, installed.stdout + installed.stderr
+    runner.values |= {"github.job": "specs", "toJSON(matrix)": "null", "inputs.category": ""}
+    install, check, _ = shell_steps("action.yml")
+    ran = runner.run(install)
+    assert ran.returncode == 0, ran.stdout + ran.stderr
     assert_violation_is_reported(runner, runner.run(check))
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cached_property
 from typing import Any
 
@@ -30,6 +30,7 @@ class Document:
     workspace: Workspace
     convert: Converter
     runs: Mapping[Target, CommandRun]
+    client: lsp.TextDocumentClientCapabilities
 
     @cached_property
     def index(self) -> Index:
@@ -47,8 +48,12 @@ def _hover(document: Document, params: lsp.HoverParams) -> lsp.Hover | None:
         return None
     span, entity = found
     entry = document.index.declarations.get(entity)
-    text = f"```quorate\n{document.index.signature(entity)}\n```\n\n{_escaped(entry.comment) if entry else ''}"
-    return lsp.Hover(lsp.MarkupContent(lsp.MarkupKind.Markdown, text.strip()), document.convert.range(span))
+    signature, comment, wanted = document.index.signature(entity), entry.comment if entry else "", document.client.hover
+    if wanted is not None and lsp.MarkupKind.Markdown in (wanted.content_format or ()):
+        kind, text = lsp.MarkupKind.Markdown, f"```quorate\n{signature}\n```\n\n{_escaped(comment)}"
+    else:
+        kind, text = lsp.MarkupKind.PlainText, f"{signature}\n\n{comment}"
+    return lsp.Hover(lsp.MarkupContent(kind, text.strip()), document.convert.range(span))
 
 
 def _escaped(comment: str) -> str:
@@ -78,8 +83,21 @@ def _rename(document: Document, params: lsp.RenameParams) -> lsp.WorkspaceEdit:
     return document.convert.workspace_edit(edits)
 
 
-def _symbols(document: Document, _: lsp.DocumentSymbolParams) -> list[lsp.DocumentSymbol]:
-    return [document.convert.symbol(entry) for entry in document.index.outline]
+def _symbols(document: Document, _: lsp.DocumentSymbolParams) -> list[lsp.DocumentSymbol] | list[lsp.SymbolInformation]:
+    symbols, wanted = (
+        [document.convert.symbol(entry) for entry in document.index.outline],
+        document.client.document_symbol,
+    )
+    if wanted is not None and wanted.hierarchical_document_symbol_support:
+        return symbols
+    return list(_flat(document.convert.uri(document.name), symbols, None))
+
+
+def _flat(uri: str, symbols: Iterable[lsp.DocumentSymbol], container: str | None) -> Iterator[lsp.SymbolInformation]:
+    for symbol in symbols:
+        location = lsp.Location(uri, symbol.range)
+        yield lsp.SymbolInformation(location=location, name=symbol.name, kind=symbol.kind, container_name=container)
+        yield from _flat(uri, symbol.children or (), symbol.name)
 
 
 def _completion(document: Document, params: lsp.CompletionParams) -> list[lsp.CompletionItem] | None:

@@ -18,8 +18,9 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from lsprotocol import types as lsp
-from pygls.exceptions import JsonRpcException
+from pygls.exceptions import JsonRpcException, JsonRpcInvalidRequest
 from pygls.lsp.server import LanguageServer
+from pygls.protocol import LanguageServerProtocol
 
 from quorate.lsp.edited_syntax import errors_near_edit
 from quorate.lsp.protocol import Converter, name_of
@@ -66,9 +67,18 @@ def _is_unexpected(record: logging.LogRecord) -> bool:
     return not (isinstance(error, JsonRpcException) and error.code == lsp.LSPErrorCodes.RequestFailed)
 
 
+class _Protocol(LanguageServerProtocol):
+    def handle_message(self, message: Any) -> None:
+        """Refuse a request after `shutdown`, as the specification says. pygls would not answer it."""
+        if self._shutdown and hasattr(message, "id") and hasattr(message, "method"):
+            self._send_response(message.id, error=JsonRpcInvalidRequest("the server is shut down").to_response_error())
+        else:
+            super().handle_message(message)
+
+
 class Server(LanguageServer):
     def __init__(self, version: str) -> None:
-        super().__init__("quorate", version, lsp.TextDocumentSyncKind.Full)
+        super().__init__("quorate", version, lsp.TextDocumentSyncKind.Full, protocol_cls=_Protocol)
         self.is_shut_down = False
         self._shows_reports = False
         self._specs = Workspace()
@@ -98,7 +108,9 @@ class Server(LanguageServer):
 
     def _register_request(self, method: str, answer: Callable[[Document, Any], object]) -> None:
         async def handler(params: Any) -> object:
-            document = Document(name_of(params.text_document.uri), self._specs, self._converter(), dict(self._runs))
+            name = name_of(params.text_document.uri)
+            client = self.client_capabilities.text_document or lsp.TextDocumentClientCapabilities()
+            document = Document(name, self._specs, self._converter(), dict(self._runs), client)
             try:
                 return await self._work(answer, document, params)
             except Refused as reason:

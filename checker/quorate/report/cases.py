@@ -7,7 +7,6 @@ that is not a success has at least one case that is not a success.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 from typing import Literal
 
 from quorate.report.results import PLAIN, Result
@@ -32,7 +31,6 @@ class Case:
     type: str = ""
     message: str = ""
     text: str = ""
-    line: int = 1
 
 
 _WHOLE: dict[Outcome, CaseStatus] = {
@@ -66,24 +64,22 @@ def whole(result: Result) -> Case:
     verdict = result.verdict
     message = result.message or (answer(verdict)[0] if verdict is not None else result.outcome.value)
     text = "\n\n".join(d.render() for d in result.diagnostics) or message
-    line = result.place.line if result.place is not None else 1
-    return Case(result.name or "spec", _WHOLE[result.outcome], result.outcome.value, message, text, line)
+    return Case(result.name or "spec", _WHOLE[result.outcome], result.outcome.value, message, text)
 
 
 def _cases(result: Result) -> Iterator[Case]:
     verdict = result.verdict
     assert verdict is not None
     for p in verdict.properties:
-        line = p.place.line if p.place is not None else 1
-        yield replace(_case(result, verdict, p), line=line)
+        yield _case(result, verdict, p)
     for e in verdict.expectations:
-        name, line = f"expect {e.text.removeprefix('expect ')}", e.place.line if e.place is not None else 1
+        name = f"expect {e.text.removeprefix('expect ')}"
         if e.met:
-            yield Case(name, line=line)
+            yield Case(name)
         elif e.met is False:
-            yield Case(name, "failure", "expectation not met", f"found {e.found}", line=line)
+            yield Case(name, "failure", "expectation not met", f"found {e.found}")
         else:
-            yield Case(name, *_open(result), f"not decided: {e.found}", line=line)
+            yield Case(name, *_open(result), f"not decided: {e.found}")
 
 
 def _case(result: Result, verdict: Verdict, p: PropertyResult) -> Case:

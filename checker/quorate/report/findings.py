@@ -6,6 +6,7 @@ SARIF files, annotations and code-quality reports are lists of findings. A resul
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from hashlib import blake2b
 from typing import Literal, TypeVar
 
@@ -83,9 +84,9 @@ _BY_OUTCOME = {
 class Finding:
     """One finding.
 
-    `title` is one line, `text` the full report. `about` names the property or obligation; the `fingerprint` is made
-    from it and does not change when lines move. `end` is the line and column after the last character. A `known`
-    finding is reported, but is not a failure.
+    `title` is one line, `text` the full report. `about` identifies the finding among those of its rule and file, by
+    the user's own names and text, without lines or the words of a message. `end` is the line and column after the last
+    character. A `known` finding is reported, but is not a failure.
     """
 
     rule: str
@@ -108,17 +109,26 @@ class Finding:
     def line(self) -> int:
         return self.place.line if self.place is not None else 1
 
-    def fingerprint(self, path: str) -> str:
-        """A digest that identifies the finding in its file, independent of its line."""
-        return blake2b(
-            "\0".join((self.rule, path, self.about)).encode(errors="surrogatepass"), digest_size=16
-        ).hexdigest()
+    def fingerprint(self, report: Report) -> str:
+        """A digest that identifies the finding in a project. Two specs that extend one base have different ones."""
+        paths = dict.fromkeys(report.path(file or ".") for file in (self.source, self.file or self.source))
+        text = "\0".join((self.rule, *paths, self.about))
+        return blake2b(text.encode(errors="surrogatepass"), digest_size=16).hexdigest()
 
 
 def findings(report: Report) -> tuple[Finding, ...]:
     """All findings of all results, in order, then warnings about the files."""
     found = [f for result in report.results for f in _of_result(result)]
-    return (*found, *(_of_diagnostic(d, "") for d in report.warnings), *remarks(report.results))
+    return tuple(_numbered((*found, *(_of_diagnostic(d, "") for d in report.warnings), *remarks(report.results))))
+
+
+def _numbered(found: Iterable[Finding]) -> Iterator[Finding]:
+    """Add a number to `about` where different findings have the same, such as two fields of one name."""
+    seen: dict[tuple[str, ...], dict[tuple[Place | None, str], int]] = {}
+    for f in found:
+        alike = seen.setdefault((f.rule, f.file, f.source, f.about), {})
+        number = alike.setdefault((f.place, f.text), len(alike))
+        yield replace(f, about=f"{f.about}\0{number}") if number else f
 
 
 def _of_result(result: Result) -> Iterator[Finding]:
@@ -146,7 +156,7 @@ def _of_verdict(result: Result, verdict: Verdict) -> Iterator[Finding]:
             yield _not_inductive(result, o)
         elif o.status is Status.UNKNOWN and not cut:
             title = f"{o.name} was not decided"
-            yield Finding("not-proved", "error", result.file, title, o.message or title, o.name, o.place)
+            yield Finding("not-proved", "error", result.file, title, o.message or title, _subject(o), o.place)
 
 
 def _violation(result: Result, verdict: Verdict, violation: PropertyResult) -> Finding:
@@ -175,10 +185,14 @@ def _not_inductive(result: Result, o: ObligationResult) -> Finding:
         result.file,
         proof.headline(o),
         proof.render_failure(o, PLAIN),
-        o.name,
+        _subject(o),
         o.place,
         trace=o.failure.trace,
     )
+
+
+def _subject(o: ObligationResult) -> str:
+    return " ".join((o.kind, o.property, o.action, "" if o.place is None else o.place.text.strip()))
 
 
 def _whole(result: Result) -> Finding:
@@ -197,7 +211,7 @@ def _of_diagnostic(diagnostic: Diagnostic, file: str) -> Finding:
         file if place is None else place.file,
         diagnostic.message,
         diagnostic.render(),
-        diagnostic.message,
+        "" if span is None else span.text,
         place,
         None if span is None else (span.end_line, span.end_column),
     )

@@ -18,6 +18,8 @@ from quorate.verdict import Outcome
 MOST_SHOWN = 10
 """The most annotations of one level that GitHub shows for a step."""
 
+_MOST_UNITS = 4_096  # of UTF-16; the runner cuts a longer annotation
+_GAP = "\n\n  … see the summary of this run …\n\n"
 _MOST_BYTES = 900_000  # GitHub takes a summary of 1 MiB
 _MARKDOWN = "\\`*_{}[]<>|~$&!#@"
 _MARKS = {
@@ -53,7 +55,17 @@ def _annotation(report: Report, finding: Finding) -> str:
     properties["title"] = f"Quorate: {finding.rule}"
     options = ",".join(f"{name}={_escaped(value, ':,')}" for name, value in properties.items())
     text = finding.title if finding.trace is None else f"{finding.title}\n\n{finding.text}"
-    return f"::{finding.level} {options}::{_escaped(text)}"
+    return f"::{finding.level} {options}::{_escaped(_shortened(text))}"
+
+
+def _shortened(text: str) -> str:
+    """A text that fits into an annotation. It keeps more of its end, which has the last steps and the false clause."""
+    units = text.encode("utf-16-le", "replace")
+    if len(units) <= 2 * _MOST_UNITS:
+        return text
+    quarter = 2 * ((_MOST_UNITS - len(_GAP)) // 4)
+    start, end = (part.decode("utf-16-le", "ignore") for part in (units[:quarter], units[-3 * quarter :]))
+    return (start.rpartition("\n")[0] or start) + _GAP + (end.partition("\n")[2] or end)
 
 
 def _escaped(text: str, more: str = "") -> str:

@@ -26,7 +26,7 @@ def _issue(report: Report, finding: Finding) -> dict[str, Any]:
     return {
         "description": f"{finding.title}{known}",
         "check_name": finding.rule,
-        "fingerprint": finding.fingerprint(path),
+        "fingerprint": finding.fingerprint(report),
         "severity": _SEVERITY[finding.level],
         "location": {"path": path, "lines": {"begin": finding.line}},
     }

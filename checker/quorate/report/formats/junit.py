@@ -1,6 +1,6 @@
 """A report as JUnit XML: a suite for each instance and proof, a test case for each property and expectation.
 
-The format has no standard. This is the subset that pytest, Jenkins and GitLab have in common.
+The format has no standard. The file fits the schema of Jenkins (`junit-10.xsd`), as that of pytest does.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ def junit(report: Report) -> str:
 def _suite(report: Report, result: Result) -> ET.Element:
     spec = result.verdict.spec if result.verdict is not None else result.file
     path = report.path(result.file)
-    suite = ET.Element("testsuite", {"name": f"{spec} {result.name}".rstrip()})
+    suite = ET.Element("testsuite", {"name": f"{spec} {result.name}".rstrip(), "file": path})
     if report.started:
         suite.set("timestamp", report.started)
     properties = ET.SubElement(suite, "properties")
@@ -43,7 +43,7 @@ def _suite(report: Report, result: Result) -> ET.Element:
     seconds = 0.0 if result.cached else result.seconds
     for i, case in enumerate(found):
         # one search answers all cases, so its time is reported for the first case only
-        suite.append(_element(case, path, _class(path, result), seconds if i == 0 else 0.0))
+        suite.append(_element(case, _class(path, result), seconds if i == 0 else 0.0))
     counts = {"failures": "failure", "errors": "error", "skipped": "skipped"}
     suite.set("tests", str(len(found)))
     for attribute, answer in counts.items():
@@ -52,12 +52,8 @@ def _suite(report: Report, result: Result) -> ET.Element:
     return suite
 
 
-def _element(case: Case, path: str, classname: str, seconds: float) -> ET.Element:
-    element = ET.Element(
-        "testcase",
-        {"classname": classname, "name": case.name, "file": path, "line": str(case.line)},
-    )
-    element.set("time", f"{seconds:.3f}")
+def _element(case: Case, classname: str, seconds: float) -> ET.Element:
+    element = ET.Element("testcase", {"classname": classname, "name": case.name, "time": f"{seconds:.3f}"})
     if case.answer:
         attributes = {"message": case.message}
         if case.answer != "skipped":
@@ -75,6 +71,6 @@ def _class(path: str, result: Result) -> str:
 
 def _totals(suites: Iterable[ET.Element]) -> dict[str, str]:
     suites = list(suites)
-    names = ("tests", "failures", "errors", "skipped")
+    names = ("tests", "failures", "errors")
     totals = {name: str(sum(int(s.get(name, "0")) for s in suites)) for name in names}
     return {**totals, "time": f"{sum(float(s.get('time', '0')) for s in suites):.3f}"}

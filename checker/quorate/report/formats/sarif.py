@@ -7,11 +7,14 @@ steps. If a check could not end, there is a result and a notification, and the i
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
+from functools import cache
 from urllib.parse import quote
 
 from quorate.explain import codes, page
 from quorate.report.findings import RULES, Finding, findings
 from quorate.report.formats.json import JsonObject
+from quorate.report.formats.line_hashes import line_hashes
 from quorate.report.results import PLAIN, Report
 from quorate.report.text.trace import effects, event, forever
 from quorate.verdict import Outcome, Place, Trace
@@ -38,6 +41,7 @@ def sarif(report: Report) -> str:
     """The complete file, as text."""
     found = findings(report)
     rules = list(dict.fromkeys(f.rule for f in found))
+    hashes = cache(line_hashes)
     driver: JsonObject = {
         "name": "Quorate",
         "semanticVersion": report.version,
@@ -51,9 +55,14 @@ def sarif(report: Report) -> str:
         "automationDetails": {"id": "quorate/"},
         "originalUriBaseIds": {"%SRCROOT%": {"description": {"text": "The root of the repository."}}},
         "invocations": [_invocation(report, len(found) - _MOST_RESULTS)],
-        "results": [_result(report, f, rules.index(f.rule)) for f in found[:_MOST_RESULTS]],
+        "results": [_result(report, f, rules.index(f.rule), hashes) for f in found[:_MOST_RESULTS]],
     }
     return json.dumps({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}, indent=1) + "\n"
+
+
+def _message(text: str) -> JsonObject:
+    """A single brace would begin a placeholder (SARIF 3.11.5)."""
+    return {"text": text.replace("{", "{{").replace("}", "}}")}
 
 
 def _rule(name: str) -> JsonObject:
@@ -64,9 +73,9 @@ def _rule(name: str) -> JsonObject:
     return {
         "id": name,
         "name": camel,
-        "shortDescription": {"text": sentence},
-        "fullDescription": {"text": sentence},
-        "help": {"text": text, "markdown": text},
+        "shortDescription": _message(sentence),
+        "fullDescription": _message(sentence),
+        "help": {**_message(text), "markdown": _message(text)["text"]},
         "defaultConfiguration": {"level": "error"},
         "properties": {"tags": ["protocol", "model-checking"]},
     }
@@ -82,7 +91,7 @@ def _invocation(report: Report, left_out: int) -> JsonObject:
     notes: list[JsonObject] = [
         {
             "level": "error",
-            "message": {"text": f"{r.title}: {r.outcome.value}" + (f": {r.message}" if r.message else "")},
+            "message": _message(f"{r.title}: {r.outcome.value}" + (f": {r.message}" if r.message else "")),
             "locations": [_location(report, Place(r.file, 1, 1))],
         }
         for r in report.results
@@ -95,17 +104,23 @@ def _invocation(report: Report, left_out: int) -> JsonObject:
     return invocation
 
 
-def _result(report: Report, finding: Finding, index: int) -> JsonObject:
-    place = finding.place or Place(finding.file, 1, 1)
+def _result(report: Report, finding: Finding, index: int, hashes: Callable[[str], list[str]]) -> JsonObject:
+    """GitHub identifies an alert by its rule, its file and the hash of its line. So a finding in a base is placed in
+    the spec that was checked, or those of several specs would be one alert."""
+    inherited = finding.file != "" and report.path(finding.source) != report.path(finding.file)
+    place = Place(finding.file, 1, 1) if inherited or finding.place is None else finding.place
+    own, lines = finding.fingerprint(report), hashes(place.file)
+    line_hash = lines[place.line - 1] if 0 < place.line <= len(lines) else f"{own}:1"
     result: JsonObject = {
         "ruleId": finding.rule,
         "ruleIndex": index,
         "level": finding.level,
-        "message": {"text": finding.title if finding.trace is None else f"{finding.title}\n\n{finding.text}"},
-        "locations": [_location(report, place, finding.end)],
-        # GitHub matches results by this name; the value need not be a hash of a line
-        "partialFingerprints": {"primaryLocationLineHash": f"{finding.fingerprint(report.path(place.file))}:1"},
+        "message": _message(finding.title if finding.trace is None else f"{finding.title}\n\n{finding.text}"),
+        "locations": [_location(report, place, None if inherited else finding.end)],
+        "partialFingerprints": {"primaryLocationLineHash": line_hash, "quorate/v1": own},
     }
+    if inherited and finding.place is not None:
+        result["relatedLocations"] = [_location(report, finding.place, finding.end)]
     if finding.trace is not None and finding.trace.steps:
         result["codeFlows"] = [_code_flow(report, finding, finding.trace)]
     if finding.known:
@@ -136,10 +151,10 @@ def _code_flow(report: Report, finding: Finding, trace: Trace) -> JsonObject:
         who = step.node or NOBODY
         text = "; ".join([event(step), *effects(trace, n, PLAIN), *(last if n == len(trace.steps) else [])])
         place = step.place or Place(finding.file, 1, 1)
-        location = {**_location(report, place), "message": {"text": f"{n}. {text}"}}
+        location = {**_location(report, place), "message": _message(f"{n}. {text}")}
         flows.setdefault(who, []).append({"location": location, "executionOrder": n, "importance": "essential"})
     text = finding.title if first == 0 else f"{finding.title} (its last {_MOST_STEPS:,} steps)"
     return {
-        "message": {"text": text},
-        "threadFlows": [{"id": who, "message": {"text": who}, "locations": flow} for who, flow in flows.items()],
+        "message": _message(text),
+        "threadFlows": [{"id": who, "message": _message(who), "locations": flow} for who, flow in flows.items()],
     }

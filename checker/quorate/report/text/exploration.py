@@ -164,6 +164,8 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
             return f"Deadlock {when}: no step is enabled"
         case _, kind if kind in _ERRORS:
             return f"{_ERRORS[kind].capitalize()} {when}"
+        case _, "step" if result.message:  # a log deviates, and the trace has only the accepted steps
+            return f"{result.name}: {result.message}"
         case _, "step" if result.trace is not None:
             return f"{result.name} is violated by step {len(result.trace.steps)}"
         case _:
@@ -184,7 +186,7 @@ def _why(result: PropertyResult, look: Look) -> Iterator[str]:
         yield from labelled("error:", result.message + code, result.place, look)
         if result.place and result.place.text:
             yield " " * 11 + look.paint(printable(result.place.text.strip()), "soft")
-    elif result.message:
+    elif result.message and result.kind != "step":
         yield from labelled("note:", result.message, None, look)
     for clause in result.clauses:
         yield from labelled(
