@@ -1,4 +1,4 @@
-"""Copies the gallery and the manual into the package when a wheel is built. All settings are in `pyproject.toml`."""
+"""Adds the gallery, the manual and the module `checker` to a wheel. All settings are in `pyproject.toml`."""
 
 import shutil
 from pathlib import Path
@@ -21,6 +21,14 @@ class BuildWithBundle(build_py):
             for path in Path().glob(pattern):
                 (target / path).parent.mkdir(parents=True, exist_ok=True)
                 shutil.copyfile(path, target / path)
+        self._add_former_name()
+
+    def _add_former_name(self) -> None:
+        """The module gets a directory of its own on the path, so that pip never overwrites a user's `checker.py`."""
+        directory = Path("quorate", "former-name")
+        (self.build_lib / directory).mkdir(exist_ok=True)
+        shutil.copy("checker/checker.py", self.build_lib / directory)
+        Path(self.build_lib, "quorate-checker.pth").write_text(f"{directory.as_posix()}\n")
 
 
 setup(cmdclass={"build_py": BuildWithBundle})

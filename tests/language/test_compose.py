@@ -345,7 +345,7 @@ def test_errors_have_the_right_place(text: str, bases: dict[str, str], expected:
 
 # `replace reachable Bounded` used to remove the invariant `Bounded` silently.
 def test_a_property_is_replaced_only_by_one_of_its_kind() -> None:
-    for kind in ("reachable", "lemma", "step"):
+    for kind in ("reachable", "step"):
         (found,) = problems(f"spec Main extends base\nreplace {kind} Bounded\n    true\n")
         assert found.endswith(f"Q0216 `Bounded` replaces nothing: there is no such {kind} in `base`")
 

@@ -24,7 +24,7 @@ from quorate.cli.output.progress import sentence
 from quorate.explore.search import DiskProgress, End, Progress
 from quorate.native import engine as native
 from quorate.native.build import find_compiler
-from quorate.native.disk import levels, merging, session, shard
+from quorate.native.disk import levels, merging, shard
 from quorate.native.disk.directory import CHECKPOINT, DRAFT, LOCK, SearchDirectory, file_names
 from quorate.native.disk.errors import ShardLost
 from quorate.native.disk.progress import states_to_come
@@ -147,7 +147,7 @@ def test_a_bounded_search_can_be_resumed_with_a_greater_depth(unfinished: Path) 
         assert plain(on_disk(commit(), unfinished, options, resume=True)) == in_memory(commit(), options)
 
 
-def test_another_search_is_refused_and_changes_nothing(unfinished: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_another_search_is_refused_and_changes_nothing(unfinished: Path) -> None:
     before = contents(unfinished)
     assert "has an unfinished search" in refusal(unfinished)
     assert "the spec, the instance" in refusal(unfinished, managers=2, resume=True)
@@ -155,8 +155,6 @@ def test_another_search_is_refused_and_changes_nothing(unfinished: Path, monkeyp
     assert "deeper than `--depth 3`" in refusal(unfinished, replace(OPTIONS, depth=3), resume=True)
     with closing(SearchDirectory(unfinished)):
         assert "in use by another search" in refusal(unfinished, resume=True)
-    monkeypatch.setattr(session, "engine_digest", lambda: "newer")
-    assert "another version" in refusal(unfinished, resume=True)
     assert contents(unfinished) == before
 
 

@@ -19,6 +19,7 @@ CHECKING = SEMANTICS | {"explore", "engines", "prove", "report"}
 MAY_IMPORT = {
     "source": set(),
     "record": set(),
+    "installation": {"source"},
     "support": set(),
     "bounds": set(),
     "files": {"source"},
@@ -46,7 +47,7 @@ MAY_IMPORT = {
     "pytest_plugin": CHECKING | {"api", "ci"},
     "cli": CHECKING
     | {"native", "conform", "scenarios", "debugger", "history", "explain", "ci", "formatting", "export", "lsp"}
-    | {"bundle"},
+    | {"bundle", "installation"},
 }
 EVERYWHERE = ("__version__", "support", "bounds", "files")
 OUTSIDE = {

@@ -53,6 +53,9 @@ def test_the_wheel_alone_finds_a_bug_and_proves_raft(environment, tmp_path, monk
     carried = {path.relative_to(bundle).as_posix() for path in bundle.rglob("*") if path.is_file()}
     assert carried == {page.path for page in manual.pages()} | {f"specs/{e.file}" for e in gallery.examples()}
 
+    assert succeeds(empty, environment / "bin" / "python", "-m", "checker", "--version").startswith("quorate")
+    assert not list(environment.glob("lib/*/site-packages/checker*"))
+
     succeeds(empty, quorate, "init")
     checked = subprocess.run([quorate, "check"], cwd=empty, capture_output=True, text=True, timeout=900)
     assert checked.returncode == 1 and checked.stdout.startswith("OneHolder is violated after 5 steps")

@@ -9,6 +9,7 @@ import sys
 from collections.abc import Sequence
 
 from quorate.cli.exit_codes import Exit
+from quorate.installation import mixed_installation
 from quorate.support.processes import collect_garbage_rarely, ignore_working_directory
 
 
@@ -18,6 +19,8 @@ def main() -> None:
     _open_missing_streams()
     collect_garbage_rarely()
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # `timeout` and CI systems send it
+    if (warning := mixed_installation()) is not None:
+        print(warning, file=sys.stderr)
     try:
         code = run(sys.argv[1:])
     except Exception:  # Python would end with 1, which means "violated"

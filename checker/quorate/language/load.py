@@ -16,7 +16,7 @@ from quorate.language.syntax.compose import Reader, compose
 from quorate.language.syntax.parser import parse_expression, read_source
 from quorate.language.syntax.tree import File
 from quorate.language.types import Type
-from quorate.source import Diagnostic, Source, SpecError
+from quorate.source import Diagnostic, Severity, Source, SpecError
 from quorate.support.frozen import frozen
 
 
@@ -47,15 +47,16 @@ def load_source(source: Source, network: Literal["declared", "set"] = "declared"
 
 
 def load_composed(
-    file: File, syntax_errors: tuple[Diagnostic, ...], network: Literal["declared", "set"], uses: NameUses | None = None
+    file: File, problems: tuple[Diagnostic, ...], network: Literal["declared", "set"], uses: NameUses | None = None
 ) -> Loaded:
     """Like `load`, for the result of `compose`. The uses of names are recorded in `uses`, also if there are errors."""
+    syntax_errors = [each for each in problems if each.severity is Severity.ERROR]
     spec, errors = elaborate(file, network, uses)
     errors += too_large(spec) if spec is not None else ()
     if spec is None or syntax_errors or errors:
         found = sorted({*syntax_errors, *errors}, key=lambda diagnostic: diagnostic.order)
         raise SpecError(_with_extension(diagnostic, file) for diagnostic in found)
-    return Loaded(spec, tuple(warning for warning in warnings(spec) if _is_in(warning, file.source)))
+    return Loaded(spec, tuple(warning for warning in (*problems, *warnings(spec)) if _is_in(warning, file.source)))
 
 
 def reload(spec: Spec, network: Literal["declared", "set"], text: str | None = None) -> Spec:

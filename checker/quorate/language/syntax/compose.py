@@ -17,7 +17,7 @@ from typing import TypeAlias, cast
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.parser import parse, parse_head, read_source
-from quorate.source import SUFFIXES, Diagnostic, Source, Span, SpecError, has_spec_suffix
+from quorate.source import SUFFIXES, Diagnostic, Severity, Source, Span, SpecError, has_spec_suffix
 from quorate.support.frozen import frozen
 
 Reader: TypeAlias = Callable[[str], Source]
@@ -270,7 +270,7 @@ class _Merging:
             self._say("Q0216", message, span, "delete `replace`, or start the file with `spec Name extends base`")
         elif not positions:
             bases = " or ".join(f"`{word.text}`" for word in self.extension.head.bases)
-            message = f"`{shown}` replaces nothing: there is no such {wanted[0]} in {bases}"
+            message = f"`{shown}` replaces nothing: there is no such {_kind(new)} in {bases}"
             self._say("Q0216", message, span, self._other_kind(new) or "delete `replace`, or correct the name")
         elif wanted in self.taken:
             note = ("it is first replaced here", self.taken[wanted])
@@ -285,6 +285,7 @@ class _Merging:
         else:
             self.taken[wanted] = span
             self._must_know(new, self.items[positions[0]], span)
+            self._warn_of_other_kind(new, self.items[positions[0]])
             self.items[positions[0]] = new
 
     def _replace_all(self, new: s.AfterItem, positions: list[int]) -> None:
@@ -302,12 +303,18 @@ class _Merging:
             note = (f"`{there}` changes it here", strangers[0].span)
             self._say("Q0217", message, span, f"name `{here}` before `{there}` after `extends`", note)
 
+    def _warn_of_other_kind(self, new: AnyDeclaration, old: AnyDeclaration) -> None:
+        if isinstance(new, s.PropertyItem) and new.name is not None and new.kind != _kind(old):
+            message = f"the {new.kind} `{new.name.text}` replaces the {_kind(old)} of this name"
+            hint = f"write `replace {_kind(old)} {new.name.text}`"
+            self.problems.append(Diagnostic("Q0218", message, new.name.span, hint, severity=Severity.WARNING))
+
     def _other_kind(self, new: AnyDeclaration) -> str:
         """A hint if there is a property of this name, but of another kind."""
         if not isinstance(new, s.PropertyItem | s.LivenessItem) or new.name is None:
             return ""
         old = (item for item in self.items if isinstance(item, s.PropertyItem | s.LivenessItem))
-        kinds = [key(item)[0] for item in old if item.name is not None and item.name.text == new.name.text]
+        kinds = [_kind(item) for item in old if item.name is not None and item.name.text == new.name.text]
         return f"it is declared as `{kinds[0]}`: write `replace {kinds[0]} {new.name.text}`" if kinds else ""
 
     def _say(self, code: str, message: str, span: Span, hint: str, *notes: tuple[str, Span]) -> None:
@@ -317,6 +324,10 @@ class _Merging:
 
 def _shown(wanted: Key) -> str:
     return " ".join(wanted[1:]) or wanted[0]
+
+
+def _kind(item: AnyDeclaration) -> str:
+    return item.kind if isinstance(item, s.PropertyItem) else key(item)[0]
 
 
 def key(item: AnyDeclaration) -> Key:
@@ -336,6 +347,8 @@ def key(item: AnyDeclaration) -> Key:
             return "fair", *(word.text for word in target)
         case s.ProofItem(_, name, step):
             return "proof", name.text, *(word.text for word in step)
+        case s.PropertyItem(_, "lemma", s.Word() as lemma):  # it is checked as an invariant, and can replace one
+            return "invariant", lemma.text
         case s.PropertyItem(_, kind, name):
             return (kind,) if name is None else (kind, name.text)
         case s.NetworkItem():

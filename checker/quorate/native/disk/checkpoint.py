@@ -17,6 +17,14 @@ from typing import Any, get_args, get_origin, get_type_hints
 
 from quorate.support.frozen import frozen
 
+FORMAT = 1
+"""The version of the checkpoint and of the files of states. It covers the rows, their hashes and links, the codes of
+values, and canonical forms. CONTRIBUTING.md says when it changes."""
+
+
+class OtherFormat(Exception):
+    """An intact checkpoint has another `FORMAT`. The argument is the version of Quorate that wrote it."""
+
 
 @frozen
 class StateFile:
@@ -87,11 +95,21 @@ NOT_BEGUN = OpenLevel()
 
 @frozen
 class SearchIdentity:
-    """All that the files of a search depend on: the digest of the engine, options, and the digest of the program."""
+    """All that the files of a search depend on, and the `version` of Quorate and the `engine` that wrote them.
+
+    The digests are of the typed spec (`program`), of its text (`source`), of the sizes, constants and goals
+    (`instance`), and of the packed states (`layout`). Without `instance`, `program` is of the generated code, which a
+    later version cannot reproduce. `assumed`: the search was resumed without a proof that its spec was unchanged.
+    """
 
     engine: str
     options: tuple[str, ...]
     program: str
+    source: str = ""
+    instance: str = ""
+    layout: str = ""
+    version: str = "0.1.0"
+    assumed: bool = False
 
 
 @frozen
@@ -112,6 +130,7 @@ class Manifest:
     discovered: tuple[int, ...] = ()
     totals: StepTotals = StepTotals()
     level: OpenLevel = NOT_BEGUN
+    format: int = FORMAT
 
     @property
     def all_files(self) -> tuple[StateFile, ...]:
@@ -144,13 +163,16 @@ def encode(manifest: Manifest) -> bytes:
 
 
 def decode(content: bytes) -> Manifest | None:
-    """The inverse of `encode`. None if the content is damaged."""
+    """The inverse of `encode`. None if the content is damaged. Raises OtherFormat."""
     expected, _, body = content.partition(b"\n")
     if expected != digest(body).encode():
         return None
     try:
-        manifest: Manifest = _typed(Manifest, json.loads(body))
-    except (ValueError, TypeError, KeyError, RecursionError):
+        data = json.loads(body)
+        if data.get("format", 1) != FORMAT:
+            raise OtherFormat(data["identity"]["version"])
+        manifest: Manifest = _typed(Manifest, data)
+    except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
         return None
     return manifest
 
@@ -159,9 +181,9 @@ _field_types = cache(get_type_hints)
 
 
 def _typed(kind: Any, value: Any) -> Any:
-    """A value of JSON as a value of this type."""
+    """A value of JSON as a value of this type. Members with a default can be missing."""
     if isinstance(kind, type) and is_dataclass(kind):
-        return kind(**{name: _typed(field, value[name]) for name, field in _field_types(kind).items()})
+        return kind(**{name: _typed(field, value[name]) for name, field in _field_types(kind).items() if name in value})
     if get_origin(kind) is tuple:
         return tuple(_typed(get_args(kind)[0], item) for item in value)
     if type(value) is not kind:

@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import IO
 
 from quorate.explore.search import End
-from quorate.native.disk.checkpoint import Manifest, decode, encode
-from quorate.native.disk.errors import Suspended, damaged, unusable
+from quorate.native.disk.checkpoint import Manifest, OtherFormat, decode, encode
+from quorate.native.disk.errors import Suspended, damaged, not_resumable, unusable
 
 LOCK, CHECKPOINT, DRAFT = "quorate.lock", "quorate.checkpoint", "quorate.checkpoint.new"
 _STATES = re.compile(r"quorate-([0-9a-f]{16})\.(?:index|states)")
@@ -56,7 +56,12 @@ class SearchDirectory:
         with self._errors():
             if CHECKPOINT in os.listdir(self.descriptor):
                 with self._open(CHECKPOINT, "rb") as file:
-                    manifest = decode(file.read(min(os.fstat(file.fileno()).st_size, _LARGEST_CHECKPOINT)))
+                    content = file.read(min(os.fstat(file.fileno()).st_size, _LARGEST_CHECKPOINT))
+                try:
+                    manifest = decode(content)
+                except OtherFormat as version:
+                    reason = f"Quorate {version} wrote it in another format"
+                    raise not_resumable(self.path, reason, "use that version") from None
                 if manifest is not None:
                     return manifest
             elif not self._state_files():

@@ -33,8 +33,8 @@ def unusable(path: object, reason: str, hint: str = "choose a new or empty direc
     return DiskError("Q0761", f"`--disk`: `{path}` {reason}", hint)
 
 
-def not_resumable(path: object, reason: str) -> DiskError:
-    hint = "repeat the original command with `--resume`, or start again in an empty directory"
+def not_resumable(path: object, reason: str, remedy: str = "repeat the original command with `--resume`") -> DiskError:
+    hint = f"{remedy}, or start again in an empty directory"
     return DiskError("Q0762", f"the search in `{path}` cannot be resumed: {reason}", hint)
 
 

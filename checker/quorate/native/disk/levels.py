@@ -8,7 +8,7 @@ and minima, so it does not depend on threads, shards, memory or checkpoints.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -24,12 +24,18 @@ from quorate.native.library import Settings, Stop
 SHORT_LEVELS = 1.0
 """Levels share a checkpoint until they have taken this many seconds together."""
 
+_FOREVER = 1e9  # seconds
+
 
 class LevelSearch:
-    """`state` is always consistent, and other threads can read it. `interval`: the seconds between checkpoints."""
+    """`state` is always consistent, and other threads can read it.
 
-    def __init__(self, shards: Shards, state: Manifest, settings: Settings, interval: float) -> None:
-        self.shards, self.state, self._settings, self._interval = shards, state, settings, interval
+    `interval`: the seconds between checkpoints, or None for a search that writes none.
+    """
+
+    def __init__(self, shards: Shards, state: Manifest, settings: Settings, interval: float | None) -> None:
+        self.shards, self.state, self._settings = shards, state, settings
+        self._is_kept, self._interval = interval is not None, _FOREVER if interval is None else interval
         self._committed = time.monotonic()
 
     def run(self) -> End:
@@ -42,6 +48,20 @@ class LevelSearch:
         with suppress(Suspended):  # the disk is full, and the checkpoint before remains valid
             self.shards.commit(replace(self.state, finished=self._end() is not None))
         return end
+
+    def reaches(self, goal: Callable[[Manifest], bool]) -> bool:
+        """Search until a state satisfies `goal`. False if the search ends before. Raises Suspended."""
+        while not goal(self.state):
+            if self.shards.stopped is not None:
+                raise Suspended(self.shards.stopped)
+            if self._end() is not None:
+                return False
+            self._advance()
+        return True
+
+    def successors(self, rows: RowRange, found: Collection[int], member: Member) -> OpenLevel:
+        """A task that expands any stored states, and looks for all findings but those `found`."""
+        return self._expand(rows, found, time.monotonic() + _FOREVER, True, member)
 
     def _end(self) -> End | None:
         """The same decision as `advance` in runtime.c."""
@@ -65,7 +85,7 @@ class LevelSearch:
             self.state = replace(self.state, level=replace(level, spills=spills))
         else:
             self.state, interval = self._closed(self.state), min(interval, SHORT_LEVELS)
-        if time.monotonic() - self._committed >= interval:
+        if self._is_kept and time.monotonic() - self._committed >= interval:
             self.shards.commit(self.state)
             self._committed = time.monotonic()
         elif not level.waiting:
@@ -79,9 +99,9 @@ class LevelSearch:
 
     def _expanded(self, level: OpenLevel) -> OpenLevel:
         """Expand waiting states until the next checkpoint is due."""
-        deadline = self._committed + self._interval
+        deadline, found = self._committed + self._interval, [each.finding for each in self.state.totals.sightings]
         tasks = [
-            (member, partial(self._expand, rows, deadline, number == 0))
+            (member, partial(self._expand, rows, found, deadline, number == 0))
             for member in self.shards.members
             for number, rows in enumerate(self._ranges(member, level.waiting))
         ]
@@ -97,9 +117,11 @@ class LevelSearch:
             for start, end in pairwise(rows.start + size * i // count for i in range(count + 1)):
                 yield RowRange(rows.file, start, end)
 
-    def _expand(self, rows: RowRange, deadline: float, at_least_once: bool, member: Member) -> OpenLevel:
+    def _expand(
+        self, rows: RowRange, found: Collection[int], deadline: float, at_least_once: bool, member: Member
+    ) -> OpenLevel:
         """Expand a range, one table after the other. If the search must end, the complete tables are kept."""
-        done, found = OpenLevel((rows,)), [each.finding for each in self.state.totals.sightings]
+        done = OpenLevel((rows,))
         try:
             while done.waiting and not self.shards.stopped and (at_least_once or time.monotonic() < deadline):
                 more = member.shard.expand(done.waiting[0], found, deadline - time.monotonic())

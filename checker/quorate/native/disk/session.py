@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
 from contextlib import closing, suppress
 from dataclasses import replace
+from functools import partial
+from typing import TypeVar
 
 from quorate.explore.problem import Options, Problem
 from quorate.explore.search import Answer, End
 from quorate.native import engine as native
 from quorate.native.compiler.program import Program
-from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, digest, engine_digest, rows_of
+from quorate.native.disk import resuming
+from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, rows_of
 from quorate.native.disk.errors import ListsTooShort, ShardLost, Suspended, not_resumable
 from quorate.native.disk.from_memory import MemoryLevels
 from quorate.native.disk.levels import LevelSearch
@@ -18,10 +22,18 @@ from quorate.native.disk.progress import Estimator
 from quorate.native.disk.results import DiskResults
 from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
-from quorate.native.library import Library, OutOfMemory, SearchEnd, in_thread
+from quorate.native.library import Library, OutOfMemory, SearchEnd, Settings, in_thread
 from quorate.support.frozen import frozen
 
 _EVERY = 0.25  # seconds between two reports of progress
+
+_ASSUMED = (
+    "the verdict assumes that the spec and the instance have not changed since another version of Quorate started the "
+    "search; its first levels and a sample of the others were computed again, and are the same"
+)
+_CONFIRMED = "another version of Quorate wrote the checkpoint; all its states were computed again, and are the same"
+
+_T = TypeVar("_T")
 
 
 @frozen
@@ -42,6 +54,10 @@ class _Task:
     def out_of_time(self) -> bool:
         return self.options.timeout is not None and self.seconds >= self.options.timeout
 
+    @property
+    def settings(self) -> Settings:
+        return native.settings(self.problem, self.options, self.watch.start)
+
     def answer(self, results: native.SearchResults, end: End) -> Answer:
         return native.answer_of(self.problem, self.program, self.library, results, end)
 
@@ -51,20 +67,19 @@ class DiskSession:
 
     def __init__(self, shards: Shards, storage: Storage, resumed: Manifest | None) -> None:
         self._shards, self._storage, self._resumed = shards, storage, resumed
-        self._identity: SearchIdentity | None = None  # with the program that has the shortest lists
         self._interrupted = False
 
     def search(
         self, problem: Problem, options: Options, program: Program, library: Library, watch: native.SearchWatch
     ) -> Answer | None:
         task = _Task(problem, options, program, library, watch)
-        self._identity = self._identity or _identity(task)
+        identity = resuming.identify(problem, options, program)
         try:
             if self._resumed is None:
-                return self._begin(task, Manifest(self._identity, program.room, len(self._shards.members)))
-            if (reason := _difference(self._resumed, self._identity, options)) is not None:
-                raise not_resumable(self._storage.directory, reason)
-            return self._resume(task, self._resumed) if program.room == self._resumed.room else None
+                return self._begin(task, Manifest(identity, program.room, len(self._shards.members)))
+            if refusal := resuming.refusal(self._resumed, identity, program, options.depth):
+                raise not_resumable(self._storage.directory, *refusal)
+            return self._resume(task, self._resumed, identity) if program.room == self._resumed.room else None
         except ListsTooShort:
             self._resumed = None
             return None
@@ -77,16 +92,42 @@ class DiskSession:
         reached = empty if self._storage.cluster is not None else self._in_memory(task, empty)
         return reached if isinstance(reached, Answer) else self._on_disk(task, reached)
 
-    def _resume(self, task: _Task, stored: Manifest) -> Answer:
+    def _resume(self, task: _Task, stored: Manifest, identity: SearchIdentity) -> Answer:
         self._shards.load(task.program.text, stored.parts)
-        level = NOT_BEGUN if stored.depth == task.options.depth else stored.level
-        answer = self._on_disk(task, self._shards.restore(replace(stored, level=level, finished=False)))
-        note = f"resumed from a checkpoint with {rows_of(stored.files):,} states"
-        return replace(answer, notes=(note, *answer.notes))
+        state, was = self._shards.restore(stored), stored.identity
+        notes = [f"resumed from a checkpoint with {rows_of(stored.files):,} states"]
+        identified = resuming.is_identified(was, identity)
+        identity = replace(identity, assumed=was.assumed or not identified)
+        if (was.engine != identity.engine or not identified) and (again := self._recomputed(task, state, identified)):
+            state, identity = again, replace(identity, assumed=False)
+            notes.append(_CONFIRMED)
+        level = NOT_BEGUN if state.depth == task.options.depth else state.level
+        state = replace(state, identity=identity, level=level, finished=False)
+        self._shards.commit(state)
+        answer = self._on_disk(task, state)
+        return replace(answer, notes=(*notes, *[_ASSUMED] * identity.assumed, *answer.notes))
+
+    def _recomputed(self, task: _Task, stored: Manifest, identified: bool) -> Manifest | None:
+        """Compare a checkpoint of another version with this program. Returns a new one if all of it was computed."""
+        again = resuming.Recomputation(self._shards, stored, task.problem, task.settings)
+        states = resuming.STATES_IF_IDENTIFIED if identified else resuming.STATES_IF_NOT
+        estimator = Estimator(self._shards, again.search.state, task.seconds, False)
+        try:
+            agrees = self._watched(task, again.search, estimator, partial(again.agrees, states))
+        except Suspended:
+            self._shards.tidy(())
+            raise
+        if agrees:
+            return again.search.state if again.is_whole else None
+        self._shards.tidy(())
+        if identified:
+            reason = f"Quorate {stored.identity.version} computed other states for this spec"
+            raise not_resumable(self._storage.directory, reason, "use the Quorate that started it")
+        raise not_resumable(self._storage.directory, resuming.CHANGED)
 
     def _in_memory(self, task: _Task, empty: Manifest) -> Answer | Manifest:
         """Search until memory is full or a checkpoint is due. Returns the answer, or the state to continue from."""
-        settings, interval = native.settings(task.problem, task.options, task.watch.start), self._storage.interval
+        settings, interval = task.settings, self._storage.interval
         try:
             search = task.library.search(replace(settings, seconds=min(settings.seconds or interval, interval)))
         except OutOfMemory:
@@ -112,47 +153,26 @@ class DiskSession:
         self._interrupted = True
 
     def _on_disk(self, task: _Task, state: Manifest) -> Answer:
-        shards, settings = self._shards, native.settings(task.problem, task.options, task.watch.start)
-        search = LevelSearch(shards, state, settings, self._storage.interval)
-        estimator = Estimator(shards, state, task.seconds, self._resumed is not None)
+        search = LevelSearch(self._shards, state, task.settings, self._storage.interval)
+        estimator = Estimator(self._shards, state, task.seconds, self._resumed is not None)
+        end = self._watched(task, search, estimator, search.run)
+        answer = task.answer(DiskResults(self._shards, search.state, task.library), end)
+        return replace(answer, notes=(*answer.notes, self._note(estimator.status()[1])))
+
+    def _watched(self, task: _Task, search: LevelSearch, estimator: Estimator, work: Callable[[], _T]) -> _T:
+        """The result of work on a search, which reports its progress and stops at the time limit or at Ctrl-C."""
 
         def look() -> None:
             if task.out_of_time:
-                shards.stop(End.TIME)
+                self._shards.stop(End.TIME)
             if task.watch.progress is not None:
                 with suppress(ShardLost):  # the search notices it as well
                     task.watch.progress(estimator.progress(search.state, task.seconds))
 
-        end = in_thread(search.run, look, _EVERY, lambda: shards.stop(End.INTERRUPTED))
-        answer = task.answer(DiskResults(shards, search.state, task.library), end)
-        return replace(answer, notes=(*answer.notes, self._note(estimator.status()[1])))
+        return in_thread(work, look, _EVERY, lambda: self._shards.stop(End.INTERRUPTED))
 
     def _note(self, stored: int) -> str:
         count = len(set(self._shards.owners))
         where = "" if self._storage.cluster is None else f" on {count} shard{'s' * (count > 1)}"
         size = f"{stored / (1 << 20):,.1f} MiB"
         return f"the states are in `{self._storage.directory}`{where} ({size}); only `--resume` needs them"
-
-
-def _identity(task: _Task) -> SearchIdentity:
-    problem, options = task.problem, task.options
-    flags = {
-        "--no-symmetry": options.symmetry is False,
-        "--no-deadlock": not options.deadlock,
-        "--continue": not options.stop_at_first,
-    }
-    program = f"{sorted(problem.stop_on)} {sorted(problem.enough)} {task.program.text}"
-    return SearchIdentity(engine_digest(), tuple(flag for flag in flags if flags[flag]), digest(program.encode()))
-
-
-def _difference(stored: Manifest, identity: SearchIdentity, options: Options) -> str | None:
-    """The reason why a checkpoint does not belong to this search."""
-    if stored.identity.engine != identity.engine:
-        return "another version of Quorate started it"
-    for flag in sorted(set(stored.identity.options) ^ set(identity.options)):
-        return f"it was started {'without' if flag in identity.options else 'with'} `{flag}`"
-    if stored.identity.program != identity.program:
-        return "the spec, the instance or a value of `--set` has changed"
-    if options.depth is not None and options.depth < stored.depth:
-        return f"it is already deeper than `--depth {options.depth}`"
-    return None

@@ -89,10 +89,11 @@ class Shards:
         if any(file.name not in intact for file in manifest.level.spills):
             manifest = replace(manifest, level=NOT_BEGUN)
         self._assign(manifest)
-        self.tidy(manifest.all_files)
-        self._store(manifest)  # a directory with files always has a checkpoint
+        self._protected = {file.name for file in manifest.all_files}
+        self.tidy(())
+        if len(self.members) > 1:
+            self._store(manifest)  # a directory with files always has a checkpoint
         self.run((self.owners[file.part], partial(self.copy, file)) for file in manifest.all_files)
-        self.commit(manifest)
         return manifest
 
     def start(self, manifest: Manifest) -> None:

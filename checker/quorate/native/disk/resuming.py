@@ -1,0 +1,167 @@
+"""Whether a checkpoint belongs to a search: its identity, and a comparison with states that are computed again.
+
+The identity does not depend on the generated code or on the runtime, so a search survives an upgrade.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import fields, is_dataclass, replace
+from functools import partial
+from importlib import import_module
+
+from quorate.explore.problem import Options, Problem
+from quorate.native.compiler.lower.actions import FIRST_GOAL
+from quorate.native.compiler.program import Program
+from quorate.native.disk.checkpoint import (
+    NOT_BEGUN,
+    Manifest,
+    RowRange,
+    SearchIdentity,
+    StateFile,
+    digest,
+    engine_digest,
+    rows_of,
+)
+from quorate.native.disk.errors import ListsTooShort, Suspended
+from quorate.native.disk.levels import LevelSearch
+from quorate.native.disk.merging import FAN_IN, merged
+from quorate.native.disk.shards import Shards
+from quorate.native.library import Settings
+
+STATES_IF_IDENTIFIED, STATES_IF_NOT = 100_000, 10_000_000
+"""Levels are computed again until they have this many states: if a checkpoint identifies its spec, and if not."""
+
+CHANGED = "the spec, the instance or a value of `--set` has changed"
+
+_SAMPLES, _SAMPLE_ROWS = 8, 256  # for each file of the other levels
+
+
+def identify(problem: Problem, options: Options, program: Program) -> SearchIdentity:
+    instance = problem.interpreter.instance
+    spec, domains = instance.spec, instance.worlds[0].domains
+    flags = {
+        "--no-symmetry": options.symmetry is False,
+        "--no-deadlock": not options.deadlock,
+        "--continue": not options.stop_at_first,
+    }
+    searched = replace(spec, liveness=(), proofs=(), step_proofs=(), rankings=(), instances=())
+    values = (
+        [sorted(each.items()) for each in (domains.sizes, domains.families)],
+        [sorted(world.constants.items()) for world in instance.worlds],
+        sorted(instance.decl.limits),
+        [(goal.kind, goal.name) for goal in problem.goals if goal.kind != "probe"],
+        (problem.deadlock, problem.stop_on, problem.enough, problem.exact),
+    )
+    return SearchIdentity(
+        engine=engine_digest(),
+        options=tuple(flag for flag in flags if flags[flag]),
+        program=_digest(repr((searched, [goal.clauses for goal in problem.goals]))),
+        source=_digest([source.text for source in (spec.source, *spec.bases)]),
+        instance=_digest(values),
+        layout=_digest((program.layout, program.sorts, [str(bound) for bound in program.bounds])),
+        version=import_module("quorate").__version__,  # an import statement would make a cycle with the API
+    )
+
+
+def _digest(value: object) -> str:
+    return digest(ascii(_plain(value)).encode())
+
+
+def _plain(value: object) -> object:
+    """Nested lists that do not depend on the names of classes and fields, or on the order of a set."""
+    if is_dataclass(value):
+        return [_plain(getattr(value, field.name)) for field in fields(value)]
+    if isinstance(value, frozenset):
+        return sorted(map(_plain, value), key=ascii)
+    return list(map(_plain, value)) if isinstance(value, tuple | list) else value
+
+
+def refusal(stored: Manifest, now: SearchIdentity, program: Program, depth: int | None) -> tuple[str, ...]:
+    """The arguments of `not_resumable`, if the identity of a checkpoint shows that it belongs to another search."""
+    was = stored.identity
+    for flag in sorted(set(was.options) ^ set(now.options)):
+        return (f"it was started {'without' if flag in now.options else 'with'} `{flag}`",)
+    if was.instance and (was.instance != now.instance or (was.program != now.program and was.source != now.source)):
+        return (CHANGED,)
+    if depth is not None and depth < stored.depth:
+        return (f"it is already deeper than `--depth {depth}`",)
+    if program.room < stored.room:
+        return ()
+    if program.room > stored.room or was.layout not in ("", now.layout):
+        return f"Quorate {was.version} packed its states in another way", "use the Quorate that started it"
+    return () if len(stored.files[0].first) == 16 * program.layout.state_words else (CHANGED,)
+
+
+def is_identified(was: SearchIdentity, now: SearchIdentity) -> bool:
+    """Whether a checkpoint without a `refusal` proves that the spec has the same meaning."""
+    return bool(was.instance) and was.program == now.program
+
+
+class Recomputation:
+    """Compares the files of a checkpoint with what this program computes. It writes no checkpoint."""
+
+    def __init__(self, shards: Shards, stored: Manifest, problem: Problem, settings: Settings) -> None:
+        self._shards, self._stored, self._problem, self._settings = shards, stored, problem, settings
+        self.search = LevelSearch(shards, Manifest(stored.identity, stored.room, stored.parts), settings, None)
+
+    @property
+    def is_whole(self) -> bool:
+        """Whether all levels were computed again."""
+        return self.search.state.depth == self._stored.depth
+
+    def agrees(self, states: int) -> bool:
+        """Compare the first levels, up to a number of states, and samples of the others. Raises Suspended."""
+        try:
+            if not self.search.reaches(lambda state: self.is_whole or rows_of(state.files) >= states):
+                return False
+            if not self._are_stored(self.search.state.files):
+                return False
+            return self._same_totals() if self.is_whole else self._same_beginning() and self._samples_agree()
+        except ListsTooShort:
+            return False
+
+    def _are_stored(self, files: tuple[StateFile, ...]) -> bool:
+        groups = (files[first : first + FAN_IN] for first in range(0, len(files), FAN_IN))
+        return not any(merged(self._shards, group, self._stored.files)[0] for group in groups)
+
+    def _same_totals(self) -> bool:
+        """Probes are left out: each version chooses its own, and the search continues with the new totals."""
+        count = FIRST_GOAL + sum(goal.kind != "probe" for goal in self._problem.goals)
+        was, now = (
+            (rows_of(each.files), each.totals.taken, {s for s in each.totals.sightings if s.finding < count})
+            for each in (self._stored, self.search.state)
+        )
+        return was == now
+
+    def _same_beginning(self) -> bool:
+        """Whether the first levels have the same size and findings. A stored file can also have later levels."""
+        was, now, depth = self._stored.totals, self.search.state.totals, self.search.state.depth
+        least, most = (rows_of(file for file in self._stored.files if file.depths[end] <= depth) for end in (-1, 0))
+        early = {each for each in was.sightings if each.depth < depth}
+        return (
+            least <= rows_of(self.search.state.files) <= most
+            and early <= set(now.sightings) <= set(was.sightings)
+            and all(each.finding < len(self._settings.stop_on) for each in was.sightings)
+            and (len(was.taken), len(was.bounds)) == (len(now.taken), len(now.bounds))
+        )
+
+    def _samples_agree(self) -> bool:
+        """Whether some expanded states of each later level have only stored successors, and no other findings."""
+        shards, found = self._shards, [each.finding for each in self._stored.totals.sightings]
+        for file in self._stored.files:
+            if not self.search.state.depth <= file.depths[-1] < self._stored.depth:
+                continue
+            tasks = [partial(self.search.successors, rows, found) for rows in _samples(file)]
+            work = sum(shards.run((shards.owners[file.part], task) for task in tasks), NOT_BEGUN)
+            if shards.stopped is not None:
+                raise Suspended(shards.stopped)
+            if work.totals.sightings or not self._are_stored(work.spills):
+                return False
+            shards.tidy(())
+        return True
+
+
+def _samples(file: StateFile) -> Iterator[RowRange]:
+    for start in range(0, file.rows, max(_SAMPLE_ROWS, file.rows // _SAMPLES)):
+        yield RowRange(file, start, min(file.rows, start + _SAMPLE_ROWS))

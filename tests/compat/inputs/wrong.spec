@@ -1,0 +1,3 @@
+spec Wrong
+
+state x: Bool = 3
