@@ -136,6 +136,8 @@ def induction_agrees(case: Case) -> Finding | None:
     for left, found in _claims(case, lambda left: prove_instance(growing(left.spec), left.decl, 1, 1.0)):
         explored = left.written
         for p in found.properties if explored.complete else ():
+            if p.kind in ("undefined", "range") and explored.false:
+                continue  # the interpreter does not evaluate a violated property again, so it can miss a fault in it
             if p.status is Status.VIOLATED and p.name not in explored.false:
                 return Finding("prove -i", "violated", f"prove -i: `{p.name}` is violated\ninterpreter: it holds")
         finding = _contradiction("prove -i", found, [explored], left.spec)
