@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
 import pickle
@@ -15,7 +14,7 @@ from typing import Any, Literal
 
 import pytest
 from projects import BROKEN, Project, Ran, good
-from quorate.ci.digests import digest, digest_of
+from quorate.ci.digests import digest_of
 from quorate.ci.git_changes import changed_since
 from quorate.ci.plan import find_specs
 from quorate.ci.settings import ProjectSettings
@@ -28,6 +27,7 @@ from quorate.report.formats.junit import junit
 from quorate.report.results import Report, Result
 from quorate.source import SpecError
 from quorate.support import cache_directory
+from quorate.support.digests import digest
 from quorate.support.store import Store
 from quorate.verdict import Outcome
 
@@ -133,12 +133,12 @@ class Planted:
 
 
 def test_planted_tables_of_the_parser_run_no_code(project: Project) -> None:
-    """The tables are a pickle, and anyone can compute the digest before it."""
+    """The tables are a pickle, and anyone can compute the digest after it."""
     project.write("a.spec", good(2))
     assert project.quorate("lint", "a.spec").code == 0
     (tables,) = project.cache.glob("grammar-*")
     code = pickle.dumps(Planted())
-    tables.write_bytes(hashlib.sha256(code).digest() + code)
+    Store(project.cache).put(tables.name, code)
     project.cache.rename(project.root / "cache")
     assert project.quorate("lint", "a.spec", QUORATE_CACHE="cache").code == 0
     assert not (project.root / "planted-code-ran").exists()

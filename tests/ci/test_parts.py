@@ -10,7 +10,6 @@ import pytest
 from mutants import is_proved
 from projects import BROKEN, good
 from quorate.ci.cache import VerdictCache, is_answer
-from quorate.ci.digests import digest
 from quorate.ci.job_events import Crash, Finished, Interrupted, Overrun
 from quorate.ci.job_results import result_of
 from quorate.ci.jobs import Job
@@ -19,6 +18,7 @@ from quorate.ci.pool import Pool
 from quorate.ci.run_job import perform
 from quorate.ci.settings import JobLimits, ProjectSettings, find_settings, matches
 from quorate.ci.spec_files import looks_like_spec
+from quorate.support.digests import digest
 from quorate.support.units import bytes_of, seconds_of
 from quorate.verdict import Assurance, Outcome, Verdict
 

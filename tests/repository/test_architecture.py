@@ -172,7 +172,6 @@ ALLOWED_IO = (
     "cli",
     "__main__",
     "prove/solver/worker.py",  # a separate process, which returns results through its stdout
-    "support/forks.py",  # gives a child process its own streams
 )
 
 

@@ -4,20 +4,11 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable
-from hashlib import blake2b
 from pathlib import Path
 
 from quorate.files import read_bytes, text_of
 from quorate.source import Source, SpecError
-
-
-def digest(*parts: str) -> str:
-    """A digest of a sequence of texts. It includes their lengths, so `("ab", "c")` and `("a", "bc")` differ."""
-    found = blake2b(digest_size=16)
-    for part in parts:
-        content = part.encode(errors="surrogatepass")  # names of files may contain invalid Unicode
-        found.update(len(content).to_bytes(8, "big") + content)
-    return found.hexdigest()
+from quorate.support.digests import digest
 
 
 def start_of(path: str | Path) -> str:

@@ -5,9 +5,10 @@ from __future__ import annotations
 from dataclasses import field, replace
 from typing import Literal
 
-from quorate.ci.digests import digest, digest_of
+from quorate.ci.digests import digest_of
 from quorate.ci.settings import JobLimits
 from quorate.source import Diagnostic
+from quorate.support.digests import digest
 from quorate.support.frozen import frozen
 from quorate.verdict import Place
 

@@ -6,13 +6,10 @@ parsed separately. Names are resolved later, by the elaborator.
 
 from __future__ import annotations
 
-import hashlib
 import io
 import os
 import sys
-import tempfile
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from pathlib import Path
@@ -29,7 +26,9 @@ from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_head
 from quorate.language.syntax.tree_builder import Builder, Leaf
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean, has_spec_suffix
 from quorate.support.cache_directory import directory
+from quorate.support.digests import digest
 from quorate.support.frozen import frozen
+from quorate.support.store import Store
 
 MAX_BYTES = 4 * 1024 * 1024
 MAX_DEPTH = 100  # nesting of operations and statements; later stages recurse over the tree
@@ -393,49 +392,21 @@ def _is_name(word: str, rest: Sequence[_Symbol]) -> bool:
 def _grammar() -> _Grammar:
     text = Path(__file__).with_name("grammar.lark").read_text(encoding="utf-8")
     key = f"{lark.__version__} {sys.version_info[:2]} {Builder.__module__}.{Builder.__qualname__} {_STARTS} {text}"
-    cached = _cache_file(hashlib.sha256(key.encode()).hexdigest()[:16])
-    parser = _load(cached)
-    if parser is None:
+    store, entry = Store(directory()), f"grammar-{digest(key)}.bin"
+    if tables := store.get(entry):
+        parser = Lark.load(io.BytesIO(tables))
+    else:
         parser = Lark(
             text, parser="lalr", lexer="basic", start=_STARTS, keep_all_tokens=True, maybe_placeholders=True,
             transformer=Builder(),
         )  # fmt: skip
-        _save(parser, cached)
+        _save(parser, store, entry)
     terminals = {str(terminal.pattern.value): terminal.name for terminal in parser.terminals}
     return _Grammar(parser, terminals, {name: text for text, name in terminals.items()})
 
 
-# Building the tables takes 0.1 seconds, loading them 0.01. A cache file consists of a digest and Lark's pickle of the
-# tables. It is replaced atomically. A damaged file is ignored, and the tables are built again.
-
-
-def _cache_file(key: str) -> Path | None:
-    """The cache file for a key, or None if the user's cache directory cannot be trusted."""
-    place = directory()
-    return place / f"grammar-{key}.bin" if place is not None else None
-
-
-def _load(path: Path | None) -> Lark | None:
-    try:
-        content = path.read_bytes() if path is not None else b""
-    except OSError:
-        return None
-    digest, tables = content[:32], content[32:]
-    return Lark.load(io.BytesIO(tables)) if hashlib.sha256(tables).digest() == digest else None
-
-
-def _save(parser: Lark, path: Path | None) -> None:
-    """Saves the tables. If the directory is not writable, every run builds them again."""
-    if path is None:
-        return
+def _save(parser: Lark, store: Store, name: str) -> None:
+    """Saves Lark's pickle of the tables. Building them takes 0.1 seconds, loading them 0.01."""
     buffer = io.BytesIO()
     parser.save(buffer)
-    tables = buffer.getvalue()
-    with suppress(OSError):
-        descriptor, name = tempfile.mkstemp(dir=path.parent)
-        try:
-            with open(descriptor, "wb") as file:
-                file.write(hashlib.sha256(tables).digest() + tables)
-            os.replace(name, path)
-        except OSError:
-            os.unlink(name)
+    store.put(name, buffer.getvalue())
