@@ -4,7 +4,7 @@ nav:
   - Learn:
       - docs/playground.md
       - docs/tutorial.md
-      - docs/liveness.md
+      - docs/tutorial-liveness.md
       - Gallery: specs/README.md
       - docs/from-tla.md
       - docs/comparison.md
