@@ -13,6 +13,7 @@ from quorate.language import ir
 from quorate.support.frozen import frozen
 
 _ARGUMENT = re.compile(r"(\w+)[:=](?!=)(.*)", re.DOTALL)
+_OTHER_NODE = ("from", "to", "reaches")  # the node after such a word is not the one that takes the step
 
 
 def matching(text: str, names: Sequence[str], picks: frozenset[str] = frozenset()) -> list[int]:
@@ -53,9 +54,12 @@ def _parsed(text: str) -> _StepName:
     words: set[str] = set()
     arguments: list[tuple[str, str]] = []
     step, _, picked = text.partition(" with ")  # a handler with values that it picks: `a0 on Prepare with b = 1`
+    before = ""
     for piece in _split(step, " "):
         word, _, inner = piece.partition("(")
-        words.add(word.strip(":,|"))
+        word = word.strip(":,|")
+        words.add(f"{before} {word}" if before in _OTHER_NODE else word)
+        before = word
         arguments += map(_argument, _split(inner.removesuffix(")"), ","))
     arguments += map(_argument, _split(picked, ","))
     return _StepName(frozenset(words - {""}), tuple(arguments))
