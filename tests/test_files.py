@@ -162,3 +162,13 @@ def test_a_foreign_symbol_is_one_error_with_its_replacement(old, new, hint, quor
     write("lamp.spec", SPEC.replace(old, new))
     code, text = quorate("lint", "lamp.spec")
     assert (code, text.count("error["), hint in text) == (2, 1, True), text
+
+
+def test_events_can_have_the_members_of_a_logger(quorate):
+    write("lamp.spec", SPEC)
+    event = '{"time": "2026-01-02T03:04:05Z", "level": "INFO", "msg": "é", "pod": 7, "action": "flip"}\n'
+    write("run.ndjson", '{"level": "INFO", "msg": "starting"}\n' + event * 2, "latin-1")
+    code, text = quorate("conform", "lamp.spec", "run.ndjson")
+    assert (code, "`--ignore pod`" in text) == (2, True)
+    code, text = quorate("conform", "lamp.spec", "run.ndjson", "--ignore", "pod")
+    assert (code, "all 2 events" in text) == (0, True)

@@ -47,7 +47,7 @@ def setting(place: str, value: str) -> str:
         (HEAD + "[]\n", "Q1001", 2, "not a JSON object"),
         (HEAD + START[:-6], "Q1001", 2, "not valid JSON"),
         (HEAD + '{"node": "s0", "time": NaN}\n', "Q1001", 2, "NaN is not valid JSON"),
-        (HEAD + '{"node": "s0", "time": "now"}\n', "Q1001", 2, "must be a number"),
+        (HEAD + '{"node": "s0", "time": []}\n', "Q1001", 2, "must be a number"),
         (HEAD + '{"node": "s0", "action": "\\ud800"}\n', "Q1001", 2, "a surrogate without its pair"),
         (HEAD + '{"note": ' + "[" * 100_000 + "]" * 100_000 + "}\n", "Q1001", 2, "nested too deeply"),
         (setting("term", "9" * 5000), "Q1001", 2, "cannot be read"),

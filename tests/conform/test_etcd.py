@@ -210,3 +210,22 @@ def test_options_that_do_not_fit_the_format_are_refused(options: dict[str, Any])
     with pytest.raises(SpecError) as error:
         check(RECORDED, **options)
     assert [d.code for d in error.value.diagnostics] == ["Q1032"]
+
+
+@pytest.mark.parametrize(("version", "events"), [("11c1991", 1000), ("1dbfdc5", 1900)])
+def test_a_public_log_that_begins_after_the_bootstrap_conforms(version, events, example) -> None:
+    answer = check(example.with_name(f"etcd-raft-{version}.ndjson.xz"))
+    assert answer.answer is Conforms.YES and answer.events > events
+
+
+def test_other_lines_of_the_program_are_skipped(tmp_path: Path) -> None:
+    events, path = recorded()[:300], tmp_path / "mixed.log"
+    other = b'raft2026/01/02 INFO: caf\xe9 {x}\n{"level":"info","msg":"ready","name":"infra1"}\n'
+    path.write_bytes(b"".join(other + b"12:00 DEBUG " + json.dumps({"event": e}).encode() + b"\n" for e in events))
+    mixed, clean = check(path), check(saved(tmp_path / "trace", events))
+    assert (mixed.answer, mixed.actions) == (Conforms.YES, clean.actions)
+    for content, code in ((other, "Q1030"), (json.dumps(events[0])[:25].encode(), "Q1001")):
+        path.write_bytes(content)
+        with pytest.raises(SpecError) as error:
+            check(path)
+        assert error.value.diagnostics[0].code == code

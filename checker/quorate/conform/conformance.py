@@ -34,7 +34,7 @@ class ConformanceOptions:
 
     The search may keep one state for each event, plus `most_states` more; `timeout` is in seconds. A trace of more
     than `window` lines is checked in pieces. `follow`: the logs are still being written. `all_deviations`: continue
-    after a rejected event.
+    after a rejected event. `ignored`: further members of events that have no meaning.
     """
 
     most_states: int = 10_000
@@ -44,6 +44,7 @@ class ConformanceOptions:
     follow: bool = False
     all_deviations: bool = False
     format: str = "quorate"
+    ignored: frozenset[str] = frozenset()
 
 
 def conform(
@@ -61,7 +62,8 @@ def conform(
     began = time.monotonic()
     options = options or ConformanceOptions()
     renaming = renaming or Renaming()
-    trace = renaming.trace(open_trace(files, options.follow, adapter_for(options.format, spec, options.follow)))
+    adapter = adapter_for(options.format, spec, options.follow)
+    trace = renaming.trace(open_trace(files, options.follow, adapter, options.ignored))
     if trace.header.spec is not None and trace.header.spec != spec.name:
         message = f"the trace belongs to the spec `{trace.header.spec}`, not to `{spec.name}`"
         hint = f"pass the file of the spec `{trace.header.spec}`"
@@ -135,7 +137,7 @@ def _in_pieces(job: PieceJob, announce: Callable[[Deviation], None] | None) -> C
             if found.end is None:
                 break
     except (GivenUp, KeyboardInterrupt) as reason:
-        found = replace(found, stopped=str(reason) or "interrupted")
+        found = found.stopped_by(reason)
     return _answer(job, replace(found, events=events), finished=last)
 
 
@@ -176,19 +178,20 @@ def _answer(job: PieceJob, found: Findings, finished: bool) -> Conformance:
     shown, reason = found.shown, _reason(found, finished)
     answer = Conforms.NO if found.deviates else Conforms.UNKNOWN if reason else Conforms.YES
     return Conformance(
-        job.spec.name,
-        job.trace.files,
-        answer,
-        found.events,
-        shown.accepted if shown else found.checked,
-        found.steps.total(),
-        found.sizes,
-        tuple((job.spec.actions[i].qualified, count) for i, count in sorted(found.steps.items())),
-        shown.event if shown else None,
-        shown.trace if shown else None,
-        shown.steps - len(shown.trace.steps) if shown and shown.trace else 0,
-        tuple(_notes(job, found)),
-        reason,
+        spec=job.spec.name,
+        files=job.trace.files,
+        answer=answer,
+        events=found.events,
+        accepted=shown.accepted if shown else found.checked,
+        steps=found.steps.total(),
+        sizes=found.sizes,
+        actions=tuple((job.spec.actions[i].qualified, count) for i, count in sorted(found.steps.items())),
+        fault=shown.event if shown else None,
+        trace=shown.trace if shown else None,
+        earlier=shown.steps - len(shown.trace.steps) if shown and shown.trace else 0,
+        notes=tuple(_notes(job, found)),
+        reason=reason,
+        cut=found.cut,
         deviations=found.deviations,
         started=found.started,
         assumed=found.assumed,

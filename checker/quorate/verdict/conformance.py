@@ -6,10 +6,9 @@ from enum import Enum
 from typing import Literal
 
 from quorate.support.frozen import frozen
+from quorate.verdict.outcome import Cut
 from quorate.verdict.trace import Clause, Place, Trace
-from quorate.verdict.values import (
-    ShownValue,
-)
+from quorate.verdict.values import ShownValue
 
 
 @frozen
@@ -79,7 +78,7 @@ class Conformance:
 
     `deviations` has all rejected events that were found. `started`: the trace gives the first state. `assumed` is the
     number of events that could not be checked, because they depend on what happened before that state. `finished`: the
-    whole trace was read, so that `events` is its length.
+    whole trace was read, so that `events` is its length. `cut` is the limit or interrupt that stopped the check.
     """
 
     spec: str
@@ -100,3 +99,4 @@ class Conformance:
     started: bool = False
     assumed: int = 0
     finished: bool = True
+    cut: Cut = ""

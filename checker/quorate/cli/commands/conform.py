@@ -44,6 +44,9 @@ if TYPE_CHECKING:
     show_default=True,
     help="The format of the traces. etcd-raft is the output of the TraceLogger of etcd-io/raft.",
 )
+@click.option(
+    "--ignore", multiple=True, metavar="MEMBER", help="Ignore this member of events, which a logger adds; repeatable."
+)
 @click.option("--follow", is_flag=True, help="Keep reading while the logs grow, and report deviations at once.")
 @click.option("--first", is_flag=True, help="Stop at the first deviation.")
 @click.option(
@@ -63,6 +66,7 @@ def command(
     more_traces: tuple[str, ...],
     trace_format: str,
     map_file: str | None,
+    ignore: tuple[str, ...],
     follow: bool,
     first: bool,
     window: int,
@@ -90,7 +94,14 @@ def command(
         return Exit.USAGE
     renaming = read_map(map_file) if map_file is not None else None
     options = ConformanceOptions(
-        task.states, task.timeout, task.overrides, window, follow, all_deviations=not first, format=trace_format
+        most_states=task.states,
+        timeout=task.timeout,
+        overrides=task.overrides,
+        window=window,
+        follow=follow,
+        all_deviations=not first,
+        format=trace_format,
+        ignored=frozenset(ignore),
     )
 
     def announce(deviation: Deviation) -> None:
@@ -110,6 +121,6 @@ def _code(answer: Conformance) -> Exit:
 
     if answer.events == 0 and answer.answer is Conforms.YES:
         return Exit.NOTHING
-    if answer.reason.startswith("interrupted") and answer.answer is not Conforms.NO:
+    if answer.cut == "interrupted" and answer.answer is not Conforms.NO:
         return Exit.INTERRUPTED
     return {Conforms.YES: Exit.OK, Conforms.NO: Exit.VIOLATED, Conforms.UNKNOWN: Exit.INCONCLUSIVE}[answer.answer]

@@ -46,6 +46,11 @@ class GivenUp(Exception):
     """The search stopped early; the message is the reason."""
 
 
+class TimeIsUp(GivenUp):
+    def __init__(self) -> None:
+        super().__init__("out of time")
+
+
 @frozen
 class SearchPoint:
     """A point of the search: the events before the position `next` and those in `ahead` are taken.
@@ -373,7 +378,7 @@ class BehaviourSearch:
                 self.free |= names
         for result in self.driver.attempt(state, candidate.action, given):
             if self.deadline is not None and time.monotonic() > self.deadline:
-                raise GivenUp("out of time")
+                raise TimeIsUp
             if isinstance(result, Blocked) and isinstance(result.stop, CutOff):
                 if isinstance(result.stop.bound, EndOf):
                     self.short.add(result.stop.bound.order)

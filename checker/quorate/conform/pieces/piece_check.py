@@ -19,7 +19,7 @@ from quorate.conform.match.map_file import Renaming
 from quorate.conform.match.messages import Hypothesis, MessageMatcher, distinct
 from quorate.conform.match.partial_order_reduction import Commuting
 from quorate.conform.match.rejection import cause, explain
-from quorate.conform.match.search import BehaviourSearch, GivenUp, Rejection, Unseen
+from quorate.conform.match.search import BehaviourSearch, GivenUp, Rejection, TimeIsUp, Unseen
 from quorate.conform.match.trace_instance import (
     Earlier,
     Survey,
@@ -40,7 +40,7 @@ from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
-from quorate.verdict import Deviation, EventAtFault, Obstacle, Trace
+from quorate.verdict import Cut, Deviation, EventAtFault, Obstacle, Trace
 
 _MOST_SLACK = 1 << 12
 """The maximal number of elements added to an order because a step needed an element past its end."""
@@ -92,7 +92,8 @@ class Findings:
     """The results of all pieces so far.
 
     Of the `events` that were read, `checked` were accepted or rejected. `stopped` is the reason why the check cannot
-    continue. `unnamed`: the sorts and orders of which the search tried elements that the trace does not name.
+    continue, and `cut` the limit behind it.
+    `unnamed`: the sorts and orders of which the search tried elements that the trace does not name.
     `remarks` has the scope of rejections. The other counts are as in `Hypothesis` and `Conformance`.
     """
 
@@ -106,6 +107,7 @@ class Findings:
     deviations: tuple[Deviation, ...] = ()
     shown: Shown | None = None
     stopped: str = ""
+    cut: Cut = ""
     unnamed: frozenset[str] = frozenset()
     remarks: frozenset[str] = frozenset()
     sizes: tuple[tuple[str, str], ...] = ()
@@ -115,6 +117,11 @@ class Findings:
     @property
     def deviates(self) -> bool:
         return any(not each.doubt for each in self.deviations)
+
+    def stopped_by(self, reason: GivenUp | Undecided | KeyboardInterrupt) -> Findings:
+        if isinstance(reason, KeyboardInterrupt):
+            return replace(self, stopped="interrupted", cut="interrupted")
+        return replace(self, stopped=str(reason), cut="time" if isinstance(reason, TimeIsUp) else "")
 
 
 class TooLarge(Exception):
@@ -292,10 +299,8 @@ class _Task:
                 ends = self.search.behaviours(self.search.past_fault(), self.unfoldable)
             end = None if last else self._checkpoint(run, ends)
             return replace(self._with(run, self.survey.events), end=end)
-        except (GivenUp, Undecided) as reason:
-            return self._stopped(str(reason))
-        except KeyboardInterrupt:
-            return self._stopped("interrupted")
+        except (GivenUp, Undecided, KeyboardInterrupt) as reason:
+            return self._stopped().stopped_by(reason)
 
     def _first_runs(self, first: Arrival | None) -> list[Hypothesis]:
         if first is not None:
@@ -305,12 +310,12 @@ class _Task:
             runs = [self.search.reported.started(run, start) for run in runs]
         return distinct(runs)
 
-    def _stopped(self, reason: str) -> Findings:
+    def _stopped(self) -> Findings:
         fault = self.search.fault
         if fault is None or fault.accepted < self.search.accepted:
-            return replace(self._with(self.search.longest or Hypothesis(()), self.search.accepted), stopped=reason)
+            return self._with(self.search.longest or Hypothesis(()), self.search.accepted)
         shown = self.found.shown or self._shown(fault, self._event(fault))
-        return replace(self._with(fault.point.run, fault.accepted), stopped=reason, shown=shown)
+        return replace(self._with(fault.point.run, fault.accepted), shown=shown)
 
     def _with(self, run: Hypothesis, checked: int) -> Findings:
         """The findings, with the counts of this run."""
@@ -407,6 +412,8 @@ class _Task:
         return "" if self.found.deviates else self._standing_doubt()
 
     def _standing_doubt(self) -> str:
+        if self.driver.past_end and not self.doubt:
+            return f"a step depends on whether {min(self.driver.past_end)} has a last element; try a larger `--window`"
         return self.doubt or (_UNCHECKED if self.search.reported.guessed else "")
 
     def _cut_off(self, commuting: Commuting, unseen: Set[str]) -> str:

@@ -10,7 +10,7 @@ from itertools import chain, islice
 
 from quorate.conform.match.event_order import Lines
 from quorate.conform.match.map_file import Renaming
-from quorate.conform.match.search import GivenUp
+from quorate.conform.match.search import GivenUp, TimeIsUp
 from quorate.conform.read.events import PAUSE, Event, EventSource, TraceFiles
 
 _PATIENCE = 150  # pauses for which an event of a followed log waits for the sending of its message
@@ -50,7 +50,7 @@ class Pieces:
 
     def _pause(self) -> None:
         if self._deadline is not None and time.monotonic() > self._deadline:
-            raise GivenUp("out of time")
+            raise TimeIsUp
         time.sleep(PAUSE)
 
     def _log(self, group: int) -> Iterator[Event | None]:

@@ -6,6 +6,7 @@ This module does not depend on the spec to which the trace belongs.
 from __future__ import annotations
 
 import json
+import re
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import field
@@ -24,6 +25,13 @@ PAUSE = 0.2
 """The seconds between two attempts to read from a followed log."""
 
 MEMBERS = ("node", "action", "args", "received", "heard", "set", "is", "sent", "time", "seq", "note", "base", "code")
+_LOGGER = frozenset(
+    """@timestamp @version caller file filename func function host hostname level levelname line lineno logger
+    logger_name message module msg name pid service severity source span_id target thread thread_name timestamp trace_id
+    ts v""".split()  # noqa: SIM905
+)
+"""Members that logging libraries add to each line. They are ignored."""
+
 _START = ("start", "base", "in_transit")
 _HEADER = ("trace", "spec", "nodes", "complete", "messages", "ordered", "features", "constants", *_START)
 _MESSAGE = ("id", "type", "from", "to", "fields")
@@ -54,8 +62,13 @@ class Translation(Protocol):
     def notes(self) -> Iterator[str]: ...
 
 
-Adapter = Callable[[Iterable[JsonLine]], Translation]
-"""Reads a whole log in another format, and returns its translation."""
+@frozen
+class Adapter:
+    """Another format. `read` translates a whole log, in which only the lines that contain `event` are events."""
+
+    read: Callable[[Iterable[JsonLine]], Translation]
+    event: re.Pattern[bytes]
+
 
 EventSource = str | int | tuple[str]
 """The source of a sequence of events that are in order: a node by name, or a file (in a tuple) for events without a
@@ -81,7 +94,6 @@ class Event:
     set: Mapping[str, Json] = field(default_factory=dict)
     present: Mapping[str, Json] = field(default_factory=dict)
     sent: tuple[Mapping[str, Json], ...] | None = None
-    time: float | None = None
     seq: int | None = None
     missing: int = 0
     base: Mapping[str, Json] | None = None
@@ -160,6 +172,8 @@ class TraceFiles:
     logs: Mapping[str, LogFile]
     follow: bool = False
     translations: Mapping[str, Translation] = field(default_factory=dict)  # by file
+    adapter: Adapter | None = None
+    ignored: frozenset[str] = _LOGGER
 
     def events(self, file: str) -> Iterator[Event]:
         """The events of one file, in the order of its lines. Raises SpecError (Q0705, Q1001, Q1020)."""
@@ -168,7 +182,7 @@ class TraceFiles:
     def stream(self, file: str, hold: bool = False) -> Iterator[Event | None]:
         """Like `events`, for the last pass. None means that a followed log has no new line yet."""
         first: dict[str, Json] | None = None
-        for line in _translated(self.logs[file], hold, self.translations.get(file)):
+        for line in _translated(self._lines(file, hold), self.translations.get(file)):
             if line is None:
                 yield None
                 continue
@@ -180,6 +194,9 @@ class TraceFiles:
             elif _without_start(data) != first:
                 hint = "remove this line: the header must be the first line of the file"
                 raise where.error("Q1001", "this header differs from the first line of the file", hint)
+
+    def _lines(self, file: str, hold: bool) -> Iterator[JsonLine | None]:
+        return _lines(self.logs[file], hold, self.adapter, self.ignored)
 
     def is_longer(self, lines: int) -> bool:
         """Whether the files together have more than this number of lines."""
@@ -195,17 +212,24 @@ class TraceFiles:
             log.check_unchanged()
 
 
-def open_trace(files: Iterable[str], follow: bool = False, adapter: Adapter | None = None) -> TraceFiles:
+def open_trace(
+    files: Iterable[str], follow: bool = False, adapter: Adapter | None = None, ignored: Iterable[str] = ()
+) -> TraceFiles:
     """Open the files of a trace and read their headers. Raises SpecError (Q0701, Q0705, Q1001, Q1020)."""
     logs = {file: LogFile(file, follow) for file in files}
-    translations = {file: adapter(filter(None, _lines(log, hold=True))) for file, log in logs.items() if adapter}
-    headers = {file: _first_header(log, translations.get(file)) for file, log in logs.items()}
+    skipped = (_LOGGER | set(ignored)) - {*MEMBERS, *_HEADER}
+
+    def lines(file: str) -> Iterator[JsonLine | None]:
+        return _lines(logs[file], True, adapter, skipped)
+
+    translations = {file: adapter.read(filter(None, lines(file))) for file in logs if adapter}
+    headers = {file: _first_header(_translated(lines(file), translations.get(file))) for file in logs}
     header = reduce(Header.with_, headers.values()) if headers else Header()
-    return TraceFiles(tuple(logs), header, headers, logs, follow, translations)
+    return TraceFiles(tuple(logs), header, headers, logs, follow, translations, adapter, skipped)
 
 
-def _first_header(log: LogFile, translation: Translation | None) -> Header:
-    for line in _translated(log, True, translation):
+def _first_header(lines: Iterable[JsonLine | None]) -> Header:
+    for line in lines:
         if line is not None:
             return _header(*line) if "trace" in line[1] else Header()
         time.sleep(PAUSE)
@@ -216,32 +240,49 @@ def _without_start(header: dict[str, Json]) -> dict[str, Json]:
     return {name: value for name, value in header.items() if name not in _START}
 
 
-def _translated(log: LogFile, hold: bool, translation: Translation | None) -> Iterator[JsonLine | None]:
-    lines = _lines(log, hold)
+def _translated(lines: Iterator[JsonLine | None], translation: Translation | None) -> Iterator[JsonLine | None]:
     return lines if translation is None else translation.translate(filter(None, lines))
 
 
-def _lines(log: LogFile, hold: bool) -> Iterator[tuple[TraceLine, dict[str, Json]] | None]:
-    number = 0
+def _lines(log: LogFile, hold: bool, adapter: Adapter | None, ignored: frozenset[str]) -> Iterator[JsonLine | None]:
+    number = events = 0
     for line in log.lines(hold):
         if line is None:
             yield None
             continue
         number += 1
-        if not line.isspace():
-            where = TraceLine(log.name, number, _text(log.name, number, line))
-            yield where, _object(where, line.endswith(b"\n"))
+        if line.isspace() or (adapter is not None and not adapter.event.search(line)):
+            continue
+        events += 1
+        text = line.decode(errors="replace").rstrip("\r\n")
+        where = TraceLine(log.name, number, text if adapter is None else text[max(0, text.find("{")) :])
+        data = _object(where, line.endswith(b"\n"))
+        if adapter is not None:
+            yield where, data
+        elif (own := _without_logger(where, data, ignored)) is not None:
+            if "\ufffd" in text and text.encode() not in line:
+                _check_stray_bytes(where, own)
+            yield where, own
+    if adapter is not None and number and not events:
+        hint = "check `--format`, and that the program writes its trace to this file"
+        raise SpecError([Diagnostic("Q1030", f"no line of `{log.name}` is an event of this format", hint=hint)])
 
 
-def _text(file: str, number: int, line: bytes) -> str:
-    """The text of a line without byte order mark and line break. Raises SpecError (Q1001)."""
-    try:
-        return line.decode("utf-8-sig" if number == 1 else "utf-8").rstrip("\r\n")
-    except UnicodeDecodeError:
-        where = TraceLine(file, number, line.decode(errors="replace").rstrip("\r\n"))
-        raise where.error(
-            "Q1001", "this line is not UTF-8", "a trace is a text file with one JSON object per line"
-        ) from None
+def _without_logger(where: TraceLine, data: dict[str, Json], ignored: frozenset[str]) -> dict[str, Json] | None:
+    """The line without the members of a logger, or None if it has nothing else but a time."""
+    if ignored.isdisjoint(data):
+        return data
+    if isinstance(data.get("message"), dict) and "type" in data["message"]:
+        raise where.error("Q1001", "an event has no member `message`", "use `received` or `sent`")
+    own = {name: value for name, value in data.items() if name not in ignored}
+    return own if own.keys() - {"time"} else None
+
+
+def _check_stray_bytes(where: TraceLine, data: dict[str, Json]) -> None:
+    """Raise SpecError (Q1001) if a byte that is not UTF-8 is in a member that has a meaning."""
+    for name, value in data.items():
+        if name not in ("note", "time", "code") and not name.startswith("x-") and "\ufffd" in str(value):
+            raise where.error("Q1001", f"`{name}` is not UTF-8", "save the trace with the encoding UTF-8")
 
 
 def _refuse(name: str) -> Json:
@@ -332,24 +373,21 @@ def _event(where: TraceLine, data: dict[str, Json]) -> Event:
     sent = _expect(where, data, "sent", list, None)
     for message in sent or ():
         _message(where, message)
-    clock = data.get("time")
-    if clock is not None and not isinstance(clock, int | float):
-        raise where.error("Q1001", "`time` must be a number")
+    if not isinstance(data.get("time"), int | float | str | None):
+        raise where.error("Q1001", "`time` must be a number or a string")
     return Event(
         where,
-        node,
-        _expect(where, data, "action", str, None),
-        _expect(where, data, "args", dict, {}),
-        received,
-        tuple(heard),
-        _expect(where, data, "set", dict, {}),
-        _expect(where, data, "is", dict, {}),
-        None if sent is None else tuple(sent),
-        clock,
-        _expect(where, data, "seq", int, None),
-        0,
-        _expect(where, data, "base", dict, None),
-        _expect(where, data, "code", str, None),
+        node=node,
+        action=_expect(where, data, "action", str, None),
+        args=_expect(where, data, "args", dict, {}),
+        received=received,
+        heard=tuple(heard),
+        set=_expect(where, data, "set", dict, {}),
+        present=_expect(where, data, "is", dict, {}),
+        sent=None if sent is None else tuple(sent),
+        seq=_expect(where, data, "seq", int, None),
+        base=_expect(where, data, "base", dict, None),
+        code=_expect(where, data, "code", str, None),
     )
 
 
@@ -367,10 +405,8 @@ def _message(where: TraceLine, message: Json) -> None:
 def _known(where: TraceLine, data: Mapping[str, Json], members: tuple[str, ...], what: str) -> None:
     for name in data:
         if name not in members and not name.startswith("x-"):
-            hint = (
-                did_you_mean(name, members)
-                or f"the members are {', '.join(members)}; names of your own members must begin with `x-`"
-            )
+            own = "begin the name with `x-`" if members is _MESSAGE else f"pass `--ignore {name}` if a logger adds it"
+            hint = f"{did_you_mean(name, members) or 'the members are ' + ', '.join(members) + ';'} otherwise, {own}"
             raise where.error("Q1001", f"{what} has no member `{name}`", hint)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from quorate.conform.read.etcd.log import EtcdLog
+from quorate.conform.read.etcd.records import EVENT
 from quorate.conform.read.events import Adapter
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError
@@ -19,7 +20,7 @@ def adapter_for(name: str, spec: ir.Spec, follow: bool) -> Adapter | None:
     if "Server.apply_change" not in {action.qualified for action in spec.actions}:
         hint = "use `specs/real/raft_etcd.spec`, which `quorate examples raft_etcd` writes, or a spec that extends it"
         raise _refused(f"the spec `{spec.name}` does not have the steps of `--format etcd-raft`", hint)
-    return EtcdLog
+    return Adapter(EtcdLog, EVENT)
 
 
 def _refused(message: str, hint: str) -> SpecError:

@@ -87,10 +87,14 @@ def same(one: Value, other: Value) -> bool:
 
 @frozen
 class Axis:
-    """The elements of an order: element `i` represents the numbers from `bounds[i]` up to the next bound."""
+    """The elements of an order: element `i` represents the numbers from `bounds[i]` up to the next bound.
+
+    `greatest` is the greatest number that the events or the state contain.
+    """
 
     order: str
     bounds: tuple[int, ...]
+    greatest: int
 
     @staticmethod
     def around(order: str, numbers: Iterable[int], margin: int, single: Iterable[int]) -> Axis | None:
@@ -99,13 +103,13 @@ class Axis:
         The result is None if it would have too many elements.
         """
         bounds, end = {ENDLESS}, 0
-        for number in sorted({0, *numbers}):
+        for number in (named := sorted({0, *numbers})):
             bounds.update(range(max(end, number - margin), end := number + margin + 2))
             if len(bounds) > MOST_ELEMENTS:
                 return None
         for number in single:
             bounds.update((number, number + 1))
-        return Axis(order, tuple(sorted(bounds))) if len(bounds) <= MOST_ELEMENTS else None
+        return Axis(order, tuple(sorted(bounds)), named[-1]) if len(bounds) <= MOST_ELEMENTS else None
 
     def __len__(self) -> int:
         return len(self.bounds) - 1

@@ -49,13 +49,14 @@ class NarrowEvaluator(Evaluator):
     """An `Evaluator` that tries only the values that can affect the result.
 
     `endless`: the sorts and orders for which some quantifier tries all values up to the last one. The result of such a
-    quantifier can depend on the size of the instance.
+    quantifier can depend on the size of the instance. For `past_end` see `FoldedEvaluator`.
     """
 
     def __init__(self, domains: Domains, reads: Mapping[str, Eval]) -> None:
         super().__init__(domains, reads)
         self._narrow: dict[int, Candidates | None] = {}
         self.endless: set[str] = set()
+        self.past_end: set[str] = set()
 
     def check_size(self, binders: Iterable[ir.Binder], span: Span) -> None:
         """Accept domains of any size, because most of their values are never tried."""
@@ -92,10 +93,14 @@ class NarrowEvaluator(Evaluator):
     def _quantified(self, expr: ir.Quantified) -> Eval:
         self._narrowed(expr.binders, _decisive(expr))
         for binder in expr.binders:
-            where = self._narrow[binder.uid]
-            if binder.domain is None and not (isinstance(where, Among) or (where is not None and where.bounded)):
+            if self._is_open(binder):
                 self.endless |= sorts_in(binder.type)
         return super()._quantified(expr)
+
+    def _is_open(self, binder: ir.Binder) -> bool:
+        """Whether all values up to the last one are tried."""
+        where = self._narrow.get(binder.uid)
+        return binder.domain is None and not (isinstance(where, Among) or (where is not None and where.bounded))
 
     def _set_of(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, item: ir.Expr) -> Eval:
         self._narrowed(binders, () if where is None else tuple(_flat(where)))

@@ -16,7 +16,6 @@ from quorate.verdict import (
     Census,
     Conformance,
     Conforms,
-    Cut,
     Deviation,
     EventAtFault,
     Obstacle,
@@ -197,7 +196,7 @@ def as_verdict(found: Conformance) -> Verdict:
     census = Census(states=found.steps + 1, transitions=found.steps, depth=found.steps)
     return Verdict(
         found.spec, "trace", "interpreter", scope, results, found.sizes, census, reason=found.reason,
-        seconds=found.seconds, notes=_notes(found), cut=_cut(found.reason),
+        seconds=found.seconds, notes=_notes(found), cut=found.cut,
     )  # fmt: skip
 
 
@@ -207,8 +206,3 @@ def _as_result(deviation: Deviation) -> PropertyResult:
     clauses = () if obstacle.clause is None else (obstacle.clause,)
     name = f"Conformance at {deviation.first.file}:{deviation.first.line}"
     return PropertyResult(name, "step", status, obstacle.place, None, clauses, message)
-
-
-def _cut(reason: str) -> Cut:
-    """The limit that stopped the search, according to its reason."""
-    return "interrupted" if reason.startswith("interrupted") else "time" if reason.startswith("out of time") else ""

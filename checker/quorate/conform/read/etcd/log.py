@@ -24,7 +24,7 @@ class EtcdLog:
 
     def translate(self, lines: Iterable[JsonLine]) -> Iterator[JsonLine]:
         """The header and the events, each with the line that it comes from."""
-        steps = {name: EtcdSteps(name, server.start) for name, server in self._servers.items()}
+        steps = {name: EtcdSteps(name, server.start, server.repeats) for name, server in self._servers.items()}
         for number, line in enumerate(lines):
             record = read_record(*line)
             if number == 0:
@@ -64,6 +64,7 @@ class _Server:
         self.start = EtcdState()
         self._bootstrap: list[tuple[str, ...]] = []  # the configuration in each of its first entries
         self.has_lost_lines = False
+        self.repeats = True  # the log shows that the application applies the entries of `Bootstrap` again
         self._started = False
         self._last = 0  # its last line that is not part of a restart
         self._bounds: list[int] = []  # the lines are alternately left out and kept, up to each of these
@@ -79,6 +80,7 @@ class _Server:
             self.start = EtcdState(term=record.state.term, commit=size, last=size, members=record.members)
         else:
             self._bounds = self._bounds or [record.where.line]
+            self.repeats |= record.name == "ApplyConfChange" and record.state.commit == self.start.last
             self._track_disk(record)
 
     def keeps(self, line: int) -> bool:
@@ -89,10 +91,15 @@ class _Server:
         return {**self.start.as_json(), "log": log, "applied": self.start.last}
 
     def _begin(self, record: Record) -> None:
-        if record.name != "InitState" or record.state != EtcdState():
+        members = record.state.members
+        bootstrapped = EtcdState(term=1, commit=len(members), last=len(members), members=members)
+        if record.name != "InitState" or record.state not in (EtcdState(), bootstrapped):
             hint = "record from the first start of each server, with all of its lines in one file"
             raise unsupported(record.where, f"a trace in which `{record.node}` starts with an unknown log", hint)
-        self._started = True
+        self._started, self.start = True, record.state
+        if members:  # the log begins after `Bootstrap`, which has added them in the order of their ids
+            self._bootstrap = [members[:size] for size in range(1, len(members) + 1)]
+            self._bounds, self.repeats = [record.where.line + 1], False
 
     def _is_bootstrap(self, record: Record) -> bool:
         """`Bootstrap` moves to term 1, and commits and applies one entry for each initial member."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import NamedTuple
 
 from quorate.conform.read.events import Json, TraceLine
@@ -25,6 +26,9 @@ _MESSAGE_TYPES = {
     "RequestVoteResponse": ("MsgVoteResp",),
 }
 _WITH_MESSAGE = {verb + name: types for verb in ("Send", "Receive") for name, types in _MESSAGE_TYPES.items()}
+EVENT = re.compile(rf'"nid\\?"|"tag": ?"trace"|"name": ?"(?:{"|".join((*_LOCAL, *_WITH_MESSAGE))})"'.encode())
+"""Marks of an event. There are several, so that a damaged event is an error, and not skipped like other lines."""
+
 _KINDS = {int: "a natural number", str: "a string", bool: "true or false", list: "an array", dict: "an object"}
 
 
@@ -184,7 +188,7 @@ class _Object:
         return tuple(value or ())
 
     def error(self, name: str, expected: str) -> SpecError:
-        hint = "write each `TracingEvent` as one line of JSON, and remove all other lines"
+        hint = "write each `TracingEvent` as one line of JSON"
         return self.where.error(
             "Q1030", f"this line is not an event of etcd's trace: `{name}` must be {expected}", hint
         )

@@ -17,11 +17,11 @@ _REQUESTS = ("RequestVote", "AppendEntries", "Heartbeat")
 class EtcdSteps:
     """The translation for one server, whose state after the last event is `state`."""
 
-    def __init__(self, node: str, state: EtcdState) -> None:
+    def __init__(self, node: str, state: EtcdState, repeats: bool) -> None:
         self._node, self._state = node, state
         self._request: Message | None = None  # received, and not answered yet
         self._proposed = 0  # entries that are traced, but not in the log yet
-        self._repeated = state.last  # the application applies the entries of `Bootstrap` a second time
+        self._repeated = state.last * repeats  # the entries of `Bootstrap` that are applied a second time
         self._restarting = False
         self._campaign: Record | None = None  # a `BecomeCandidate` whose request has not been seen yet
         self._asked: Message | None = None
