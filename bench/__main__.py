@@ -9,7 +9,6 @@ there is no row for SPIN.
 from __future__ import annotations
 
 import argparse
-import os
 import platform
 import sys
 import tempfile
@@ -18,6 +17,8 @@ from functools import partial
 from itertools import islice
 from pathlib import Path
 from statistics import median
+
+from quorate.support.machine import cores
 
 from bench import cases, tools
 from bench.measure import Failed, Sample, medians, run
@@ -31,7 +32,7 @@ HEAD = " " * 35 + "".join(f"{name:>{width}}" for name, width in (*COLUMNS, ("com
 def search_configurations(case: cases.Case, baseline: Path | None) -> Iterator[tuple[str, Configuration]]:
     if case.peers is not None:
         yield "SPIN, exact, depth first", partial(tools.spin, case)
-    threads, search = os.cpu_count() or 1, partial(tools.quorate, case)
+    threads, search = cores(), partial(tools.quorate, case)
     ours = {"1 thread": search, f"{threads} threads": partial(search, threads=threads)}
     if case.properties is not None:
         ours["1 thread, all properties"] = partial(search, everything=True)
@@ -126,7 +127,7 @@ def main() -> None:
     parser.add_argument("--case", action="append", help="run only cases whose names contain this text; repeatable")
     parser.add_argument("--baseline", type=lambda text: Path(text).resolve(), help="another checkout to compare with")
     options = parser.parse_args()
-    print(f"{platform.machine()}, {os.cpu_count()} cores, medians of {options.runs} runs")
+    print(f"{platform.machine()}, {cores()} cores, medians of {options.runs} runs")
     print(f"start: {start(options.runs):.2f} CPU s\n", flush=True)
     for case in cases.SMALL if options.small else cases.FULL:
         if options.case and not any(part.lower() in case.name.lower() for part in options.case):

@@ -16,6 +16,7 @@ from quorate.language.load import Loaded, load_source
 from quorate.language.load import load as load_file
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.frozen import frozen
+from quorate.support.machine import cores
 from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
@@ -133,7 +134,7 @@ class Spec:
         from quorate.prove.prove import prove
         from quorate.prove.solver.discharge import ProofOptions
 
-        return prove(self.typed, ProofOptions(timeout, total=total, seed=seed, jobs=jobs or os.cpu_count() or 1))
+        return prove(self.typed, ProofOptions(timeout, total=total, seed=seed, jobs=jobs or cores()))
 
     def _instance(self, name: str | None, sizes: Mapping[str, object] | None) -> ir.InstanceDecl:
         from quorate.interpret.instance import default_instance, find_instance

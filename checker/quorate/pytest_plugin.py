@@ -17,6 +17,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from quorate.support.machine import cores
+
 if TYPE_CHECKING:
     from quorate.api import Spec
     from quorate.ci.cache import VerdictCache
@@ -95,7 +97,7 @@ class SharedResults:
             config.issue_config_time_warning(pytest.PytestWarning(warning.render()), stacklevel=2)
         self.results: dict[str, Result] = {}
         workers = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
-        self.threads = max(1, (os.cpu_count() or 1) // workers)
+        self.threads = max(1, cores() // workers)
 
     def result(self, job: Job) -> Result:
         """The result of a job, which runs at the first call. Raises KeyboardInterrupt if it was interrupted."""

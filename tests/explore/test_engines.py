@@ -106,4 +106,5 @@ def test_the_verdict_says_why_symmetry_reduction_is_not_used(name, text, reason)
 @needs_compiler
 def test_the_api_accepts_hash_compaction():
     verdict = quorate.loads("spec Lamps\n" + THREE).check(engine="native", hash_compact=True, symmetry=False)
-    assert verdict.census.states == 8 and "64-bit hashes" in verdict.notes[0]
+    assert verdict.census.states == 8
+    assert verdict.notes[0].endswith(f"the expected number of missed states is {8 * 7 / 2 / 2**64:.1g}")

@@ -3,11 +3,10 @@
 #define ACTIONS 3
 #define FINDINGS 5 /* a deadlock, an undefined operation, and three goals */
 #define BOUNDS 1
-#define MARKS 0
 #define STILL 0
 #define FAIRNESS 1
 #define GROUP_BITS 8 /* small tables, because each graph has its own */
-#include "runtime.h"
+#include "model.h"
 
 typedef struct {
     uint8_t source, target; /* equal if a bound disables the step */
@@ -93,5 +92,3 @@ static uint64_t element_key(const State *s, const Colours *colours, uint32_t sor
     return 0;
 }
 #endif
-
-#include "kernel.h"

@@ -128,7 +128,7 @@ def wrapper(tmp_path, monkeypatch):
     build.find_compiler.cache_clear()
 
 
-ANSWER = Work("int answer(void) { return 42; }\n", (), "-O1", is_model=False)
+ANSWER = Work("int answer(void) { return 42; }\n", (), "-O1", kernel=None)
 
 
 def test_background_compilation_falls_back_to_untuned_code(wrapper):

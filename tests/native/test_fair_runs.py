@@ -16,7 +16,7 @@ from catalogue import one_in
 from quorate.explore.liveness.fair_graph import FairGraph, GraphStep
 from quorate.explore.liveness.fair_runs import Run, Wanted, fair_run
 from quorate.native import library as native
-from quorate.native.build import Work, build, find_compiler
+from quorate.native.build import FAIR_RUNS, Work, build, find_compiler
 from quorate.native.compiler.lower.actions import FIRST_GOAL
 from quorate.native.library import FairStatus, Library, SearchEnd, Settings, Stop
 
@@ -130,7 +130,7 @@ class CompiledRuns:
 
     def __init__(self, *defines: str) -> None:
         source = (Path(__file__).parent / "graph_model.c").read_text(encoding="ascii")
-        self.c = build(Work(source, defines, "-O1"))
+        self.c = build(Work(source, defines, "-O1", FAIR_RUNS))
         self.library = Library(self.c)
 
     def find(self, graph: FairGraph, initial: frozenset[int], wanted: Wanted, within_bounds: bool) -> Run | None:

@@ -6,26 +6,27 @@ or the form in which states are stored, so each test runs with several of these.
 
 from __future__ import annotations
 
-import ctypes
 import json
 import shutil
 import subprocess
 from collections.abc import Callable
+from contextlib import closing
 from dataclasses import dataclass, replace
 from functools import cache
-from itertools import pairwise, product
+from itertools import cycle, pairwise, product
 from math import comb
 from pathlib import Path
-from threading import Thread
 from typing import Any
 
 import pytest
 from catalogue import one_in
+from quorate.native import build as native
+from quorate.native.library import Library, SearchEnd, Settings, Stop
 
 NATIVE = Path(__file__).parents[2] / "checker" / "quorate" / "native" / "runtime"
 HERE = Path(__file__).parent
 SANITIZERS = ("-fsanitize=address,undefined", "-fno-sanitize-recover=all")
-COMPLETE, FOUND, DEPTH, STATES, TIME, MEMORY, INTERRUPTED, CAPACITY = range(8)
+COMPLETE, FOUND, DEPTH, TIME, MEMORY, INTERRUPTED, CAPACITY = range(7)
 DEADLOCK, LARGE_SUM, LAST_STEP, BROKEN = range(4)
 NO_ACTION = -1
 K, TOP = 5, 7  # counters, and the greatest value of each
@@ -43,8 +44,7 @@ class Run:
 
     threads: int = 1
     depth: int = 2**32 - 1
-    states: int = 0
-    memory: int = 0
+    memory: int = 1 << 30
     seconds: float = 0
     slots: int = 1024
     stop_on: int = 0
@@ -52,7 +52,7 @@ class Run:
 
     @property
     def arguments(self) -> list[str]:
-        fields = (self.threads, self.depth, self.states, self.memory, self.seconds, self.slots, self.stop_on)
+        fields = (self.threads, self.depth, self.memory, self.seconds, self.slots, self.stop_on)
         return [str(x) for x in (*fields, self.interrupt_at)]
 
 
@@ -73,10 +73,11 @@ def build(directory: Path, flags: tuple[str, ...]) -> Path:
     name = directory / ("toy" + "".join(flags).replace("-D", "_").replace("=", ""))
     warnings = ["-Wall", "-Wextra", "-Werror"]
     command = [compiler or "cc", "-O1", "-g", *warnings, *sanitizers(directory), f"-I{NATIVE}"]
-    runtime = directory / "runtime.o"  # the same for all models, as in the engine
-    if not runtime.exists():
-        subprocess.run([*command, "-c", NATIVE / "runtime.c", "-o", runtime], check=True)
-    sources = [HERE / "toy_model.c", HERE / "toy_main.c", runtime]
+    shared = {directory / "runtime.o": NATIVE / "runtime.c", directory / "main.o": HERE / "toy_main.c"}
+    for made, source in shared.items():  # the same for all models, as in the engine
+        if not made.exists():
+            subprocess.run([*command, "-c", source, "-o", made], check=True)
+    sources = ["-include", HERE / "toy_model.c", NATIVE / "breadth_first.c", *shared]
     subprocess.run([*command, *flags, *sources, "-pthread", "-o", str(name)], check=True)
     return name
 
@@ -110,7 +111,7 @@ def assert_is_run(trace: list[str]) -> None:
 
 
 def without_memory(answer: dict[str, Any]) -> dict[str, Any]:
-    return {key: value for key, value in answer.items() if key not in ("bytes", "loss")}
+    return {key: value for key, value in answer.items() if key != "bytes"}
 
 
 @pytest.mark.parametrize("threads", [1, 2, 4])
@@ -124,12 +125,10 @@ def test_counts_of_the_whole_space_are_the_formulas(toy: Toy, threads: int, slot
     assert answer["transitions"] == sum(answer["taken"])
     assert answer["depth"] == K * TOP
     assert answer["bounds"] == [ALL - TOP**K]  # states in which a counter has its greatest value
-    assert answer["marks"] == [0, 1]
     # a state counts for the first action that leads to it, which increments its first counter above zero
     assert answer["discovered"] == [TOP * (TOP + 1) ** (K - 1 - i) for i in range(K)]
     assert sum(answer["levels"]) == ALL and len(answer["levels"]) == K * TOP + 1
     assert answer["levels"][1] == K
-    assert answer["running"] == 0
 
 
 def test_many_initial_states_are_level_zero(toy: Toy) -> None:
@@ -193,13 +192,6 @@ def test_undefined_operation_is_found_with_its_action(toy: Toy, threads: int) ->
     assert not answer["findings"][DEADLOCK]["found"]
 
 
-@pytest.mark.parametrize("threads", [1, 2, 4])
-def test_bound_on_states_is_met_exactly(toy: Toy, threads: int) -> None:
-    answer = toy(Run(threads, states=10_000))
-    assert (answer["outcome"], answer["states"]) == (STATES, 10_000)
-    assert toy(Run(threads, states=ALL))["outcome"] == COMPLETE
-
-
 def test_bound_on_depth_leaves_the_last_level_unexpanded(toy: Toy) -> None:
     answer = toy(Run(2, depth=9))
     assert (answer["outcome"], answer["depth"], len(answer["levels"])) == (DEPTH, 9, 10)
@@ -256,54 +248,15 @@ def test_listed_group_stores_one_state_of_each_orbit(toy: Toy) -> None:
     assert answer["states"] == (ALL + 4 * (TOP + 1)) // 5  # necklaces of five beads, by Burnside's lemma
 
 
-class _Options(ctypes.Structure):
-    _fields_ = (
-        ("threads", ctypes.c_uint32),
-        ("max_depth", ctypes.c_uint32),
-        ("max_states", ctypes.c_uint64),
-        ("max_bytes", ctypes.c_uint64),
-        ("max_seconds", ctypes.c_double),
-        ("initial_slots", ctypes.c_uint32),
-        ("reserved", ctypes.c_uint32),
-        ("stop_on", ctypes.c_void_p),
-    )
-
-
-def library(directory: Path, level: str, *flags: str) -> ctypes.CDLL:
-    name = directory / f"toy{level}{len(flags)}.so"
-    sources = [str(HERE / "toy_model.c"), str(NATIVE / "runtime.c")]
-    command = [compiler or "cc", level, *flags, "-fPIC", "-shared", f"-I{NATIVE}", *sources, "-pthread"]
-    subprocess.run([*command, "-o", str(name)], check=True)
-    loaded = ctypes.CDLL(str(name))
-    loaded.search_new.restype = loaded.model_code.restype = ctypes.c_void_p
-    loaded.search_adopt.restype = ctypes.c_bool
-    return loaded
-
-
-def test_search_can_switch_to_other_code_for_the_same_model(tmp_path: Path) -> None:
-    plain, tuned, other = library(tmp_path, "-O0"), library(tmp_path, "-O2"), library(tmp_path, "-O1", "-DCOUNTERS=4")
-    options = _Options(threads=2, max_depth=2**32 - 1)
-    search = ctypes.c_void_p(plain.search_new(ctypes.byref(options)))
-    assert not plain.search_adopt(search, ctypes.c_void_p(other.model_code()))
-    outcome: list[int] = []
-    thread = Thread(target=lambda: outcome.append(plain.search_run(search)))
-    thread.start()
-    for _ in range(200):  # switch back and forth while the search runs
-        assert plain.search_adopt(search, ctypes.c_void_p(tuned.model_code()))
-        assert plain.search_adopt(search, ctypes.c_void_p(plain.model_code()))
-    assert plain.search_adopt(search, ctypes.c_void_p(tuned.model_code()))
-    thread.join()
-    levels = (ctypes.c_uint64 * (K * TOP + 1))()
-    assert outcome == [COMPLETE]
-    assert plain.search_levels(search, levels, len(levels)) == len(levels)
-    assert sum(levels) == ALL
-    plain.search_free(search)
-
-
-def test_hash_compaction_reports_the_expected_number_of_lost_states(toy: Toy) -> None:
-    compact, exact = toy(Run(), "-DHASH_COMPACT"), toy(Run())
-    assert exact["loss"] == 0
-    assert compact["loss"] == pytest.approx(ALL * (ALL - 1) / 2 / 2**64, rel=1e-3)
+def test_search_can_switch_to_other_code_for_the_same_model() -> None:
+    source = (HERE / "toy_model.c").read_text(encoding="ascii")
+    variants = (((), "-O0"), ((), "-O2"), (("COUNTERS=4",), "-O1"))
+    plain, tuned, other = (Library(native.build(native.Work(source, *each))) for each in variants)
+    with closing(plain.search(Settings(2, [Stop.NEVER] * plain.shape.findings))) as search:
+        assert not search.adopt(other) and search.adopt(tuned)
+        libraries, adopted = cycle((plain, tuned)), []
+        assert search.run(lambda: adopted.append(search.adopt(next(libraries))), 0) is SearchEnd.COMPLETE
+        assert all(adopted) and search.counts().states == ALL
 
 
 def test_bound_on_memory_holds_for_compacted_states_too(toy: Toy) -> None:

@@ -1,10 +1,10 @@
 /* Runs one search with options from the command line and prints all that it reports as JSON.
  *
- *     toy THREADS DEPTH STATES BYTES SECONDS SLOTS STOP_ON INTERRUPT_AT
+ *     toy THREADS DEPTH BYTES SECONDS SLOTS STOP_ON INTERRUPT_AT
  *
  * STOP_ON is a number whose bits are findings; INTERRUPT_AT a number of states after which the search is stopped.
  */
-#include "runtime.h"
+#include "search.h"
 
 #include <pthread.h>
 #include <sched.h>
@@ -13,6 +13,7 @@
 
 #define MOST 64
 
+extern const Kernel kernel;
 extern uint64_t permutations;
 
 static uint64_t interrupt_at;
@@ -61,23 +62,22 @@ static void print_finding(Search *search, uint32_t f, uint32_t state_bytes)
 
 int main(int argc, char **argv)
 {
-    if (argc != 9) return 2;
-    uint64_t stop_bits = strtoull(argv[7], NULL, 0), taken[MOST], discovered[MOST], bounds[MOST], levels[4096];
-    uint8_t stop_on[MOST], marks[MOST];
+    if (argc != 8) return 2;
+    uint64_t stop_bits = strtoull(argv[6], NULL, 0), taken[MOST], discovered[MOST], bounds[MOST], levels[4096];
+    uint8_t stop_on[MOST];
     for (int f = 0; f < MOST; f++) stop_on[f] = stop_bits >> f & 1;
     Options options = {
         .threads = (uint32_t)strtoul(argv[1], NULL, 0),
         .max_depth = (uint32_t)strtoul(argv[2], NULL, 0),
-        .max_states = strtoull(argv[3], NULL, 0),
-        .max_bytes = strtoull(argv[4], NULL, 0),
-        .max_seconds = strtod(argv[5], NULL),
-        .initial_slots = (uint32_t)strtoul(argv[6], NULL, 0),
+        .max_bytes = strtoull(argv[3], NULL, 0),
+        .max_seconds = strtod(argv[4], NULL),
+        .initial_slots = (uint32_t)strtoul(argv[5], NULL, 0),
         .stop_on = stop_on,
     };
-    Shape shape = model_shape();
-    Search *search = search_new(&options);
+    Shape shape = kernel.shape;
+    Search *search = search_new(&kernel, &options);
     if (!search) return 3;
-    interrupt_at = strtoull(argv[8], NULL, 0);
+    interrupt_at = strtoull(argv[7], NULL, 0);
     pthread_t thread;
     if (interrupt_at) pthread_create(&thread, NULL, interrupt, search);
     Outcome outcome = search_run(search);
@@ -85,18 +85,18 @@ int main(int argc, char **argv)
     if (interrupt_at) pthread_join(thread, NULL);
     Progress progress;
     search_progress(search, &progress);
-    search_counts(search, taken, discovered, bounds, marks);
+    search_counts(search, taken, discovered, bounds);
     printf("{\"outcome\": %d, \"states\": %llu, \"transitions\": %llu, \"expanded\": %llu, \"depth\": %u, "
-           "\"bytes\": %llu, \"running\": %u, \"loss\": %g, ",
+           "\"bytes\": %llu, ",
            outcome, (unsigned long long)progress.states, (unsigned long long)progress.transitions,
-           (unsigned long long)progress.expanded, progress.depth, (unsigned long long)progress.bytes,
-           progress.running, search_expected_loss(search));
+           (unsigned long long)progress.expanded, progress.depth, (unsigned long long)progress.bytes);
     print_numbers("permutations", &permutations, 1);
     print_numbers("taken", taken, shape.actions);
     print_numbers("discovered", discovered, shape.actions);
     print_numbers("bounds", bounds, shape.bounds);
-    print_numbers("levels", levels, search_levels(search, levels, 4096));
-    printf("\"marks\": [%u, %u], \"findings\": [", marks[0], marks[1]);
+    for (uint32_t i = 0; i < search->level_count; i++) levels[i] = search->levels[i + 1] - search->levels[i];
+    print_numbers("levels", levels, search->level_count);
+    printf("\"findings\": [");
     for (uint32_t f = 0; f < shape.findings; f++) print_finding(search, f, shape.state_bytes);
     printf("]}\n");
     search_free(search);

@@ -16,22 +16,21 @@
 #define STATE_BYTES ((FIRST_BIT + WIDTH * COUNTERS + 7) / 8)
 #define ACTIONS COUNTERS
 #define BOUNDS 1
-#define MARKS 2
+#define FINDINGS 4
 #define STILL 0
 #ifdef GROUP
 #define SORTS 1
 #endif
 
-enum { DEADLOCK, LARGE_SUM, LAST_STEP, BROKEN, FINDINGS_END };
-#define FINDINGS FINDINGS_END
+#include "values.h"
 
-#include "runtime.h"
+enum { LARGE_SUM = 1, LAST_STEP, BROKEN };
 
 uint64_t permutations; /* how many were tried */
 
 static unsigned counter(const State *s, unsigned i)
 {
-    return (unsigned)get_bits(s, FIRST_BIT + WIDTH * i, WIDTH);
+    return (unsigned)load(s->w, FIRST_BIT + WIDTH * i, WIDTH);
 }
 
 static unsigned sum(const State *s)
@@ -47,7 +46,7 @@ static void initial_states(Worker *w)
     memset(&s, 0, sizeof s);
 #ifdef MANY_INITIAL
     for (unsigned code = 0; code < 1u << COUNTERS; code++) {
-        for (unsigned i = 0; i < COUNTERS; i++) set_bits(&s, FIRST_BIT + WIDTH * i, WIDTH, code >> i & 1);
+        for (unsigned i = 0; i < COUNTERS; i++) store(s.w, FIRST_BIT + WIDTH * i, WIDTH, code >> i & 1);
         emit_initial(w, &s);
     }
 #else
@@ -77,18 +76,17 @@ static void expand(Worker *w, const State *s)
             return;
         }
 #endif
-        set_bits(&next, FIRST_BIT + WIDTH * i, WIDTH, counter(s, i) + 1);
+        store(next.w, FIRST_BIT + WIDTH * i, WIDTH, counter(s, i) + 1);
         emit(w, i, ALL_TOUCHED, &next);
     }
 }
 
 static void check_state(Worker *w, uint64_t touched, const State *s)
 {
-    (void)touched;
+    (void)w, (void)touched, (void)s;
 #ifdef LARGE_AT
     if (sum(s) == LARGE_AT && counter(s, 1) > 0 && counter(s, 2) > 0) found(w, LARGE_SUM, s);
 #endif
-    if (sum(s) == COUNTERS * TOP) mark(w, 1);
 }
 
 static void check_step(Worker *w, uint64_t touched, const State *s, uint32_t action, const State *next)
@@ -129,8 +127,6 @@ static void permute(const State *s, const Renaming *to, State *out)
     __atomic_fetch_add(&permutations, 1, __ATOMIC_RELAXED);
     memset(out, 0, sizeof *out);
     for (unsigned i = 0; i < COUNTERS; i++)
-        set_bits(out, FIRST_BIT + WIDTH * to->of[0][i], WIDTH, counter(s, i));
+        store(out->w, FIRST_BIT + WIDTH * to->of[0][i], WIDTH, counter(s, i));
 }
 #endif
-
-#include "kernel.h"

@@ -22,6 +22,7 @@ from quorate.ci.job_events import Advanced, Crash, Finished, Interrupted, JobEve
 from quorate.ci.job_process import main
 from quorate.ci.jobs import Job
 from quorate.ci.run_job import MODULES
+from quorate.support.machine import cores
 from quorate.support.processes import safe_paths
 
 _GRACE = 15.0
@@ -87,7 +88,7 @@ class Pool:
         ours, theirs = self.context.Pipe(duplex=False)
         # If fewer jobs than slots remain, they share all processors.
         shares = min(self.slots, len(self.running) + 1 + len(self.waiting))
-        threads = max(1, (os.cpu_count() or 1) // shares)
+        threads = max(1, cores() // shares)
         process = self.context.Process(target=main, args=(theirs, job, threads), daemon=True)
         with safe_paths():
             process.start()

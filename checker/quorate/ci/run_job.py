@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
@@ -10,6 +9,7 @@ from typing import TYPE_CHECKING
 from quorate.ci.digests import digests
 from quorate.ci.jobs import Job
 from quorate.source import Diagnostic, SpecError
+from quorate.support.machine import cores
 from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
@@ -40,7 +40,7 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
         from quorate.prove.prove import prove
         from quorate.prove.solver.discharge import ProofOptions
 
-        jobs = threads or os.cpu_count() or 1
+        jobs = threads or cores()
         return prove(spec, ProofOptions(explore=0.0, total=limits.timeout, jobs=jobs))
     from quorate.engines import engine
     from quorate.explore.check import check

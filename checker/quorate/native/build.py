@@ -26,7 +26,7 @@ from quorate.support.frozen import frozen
 from quorate.support.store import Store
 
 SOURCES = Path(__file__).parent / "runtime"
-RUNTIME = "runtime.c"
+RUNTIME, BREADTH_FIRST, FAIR_RUNS = "runtime.c", "breadth_first.c", "fair_runs.c"
 FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w", "-finline-functions-called-once")
 TUNED = "-march=native"
 _FOR_ZIG = "-fno-sanitize=undefined"  # for `-Og`, zig would build its sanitizer first, which takes 40 s
@@ -95,13 +95,13 @@ def _working(*words: str) -> Compiler | None:
 class Work:
     """A program to compile: its C text, the macros to define, and the optimisation level, such as `-O2`.
 
-    Only a model is linked with the search.
+    With a `kernel`, the text is a model (model.h). It is compiled with this file, and linked with the search.
     """
 
     source: str
     defines: tuple[str, ...]
     level: str
-    is_model: bool = True
+    kernel: str | None = BREADTH_FIRST
 
 
 def kept(work: Work) -> ctypes.CDLL | None:
@@ -141,8 +141,10 @@ class Compilation:
         self._is_tuned = bool(tuning)
         try:
             (self._place / "model.c").write_text(self._work.source, encoding="ascii")
-            search = [str(_runtime_object(self._place))] if self._work.is_model else []
-            command = [*_compiler().command, *_options(self._work), *tuning, f"-I{SOURCES}", "model.c", *search]
+            files = ["model.c"]
+            if kernel := self._work.kernel:
+                files = ["-include", "model.c", str(SOURCES / kernel), str(_runtime_object(self._place))]
+            command = [*_compiler().command, *_options(self._work), *tuning, f"-I{SOURCES}", *files]
             with open(self._place / "errors", "wb") as errors:
                 command += ["-shared", "-o", "model.so"]
                 self._process = processes.start(command, stderr=errors.fileno(), directory=self._place)
@@ -222,7 +224,7 @@ def _store() -> Store:
 
 
 def _library_name(work: Work) -> str:
-    return _key(work.source, *_options(work), str(work.is_model)) + ".so"
+    return _key(work.source, work.kernel or "", *_options(work)) + ".so"
 
 
 def _key(*parts: str) -> str:

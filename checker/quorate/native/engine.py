@@ -6,9 +6,8 @@ ignored.
 
 from __future__ import annotations
 
-import os
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Protocol
@@ -22,6 +21,7 @@ from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.shapes import Unsupported
 from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
 from quorate.native.symmetric_runs import unfold
+from quorate.support import machine
 
 FIRST_ROOM, MOST_ROOM = 16, 4096
 """The capacity of lists in the first program, and the maximum capacity."""
@@ -56,9 +56,6 @@ ENDS = {
 
 class SearchResults(Protocol):
     """The results of a search that has ended; see `Search`."""
-
-    @property
-    def expected_loss(self) -> float: ...
 
     def counts(self) -> Counts: ...
 
@@ -171,7 +168,7 @@ def settings(problem: Problem, options: Options, start: float) -> Settings:
     stop_on = [_stop(problem, subject) for subject in (DEADLOCK, FAULT, *range(len(problem.goals)))]
     memory = None if options.memory is None else max(1, options.memory - memory_used())
     seconds = None if options.timeout is None else max(1e-3, options.timeout - (time.monotonic() - start))
-    return Settings(options.threads or os.cpu_count() or 1, stop_on, options.depth, memory, seconds)
+    return Settings(options.threads or machine.cores(), stop_on, options.depth, memory, seconds)
 
 
 def _stop(problem: Problem, subject: int) -> Stop:
@@ -202,15 +199,15 @@ def answer_of(problem: Problem, program: Program, library: Library, search: Sear
         tuple(discovered[:actions]),
         {bound: count for bound, count in named if count},
         _found(problem, program, library, search),
-        notes=tuple(_notes(search)),
+        notes=(_loss(counts.states),) if library.shape.hash_compact and counts.states > 1 else (),
         symmetry=tuple(sort.name for sort in program.sorts),
     )
 
 
-def _notes(search: SearchResults) -> Iterator[str]:
-    """Warnings about the counts."""
-    if (loss := search.expected_loss) > 0:
-        yield f"states were compared by 64-bit hashes; the expected number of missed states is {loss:.1g}"
+def _loss(states: int) -> str:
+    """The note about hash compaction."""
+    loss = states * (states - 1) / 2 / 2**64
+    return f"states were compared by 64-bit hashes; the expected number of missed states is {loss:.1g}"
 
 
 def _found(problem: Problem, program: Program, library: Library, search: SearchResults) -> tuple[Found, ...]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import itertools
 import time
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack
 from dataclasses import dataclass, replace
 
 from quorate.explore.engine import Unavailable
@@ -19,13 +20,13 @@ from quorate.interpret.closures import Env
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.native.build import BuildError, Work, build
+from quorate.native.build import FAIR_RUNS, BuildError, Work, build
 from quorate.native.compiler.interchangeable_sorts import permuted_sorts
-from quorate.native.compiler.lower.actions import FAULT, FIRST_GOAL
+from quorate.native.compiler.lower.actions import FIRST_GOAL
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.shapes import Unsupported, bits
-from quorate.native.engine import FIRST_ROOM, MOST_ROOM, QUICK, THOROUGH, settings, state_of
+from quorate.native.engine import EVERY, FIRST_ROOM, MOST_ROOM, QUICK, THOROUGH, SearchWatch, settings, state_of
 from quorate.native.library import (
     FairStatus,
     Library,
@@ -183,7 +184,7 @@ def native_runs(
             goals = _Goals(interpreter)
             problem = Problem(interpreter, tuple(goals.goals), False, frozenset(), frozenset(), True)
             program = generate(problem, room, options.symmetry is not False, fairness=True)
-            library = Library(build(Work(program.text, (), THOROUGH if states > LARGE else QUICK)))
+            library = Library(build(Work(program.text, (), THOROUGH if states > LARGE else QUICK, FAIR_RUNS)))
         except (Unsupported, BuildError) as reason:
             raise Unavailable(str(reason)) from None
         except RecursionError:
@@ -205,35 +206,22 @@ def _explored(
     progress: Callable[[Progress], None] | None,
 ) -> NativeRuns | None:
     """Search with `program` and return the fair runs, or None if a collection exceeds the compiled capacity."""
-
-    def watch() -> None:
-        counts = search.counts()
-        if progress is not None:
-            waiting = counts.states - counts.expanded
-            progress(Progress(counts.states, counts.transitions, counts.depth, waiting, time.monotonic() - start))
-
+    watch = SearchWatch(progress, start, None)
     try:
         search = library.search(settings(problem, replace(options, depth=None), start))
     except OutOfMemory:
         raise OutOfBudget("memory") from None
-    try:
-        outcome = search.run(watch, 0.1)
+    with ExitStack() as unless_returned:
+        unless_returned.callback(search.close)
+        outcome = search.run(lambda: watch.look(search), EVERY)
         if outcome is SearchEnd.CAPACITY:
-            search.close()
             return None
         if outcome is not SearchEnd.COMPLETE:
             raise OutOfBudget(_CUTS[outcome])
-        if search.finding(FAULT) is not None:
-            raise Unavailable("an operation is undefined")
-        graph = search.fair_graph(_observed(interpreter=goals.interpreter, program=program), _strong(goals.interpreter))
-        try:
-            _check(graph)
-        except BaseException:
-            graph.close()
-            raise
-    except BaseException:
-        search.close()
-        raise
+        graph = search.fair_graph(_observed(goals.interpreter, program), _strong(goals.interpreter))
+        unless_returned.callback(graph.close)
+        _check(graph)
+        unless_returned.pop_all()
     return NativeRuns(goals, program, search, graph)
 
 
@@ -245,7 +233,7 @@ def _check(graph: NativeFairGraph) -> None:
         case FairStatus.MEMORY:
             raise OutOfBudget("memory")
         case FairStatus.UNSUPPORTED:
-            raise Unavailable("a formula is undefined, or there are too many fair steps")
+            raise Unavailable("an operation is undefined, or there are too many fair steps")
         case _:
             pass
 

@@ -11,9 +11,8 @@ from collections.abc import Callable, Sequence
 from enum import IntEnum
 from typing import TypeVar
 
+from quorate.support import machine
 from quorate.support.frozen import frozen
-
-CONTRACT = 2
 
 _T = TypeVar("_T")
 
@@ -24,11 +23,10 @@ class SearchEnd(IntEnum):
     COMPLETE = 0
     FOUND = 1
     DEPTH = 2
-    STATES = 3
-    TIME = 4
-    MEMORY = 5
-    INTERRUPTED = 6
-    CAPACITY = 7
+    TIME = 3
+    MEMORY = 4
+    INTERRUPTED = 5
+    CAPACITY = 6
 
 
 class Stop(IntEnum):
@@ -46,11 +44,9 @@ class _Options(ctypes.Structure):
     _fields_ = (
         ("threads", ctypes.c_uint32),
         ("max_depth", ctypes.c_uint32),
-        ("max_states", ctypes.c_uint64),
         ("max_bytes", ctypes.c_uint64),
         ("max_seconds", ctypes.c_double),
         ("initial_slots", ctypes.c_uint32),
-        ("reserved", ctypes.c_uint32),
         ("stop_on", ctypes.POINTER(ctypes.c_uint8)),
     )
 
@@ -62,7 +58,6 @@ class _Progress(ctypes.Structure):
         ("expanded", ctypes.c_uint64),
         ("bytes", ctypes.c_uint64),
         ("depth", ctypes.c_uint32),
-        ("running", ctypes.c_uint32),
         ("seconds", ctypes.c_double),
     )
 
@@ -78,14 +73,13 @@ class _Finding(ctypes.Structure):
 
 class _Shape(ctypes.Structure):
     _fields_ = tuple(
-        (name, ctypes.c_uint32)
-        for name in ("contract", "state_bytes", "actions", "findings", "bounds", "marks", "sorts", "hash_compact")
+        (name, ctypes.c_uint32) for name in ("state_bytes", "actions", "findings", "bounds", "hash_compact")
     )
 
 
 @frozen
 class Settings:
-    """The limits of a search, see `Options` in runtime.h. `stop_on`: whether each finding ends the search."""
+    """The limits of a search, see `Options` in runtime.h. By default, it may use 80 % of the memory."""
 
     threads: int
     stop_on: Sequence[Stop]
@@ -137,23 +131,14 @@ def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: floa
 
 
 class Library:
-    """A compiled program."""
+    """A model that was compiled with a kernel."""
 
     def __init__(self, library: ctypes.CDLL) -> None:
         self._c = library
-        library.model_shape.restype = _Shape
         library.search_new.restype = ctypes.c_void_p
-        library.model_code.restype = ctypes.c_void_p
         library.search_adopt.restype = ctypes.c_bool
-        library.search_expected_loss.restype = ctypes.c_double
-        self.shape: _Shape = library.model_shape()
-        if self.shape.contract != CONTRACT:
-            raise RuntimeError(f"the native search has version {self.shape.contract} of the interface, not {CONTRACT}")
-
-    @property
-    def code(self) -> ctypes.c_void_p:
-        """The argument for `Search.adopt`."""
-        return ctypes.c_void_p(self._c.model_code())
+        self.shape = _Shape.in_dll(library, "kernel")
+        self.code = ctypes.c_void_p(ctypes.addressof(self.shape))  # the whole descriptor
 
     def canonical(self, packed: bytes) -> bytes:
         """The canonical form of a packed state. The program must support symmetry.
@@ -180,13 +165,12 @@ class Search:
         options = _Options(
             threads=settings.threads,
             max_depth=0xFFFFFFFF if settings.depth is None else min(settings.depth, 0xFFFFFFFF),
-            max_bytes=settings.memory or 0,
+            max_bytes=settings.memory or machine.memory() // 10 * 8,
             max_seconds=settings.seconds or 0.0,
             initial_slots=settings.slots,
             stop_on=ctypes.cast(stop_on, ctypes.POINTER(ctypes.c_uint8)),
         )
-        self._kept = (stop_on, options)  # the search reads them while it runs
-        self._search = ctypes.c_void_p(library.search_new(ctypes.byref(options)))
+        self._search = ctypes.c_void_p(library.search_new(ctypes.byref(shape), ctypes.byref(options)))
         if not self._search:
             raise OutOfMemory
 
@@ -218,8 +202,7 @@ class Search:
         taken = (ctypes.c_uint64 * self._shape.actions)()
         discovered = (ctypes.c_uint64 * self._shape.actions)()
         bounds = (ctypes.c_uint64 * max(1, self._shape.bounds))()
-        marks = (ctypes.c_uint8 * max(1, self._shape.marks))()
-        self._c.search_counts(self._search, taken, discovered, bounds, marks)
+        self._c.search_counts(self._search, taken, discovered, bounds)
         return list(taken), list(discovered), list(bounds)[: self._shape.bounds]
 
     def finding(self, number: int) -> tuple[int, bool] | None:
@@ -236,14 +219,8 @@ class Search:
         packed = bytes(buffer)
         return [packed[i * size : (i + 1) * size] for i in range(count)]
 
-    @property
-    def expected_loss(self) -> float:
-        """The expected number of states that were missed because of equal hashes."""
-        loss: float = self._c.search_expected_loss(self._search)
-        return loss
-
     def fair_graph(self, observed: bytes, strong: Sequence[bool]) -> NativeFairGraph:
-        """The steps of all stored states with their fairness; see fairness.h. `observed` are the bits of a state whose
+        """The steps of all stored states with their fairness; see fair_runs.c. `observed` are the bits of a state whose
         change counts, and `strong` has an entry for each action. Close it before the search."""
         return NativeFairGraph(self, self._c, self._search, self._shape, observed, strong)
 
@@ -254,7 +231,7 @@ class Search:
 
 
 class FairStatus(IntEnum):
-    """The answer of fairness.h."""
+    """The answer of fair_runs.c."""
 
     NONE = 0
     RUN = 1
@@ -276,7 +253,7 @@ class _Question(ctypes.Structure):
 
 @frozen
 class NativeQuestion:
-    """A kind of run, as `FairQuestion` in fairness.h. Sets of goals are given as bits."""
+    """A kind of run, as `FairQuestion` in fair_graph.h. Sets of goals are given as bits."""
 
     begin: int
     avoid: int

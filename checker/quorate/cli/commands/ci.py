@@ -16,6 +16,7 @@ from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.options import console_options, duration, memory
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, now, report_of
+from quorate.support.machine import cores
 
 if TYPE_CHECKING:
     from quorate.ci.cache import VerdictCache
@@ -75,7 +76,7 @@ def command(
     settings = _settings(config, limits)
     store = VerdictCache.default() if cache else VerdictCache(None)
     console.diagnose(distrusted() if cache else ())
-    session = ProjectRun(settings, store, console, jobs or os.cpu_count() or 1, fail_fast)
+    session = ProjectRun(settings, store, console, jobs or cores(), fail_fast)
     results, warnings = session.run(find_specs(settings, paths), _changed(settings, changed), whole=not paths)
     if not results and changed is not None:
         console.note(f"no spec differs from {changed}")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -17,6 +16,7 @@ from quorate.cli.options import console_options, duration, specs_argument
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file, report_of
 from quorate.support.frozen import frozen
+from quorate.support.machine import cores
 
 if TYPE_CHECKING:
     from quorate.cli.load_specs import LoadedSpecs
@@ -108,7 +108,7 @@ def _options(
 
     return ProofOptions(
         timeout or 20.0,
-        jobs=jobs or os.cpu_count() or 1,
+        jobs=jobs or cores(),
         smt2=Path(smt2) if smt2 else None,
         budget=Budget(suggest=10.0 if suggest else 0.0),
         **others,

@@ -24,7 +24,7 @@ from quorate.native.compiler.local_properties import Local, local_form, written_
 NODE_AT = 56
 """The first bit of the number of the node that takes the step, counted from 1; 0 means that all nodes are affected.
 
-The lower bits are those of goals (GOAL_BITS in runtime.h)."""
+The lower bits are those of goals (GOAL_BITS in model.h)."""
 
 MOST_NODES = 255
 """The largest number that fits there."""

@@ -84,7 +84,7 @@ class Bound(Node):
 
 @frozen
 class Operation(Node):
-    """A C operator, a cast (the name of a type), or a function of runtime.h or values.h."""
+    """A C operator, a cast (the name of a type), or a function of model.h or values.h."""
 
     operator: str
     operands: tuple[Term, ...]

@@ -26,7 +26,7 @@ def program_text(
     head = [
         *(f"// {comment}" for comment in comments),
         *(f"#define {name} {_constant(value, c.WORD)}" for name, value in macros.items()),
-        '#include "runtime.h"',
+        '#include "model.h"',
         '#include "values.h"',
         "",
         *printer.arrays(),
@@ -34,7 +34,12 @@ def program_text(
         *(_footprints(footprints) if footprints else ()),
         "",
     ]
-    return "\n".join([*head, *lines, '#include "kernel.h"', ""]), tuple(printer.bounds)
+    return "\n".join(
+        [
+            *head,
+            *lines,
+        ]
+    ), tuple(printer.bounds)
 
 
 def _groups(sorts: Sequence[Permuted]) -> Iterator[str]:
@@ -130,7 +135,7 @@ class _Writer:
     exits: list[str] = field(default_factory=list)
 
     def fresh(self, wish: str) -> str:
-        """A new identifier. It ends with an underscore, so it cannot be a name of C or of runtime.h."""
+        """A new identifier. It ends with an underscore, so it cannot be a name of C or of model.h."""
         base = c.identifier(wish)
         name, count = f"{base}_", 1
         while name in self.taken:

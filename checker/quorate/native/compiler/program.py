@@ -1,4 +1,4 @@
-"""Translation of a problem to a C program with the functions that runtime.h requires."""
+"""Translation of a problem to a model in C, as model.h describes it."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ from quorate.native.compiler.state_packing import Layout
 from quorate.support.frozen import frozen
 
 MOST_BOUNDS = 64
-"""The limit in runtime.h."""
+"""The limit in model.h."""
 
 TOUCHED = c.Name("touched", c.WORD)
 """A parameter: one bit for each goal that a step may affect."""
@@ -84,7 +84,6 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
         "STATE_BYTES": encoding.layout.state_bytes,
         "ACTIONS": max(1, len(spec.actions)),
         "FINDINGS": FIRST_GOAL + len(problem.goals),
-        "MARKS": 0,
         "STILL": touch.still,
         **({"FAIRNESS": 1} if fairness else {}),
     }
@@ -100,7 +99,7 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
 def _functions(
     encoding: Encoding, problem: Problem, touch: Touch, sorts: tuple[Permuted, ...], fairness: bool
 ) -> Iterator[c.Function]:
-    """All functions that runtime.h requires. Each comes after the functions that it calls."""
+    """All functions that model.h requires. Each comes after the functions that it calls."""
     spec = problem.interpreter.spec
     yield initial_function(encoding, problem.interpreter)
     steps = [

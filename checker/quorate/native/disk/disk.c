@@ -1,20 +1,13 @@
 /* The operations of a search on disk, for operations.py. Each runs in one thread, and several can run at once.
  *
- * This library is compiled once for all specs. It uses a model through its descriptor (search.h), and a Search of that
- * model as a table for new states. All numbers in arguments and results have 64 bits.
+ * This library is compiled once for all specs. It uses a kernel through its descriptor (search.h), and a Search of that
+ * kernel as a table for new states. All numbers in arguments and results have 64 bits.
  */
 #define _GNU_SOURCE
 #include "merge.h"
 #include "sort.h"
 
-#include <time.h>
-
 #define MOST_AT_ONCE 256 /* states that are expanded between two looks at the limits */
-
-static Record *record_at(const Job *job, char *records, uint64_t finding)
-{
-    return (Record *)(void *)(records + finding * (sizeof(Record) + 2 * state_size(job)));
-}
 
 /* --- a search in memory ------------------------------------------------------------------------------------------ */
 
@@ -24,17 +17,11 @@ void disk_observe(Job *job, Search *search, void (*before_level)(void))
     search->before_level = before_level;
 }
 
-uint64_t disk_memory_limit(Job *job, const Search *search)
-{
-    (void)job;
-    return search->options.max_bytes;
-}
-
 /* Copy the findings of complete levels, or those of the first worker in the current level. */
 void disk_records(Job *job, const Search *search, uint64_t complete, char *out)
 {
     char *records = complete ? search->records : search->workers->records;
-    memcpy(out, records, (size_t)((char *)record_at(job, records, job->model->shape.findings) - records));
+    memcpy(out, records, job->kernel->shape.findings * record_bytes(job->kernel->state_words));
 }
 
 /* Prepare the levels up to `depth` for `disk_write_level`. */
@@ -50,25 +37,18 @@ void disk_write_level(Job *job, Search *search, uint64_t depth, File *file)
 
 /* --- steps, with a new search of one thread as the table --------------------------------------------------------- */
 
-static uint64_t milliseconds(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
-}
-
 /* Do not look for a finding, because an earlier level has it. */
 void disk_ignore(Job *job, Search *search, uint64_t finding)
 {
-    record_at(job, search->records, finding)->found = 1;
+    record_at(search->records, (uint32_t)finding, job->kernel->state_words)->found = 1;
     stop_seeking(search, (uint32_t)finding);
 }
 
 void disk_begin(Job *job, Search *search)
 {
     search->active = 1;
-    job->model->begin(search->workers);
-    job->model->flush(search->workers);
+    job->kernel->begin(search->workers);
+    job->kernel->flush(search->workers);
     if (search->stopped) fail(job, search->outcome == STOPPED_CAPACITY ? LISTS_TOO_SHORT : ENOMEM, 0);
 }
 
@@ -76,7 +56,7 @@ void disk_begin(Job *job, Search *search)
  * Their successors and findings can stay: these are sets and minima. */
 static bool expand_rows(Reader *r, Worker *w, uint64_t first, uint64_t end)
 {
-    const Model *code = r->job->model;
+    const Kernel *code = r->job->kernel;
     uint64_t taken[code->shape.actions], bounds[code->shape.bounds + 1];
     memcpy(taken, w->taken, sizeof taken);
     memcpy(bounds, w->bounds, code->shape.bounds * sizeof *bounds);
@@ -93,14 +73,15 @@ static bool expand_rows(Reader *r, Worker *w, uint64_t first, uint64_t end)
 uint64_t disk_expand(Job *job, Search *search, const File *file, uint64_t first, uint64_t end, uint64_t duration)
 {
     Reader reader = new_reader(job, *file);
-    uint64_t at = first, start = milliseconds();
+    uint64_t at = first;
+    double until = now() + 1e-3 * (double)duration;
     search->active = 1;
     for (uint64_t count = 1; at < end; count = count < MOST_AT_ONCE ? 2 * count : count) {
         if (count > end - at) count = end - at;
         if (!expand_rows(&reader, search->workers, at, at + count)) break;
         at += count;
         __atomic_add_fetch(&job->control->expanded, count, __ATOMIC_RELAXED);
-        if (__atomic_load_n(&job->control->stop, __ATOMIC_RELAXED) || milliseconds() - start > duration) break;
+        if (__atomic_load_n(&job->control->stop, __ATOMIC_RELAXED) || now() > until) break;
     }
     close_reader(&reader);
     if (search->outcome == STOPPED_CAPACITY) fail(job, LISTS_TOO_SHORT, 0);
@@ -119,11 +100,11 @@ void disk_spill(Job *job, Search *search, uint64_t depth, File *files, uint64_t 
 /* Whether there is a step between two states. */
 uint64_t disk_leads_to(Job *job, Search *search, const uint64_t *before, const uint64_t *after)
 {
-    uint64_t reached[job->model->state_words];
-    Pursuit pursuit = {.hash = job->model->hash_state(after), .target = after, .best = reached};
+    uint64_t reached[job->kernel->state_words];
+    Pursuit pursuit = {.hash = job->kernel->hash_state(after), .target = after, .best = reached};
     search->workers->pursuit = &pursuit;
-    job->model->expand_one(search->workers, before);
-    job->model->flush(search->workers);
+    job->kernel->expand_one(search->workers, before);
+    job->kernel->flush(search->workers);
     search->workers->pursuit = NULL;
     return pursuit.hit;
 }
@@ -136,7 +117,7 @@ void disk_merge(Job *job, const File *files, uint64_t count, const File *old, ui
                 const uint64_t *high, File *out, uint64_t *discovered)
 {
     Reader *readers = allocate(job, count, sizeof *readers);
-    Heap heap = {allocate(job, count, sizeof(Reader *)), 0, job->model->state_words};
+    Heap heap = {allocate(job, count, sizeof(Reader *)), 0, job->kernel->state_words};
     Writer writer = new_writer(job, out);
     for (size_t i = 0; readers && i < count; i++) readers[i] = new_reader(job, files[i]);
     if (!job->failure) fill_heap(&heap, readers, count, low);
@@ -172,7 +153,7 @@ void disk_row(Job *job, const File *file, uint64_t position, void *row)
 uint64_t disk_link(Job *job, const File *file, const uint64_t *state)
 {
     Reader reader = new_reader(job, *file);
-    uint32_t words = job->model->state_words, link = 0;
+    uint32_t words = job->kernel->state_words, link = 0;
     for (uint64_t at = seek(&reader, 0, state) * ROWS, end = at + ROWS; at < end && read_row(&reader, at); at++)
         if (compare(reader.row, state, words) == 0) link = (uint32_t)reader.row[words];
     close_reader(&reader);
@@ -183,7 +164,7 @@ uint64_t disk_link(Job *job, const File *file, const uint64_t *state)
 uint64_t disk_next_parent(Job *job, const File *file, uint64_t at, uint64_t link)
 {
     Reader reader = new_reader(job, *file);
-    uint64_t bits = link & job->model->parent_bits(UINT64_MAX);
+    uint64_t bits = link & job->kernel->parent_bits(UINT64_MAX);
     int shift = 32 - parent_width(job);
     while (at < file->rows && read_head(&reader, at / ROWS)) {
         uint64_t end = reader.block * ROWS + rows_in(*file, reader.block);

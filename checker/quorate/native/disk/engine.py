@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import time
 from collections import Counter
 from collections.abc import Callable
@@ -22,6 +21,7 @@ from quorate.native.disk.shard import Shard, ShardSettings
 from quorate.native.disk.shards import Member, Shards
 from quorate.native.disk.storage import Storage
 from quorate.source import Diagnostic, SpecError
+from quorate.support.machine import cores
 
 MOST_LOSSES = 5
 """How often a search continues after the loss of a shard, without getting any further."""
@@ -77,7 +77,7 @@ class _Attempts:
 
     def _open(self, stack: ExitStack) -> Shards:
         options, storage = self.options, self.storage
-        threads, patience = options.threads or os.cpu_count() or 1, _LOCK_PATIENCE if self.losses else 0.0
+        threads, patience = options.threads or cores(), _LOCK_PATIENCE if self.losses else 0.0
         settings = ShardSettings(
             storage.directory, threads, options.memory, storage.space, engine_digest(), 1, patience
         )

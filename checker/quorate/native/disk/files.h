@@ -39,7 +39,7 @@ typedef struct {
 
 /* One call from Python. After the first failure, nothing more is read or written, and all results are void. */
 typedef struct {
-    const Model *model;
+    const Kernel *kernel;
     Control *control;
     uint64_t culprit; /* the name of the file that caused the failure */
     int32_t failure;
@@ -95,7 +95,7 @@ static int open_file(const Job *job, uint64_t name, const char *suffix, int flag
 
 static inline size_t state_size(const Job *job)
 {
-    return 8 * (size_t)job->model->state_words;
+    return 8 * (size_t)job->kernel->state_words;
 }
 
 static inline size_t row_size(const Job *job)
@@ -114,10 +114,10 @@ static inline size_t difference_size(const Job *job)
     return 2 * row_size(job);
 }
 
-/* The bits of the hash that a row contains. They begin with those of `parent_bits_of` in kernel.h. */
+/* The bits of the hash that a row contains. They begin with those of `parent_bits_of` in visited.h. */
 static inline uint32_t short_hash(const Job *job, const uint64_t *state)
 {
-    return (uint32_t)(job->model->hash_state(state) >> 24);
+    return (uint32_t)(job->kernel->hash_state(state) >> 24);
 }
 
 /* The order of memcmp. */
@@ -227,7 +227,7 @@ static void end_block(Writer *w)
     while (w->blocks.bytes % 8) w->blocks.data[w->blocks.bytes++] = 0;
     head->bytes = w->blocks.bytes - start;
     head->rows_checksum = checksum(w->file->name, block, w->blocks.data + start, head->bytes);
-    memcpy(head->ends + job->model->state_words, w->before, state_size(job));
+    memcpy(head->ends + job->kernel->state_words, w->before, state_size(job));
     head->checksum = checksum(w->file->name, block, &head->offset, head_size(job) - 8);
     if (!make_room(job, &w->heads, WRITE_BYTES + head_size(job))) return;
     memcpy(w->heads.data + w->heads.bytes, head, head_size(job));
@@ -239,7 +239,7 @@ static void end_block(Writer *w)
 static void write_row(Writer *w, const uint64_t *row)
 {
     Job *job = w->job;
-    uint32_t words = job->model->state_words;
+    uint32_t words = job->kernel->state_words;
     if (job->failure) return;
     if (w->file->rows % ROWS == 0) {
         if (!make_room(job, &w->blocks, WRITE_BYTES + ROWS * difference_size(job))) return;
@@ -347,7 +347,7 @@ static bool read_block(Reader *r, uint64_t block)
 /* Read into `r->row`. Returns false after the last row or a failure. Ascending positions are fastest. */
 static inline bool read_row(Reader *r, uint64_t position)
 {
-    uint32_t words = r->job->model->state_words;
+    uint32_t words = r->job->kernel->state_words;
     if (position >= r->file.rows) return false;
     if ((!r->in || r->block != position / ROWS || r->next > position + 1) && !read_block(r, position / ROWS)) return false;
     for (; r->next <= position; r->next++) {
@@ -360,7 +360,7 @@ static inline bool read_row(Reader *r, uint64_t position)
 
 static bool ends_before(Reader *r, uint64_t block, const uint64_t *state)
 {
-    uint32_t words = r->job->model->state_words;
+    uint32_t words = r->job->kernel->state_words;
     return block < blocks_of(r->file) && read_head(r, block) && compare(r->head->ends + words, state, words) < 0;
 }
 

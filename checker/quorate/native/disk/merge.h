@@ -135,7 +135,7 @@ static uint64_t remove_file(Window *window, Reader *old, uint64_t block)
 
 static int parent_width(const Job *job)
 {
-    return __builtin_popcountll(job->model->parent_bits(UINT64_MAX));
+    return __builtin_popcountll(job->kernel->parent_bits(UINT64_MAX));
 }
 
 static void write_window(Window *window, Writer *writer, uint64_t *discovered)
@@ -144,7 +144,7 @@ static void write_window(Window *window, Writer *writer, uint64_t *discovered)
     for (size_t i = 0; i < window->count; i++) {
         uint32_t link = (uint32_t)row_at(window, i)[window->words], action = (link >> width) - 1;
         if (link) write_row(writer, row_at(window, i));
-        if (action < writer->job->model->shape.actions) discovered[action]++;
+        if (action < writer->job->kernel->shape.actions) discovered[action]++;
     }
 }
 

@@ -32,7 +32,7 @@ class ShardControl(ctypes.Structure):
 
 class _Job(ctypes.Structure):
     _fields_ = (
-        ("model", ctypes.c_void_p),
+        ("kernel", ctypes.c_void_p),
         ("control", ctypes.POINTER(ShardControl)),
         ("culprit", ctypes.c_uint64),
         ("failure", ctypes.c_int32),
@@ -45,7 +45,7 @@ class _File(ctypes.Structure):
 
 @dataclass(frozen=True, order=True)
 class StoredState:
-    """A row of a file. States are in the order of `compare_states` in runtime.h."""
+    """A row of a file. States are in the order of `compare_states` in model.h."""
 
     words: tuple[int, ...]
     link: int
@@ -58,7 +58,7 @@ def packed(words: Sequence[int]) -> bytes:
 
 @cache
 def _compiled() -> ctypes.CDLL:
-    return build(Work(f'#include "../disk/disk.c" /* {engine_digest()} */\n', (), "-O2", is_model=False))
+    return build(Work(f'#include "../disk/disk.c" /* {engine_digest()} */\n', (), "-O2", kernel=None))
 
 
 def _files(*files: StateFile) -> ctypes.Array[_File]:
@@ -84,9 +84,6 @@ class DiskOperations:
         """Call a function before each level is expanded, in the thread of the search."""
         self._observer = ctypes.CFUNCTYPE(None)(before_level)
         self._call("observe", search.handle, self._observer)
-
-    def memory_limit(self, search: Search) -> int:
-        return self._call("memory_limit", search.handle)
 
     def totals(self, search: Search, expanded: int, level: int | None = None) -> StepTotals:
         """The totals of a search between two levels, or of a table for the successors of a `level`."""

@@ -13,8 +13,6 @@ from quorate.native.library import Counts, Library
 class DiskResults:
     """`SearchResults` of the native engine. They have the steps and findings of an open level, but not its states."""
 
-    expected_loss = 0.0
-
     def __init__(self, shards: Shards, state: Manifest, library: Library) -> None:
         self._shards, self._state, self._shape = shards, state, library.shape
         self._totals = state.totals + state.level.totals

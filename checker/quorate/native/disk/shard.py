@@ -21,6 +21,7 @@ from quorate.native.disk.errors import DamagedFile, Suspended, no_cluster
 from quorate.native.disk.operations import DiskOperations, ShardControl, StoredState
 from quorate.native.engine import PATIENCE, THOROUGH, libraries
 from quorate.native.library import Library, OutOfMemory, Search, Settings
+from quorate.support import machine
 from quorate.support.frozen import frozen
 
 SMALLEST_TABLE = 1 << 20
@@ -64,8 +65,7 @@ class Shard:
         self.operations = DiskOperations(library, self._directory, self._control)
         self._parts, self._optimise_at = parts, time.monotonic() + PATIENCE * len(source)
         self._control.stop = 0
-        with self._table(None) as unlimited:  # without a limit, leave room for the system's cache of files
-            memory = self._settings.memory or self.operations.memory_limit(unlimited) // 2
+        memory = self._settings.memory or machine.memory() // 10 * 4  # leave room for the system's cache of files
         for_thread = (memory // self._settings.sharing - memory_used()) // self._settings.threads
         self._table_bytes = max(SMALLEST_TABLE, for_thread - BUFFERS - parts * BUFFERS_OF_PART)
 
@@ -146,7 +146,7 @@ class Shard:
         self.operations.claim(len(content))
         self._directory.write(name, offset, content)
 
-    def _table(self, memory: int | None, slots: int = 1) -> closing[Search]:
+    def _table(self, memory: int, slots: int = 1) -> closing[Search]:
         try:
             return closing(self.operations.library.search(Settings(1, (), memory=memory, slots=min(slots, 1 << 31))))
         except OutOfMemory:

@@ -95,7 +95,7 @@ static void rank_segments(Job *job, Search *search, uint64_t entries)
 {
     munmap(search->table_range.base, search->table_range.bytes); /* the memory is needed below */
     search->table_range.base = NULL;
-    if (!job->model->segments) return;
+    if (!job->kernel->segments) return;
     size_t count = search->segments_used < search->segment_capacity ? search->segments_used : search->segment_capacity;
     const Segment **order = ranked(search);
     for (size_t i = 0; i < count; i++) order[i] = &search->segments[i];
@@ -106,15 +106,15 @@ static void rank_segments(Job *job, Search *search, uint64_t entries)
         if (compare_segments(&order[rank], &order[i])) rank = i; /* several threads can store the same segment */
         ranks[order[i] - search->segments] = __builtin_bswap32((uint32_t)rank);
     }
-    for (uint64_t i = 0; i < entries; i++, entry += 1 + job->model->segments)
-        for (uint32_t s = 1; s <= job->model->segments; s++) entry[s] = ranks[entry[s]];
+    for (uint64_t i = 0; i < entries; i++, entry += 1 + job->kernel->segments)
+        for (uint32_t s = 1; s <= job->kernel->segments; s++) entry[s] = ranks[entry[s]];
     free(ranks);
 }
 
 /* Write the entries [first, end), each to the file of the part that its hash belongs to. */
 static void write_entries(Job *job, Search *search, uint64_t first, uint64_t end, uint64_t depth, File *files, uint64_t parts)
 {
-    const Model *code = job->model;
+    const Kernel *code = job->kernel;
     size_t size = code->entry_bytes / 4, words = code->state_words;
     uint32_t *entry = (uint32_t *)(void *)search->arena + first * size;
     uint64_t row[words + SEGMENT_WORDS];

@@ -1,22 +1,29 @@
 /* Memoisation of properties by their footprints: the bits of a state that they read.
  *
- * Part of kernel.h. For each footprint, each worker has a small table of recent values of these bits. An entry contains
+ * For each footprint, each worker has a small table of recent values of these bits. An entry contains
  * the values themselves, so a collision of hashes only replaces it. States with a finding leave no entries, because the
  * search must see all of them to report the least one.
  */
 #ifndef FOOTPRINTS_H
 #define FOOTPRINTS_H
 
-#ifdef FOOTPRINTS
+#include "model.h"
+
+#define RECENT_BITS 11
+#define RECENT_FACTOR UINT64_C(0x9e3779b97f4a7c15)
 
 typedef struct {
     State values;
     uint64_t checked; /* as `touched`: the goals without a finding for these values, and the node */
 } Recent;
 
-#define RECENT_BITS 11
-#define RECENT_FACTOR UINT64_C(0x9e3779b97f4a7c15)
-#define FOOTPRINT_BYTES (FOOTPRINTS * sizeof(Recent) << RECENT_BITS)
+/* The tables of one worker, initially zero. The kernel must set `finding` in `found`. */
+typedef struct {
+#ifdef FOOTPRINTS
+    Recent tables[FOOTPRINTS][1 << RECENT_BITS];
+#endif
+    bool finding;
+} Memo;
 
 /* The entry for the values of a footprint in a state. If they are new, it has no goals. */
 HOT Recent *recall(Recent *table, const Footprint *f, uint64_t node, const State *s)
@@ -33,37 +40,28 @@ HOT Recent *recall(Recent *table, const Footprint *f, uint64_t node, const State
     return recent;
 }
 
-static inline void check_new_state(Worker *w, uint64_t touched, const State *s)
+/* Like `check_state`, without the goals that are known not to be found for the same values. */
+static inline void check_new_state(Worker *w, Memo *memo, uint64_t touched, const State *s)
 {
-    Recent *tables = (Recent *)(void *)((Candidate *)w->batch + BATCH), *used[FOOTPRINTS];
+#ifdef FOOTPRINTS
+    Recent *used[FOOTPRINTS];
     uint32_t count = 0;
     FOR_EACH(k, FOOTPRINTS, {
         uint64_t goals = touched & footprints[k].goals;
         if (goals) {
             uint64_t node = footprints[k].nodes ? touched >> GOAL_BITS : 0;
-            Recent *recent = used[count++] = recall(tables + (k << RECENT_BITS), &footprints[k], node, s);
+            Recent *recent = used[count++] = recall(memo->tables[k], &footprints[k], node, s);
             touched &= ~(recent->checked & goals);
             recent->checked |= goals;
         }
     });
     if (!(touched & ALL_TOUCHED)) return;
-    w->finding = false;
+#endif
+    memo->finding = false;
     check_state(w, touched, s);
-    while (w->finding && count) used[--count]->checked = 0;
-}
-
-#else
-
-#define FOOTPRINT_BYTES 0
-
-static inline void check_new_state(Worker *w, uint64_t touched, const State *s)
-{
-#ifdef FAIRNESS
-    (void)w, (void)touched, (void)s; /* the goals are evaluated after the search */
-#else
-    check_state(w, touched, s);
+#ifdef FOOTPRINTS
+    while (memo->finding && count) used[--count]->checked = 0;
 #endif
 }
 
-#endif
 #endif

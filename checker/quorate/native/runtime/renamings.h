@@ -1,6 +1,8 @@
-/* Renamings as values that can be stored and composed, and the group that some of them generate. Part of fairness.h. */
-#ifndef RENAMINGS_H
+/* Renamings as values that can be stored and composed, and the group that some of them generate. */
+#if defined SORTS && !defined RENAMINGS_H
 #define RENAMINGS_H
+
+#include "model.h"
 
 /* A packed renaming: four bits for the new name of each element. */
 typedef struct {

@@ -1,6 +1,6 @@
 /* The search: findings, threads and levels, and the exported functions.
  *
- * It uses a model only through its descriptor (search.h), so it is compiled once. kernel.h contains the code that runs
+ * It uses a kernel only through its descriptor (search.h), so it is compiled once. The kernel has the code that runs
  * for each state, store.h the storage of states, and trace.h the reconstruction of runs.
  */
 #define _GNU_SOURCE
@@ -17,41 +17,16 @@
 
 /* --- findings ---------------------------------------------------------------------------------------------------- */
 
-static size_t record_bytes(void)
-{
-    return sizeof(Record) + 2 * 8 * (size_t)model.state_words;
-}
-
-static Record *record_at(char *records, uint32_t finding)
-{
-    return (Record *)(void *)(records + finding * record_bytes());
-}
-
-/* The same order as in kernel.h: level, length of the run, state, action, next state. */
-static bool comes_before(const Record *a, const Record *b)
-{
-    uint32_t words = model.state_words;
-    if (a->where != b->where) return a->where < b->where;
-    if (a->is_step != b->is_step) return a->is_step < b->is_step;
-    for (uint32_t i = 0; i < words; i++)
-        if (a->words[i] != b->words[i]) return a->words[i] < b->words[i];
-    if (a->action != b->action) return a->action < b->action;
-    for (uint32_t i = words; a->is_step && i < 2 * words; i++)
-        if (a->words[i] != b->words[i]) return a->words[i] < b->words[i];
-    return false;
-}
-
 /* Collect the findings of all workers in this level. Returns true if they end the search. */
 static bool merge_findings(Search *search)
 {
     bool stop = false, together = false, missing = false;
-    for (uint32_t f = 0; f < model.shape.findings; f++) {
-        Record *best = record_at(search->records, f);
+    for (uint32_t f = 0; f < search->kernel.shape.findings; f++) {
+        Record *best = record_at(search->records, f, search->kernel.state_words);
         bool before = best->found;
         for (uint32_t i = 0; i < search->options.threads; i++) {
-            Record *record = record_at(search->workers[i].records, f);
-            if (record->found && !before && (!best->found || comes_before(record, best)))
-                memcpy(best, record, record_bytes());
+            Record *record = record_at(search->workers[i].records, f, search->kernel.state_words);
+            if (record->found && !before) keep_least(best, record, search->kernel.state_words);
             record->found = 0;
         }
         if (search->stop_on[f] == STOP_TOGETHER) *(best->found ? &together : &missing) = true;
@@ -99,7 +74,7 @@ static void work(Worker *w)
            && (first = __atomic_fetch_add(&search->cursor, chunk, __ATOMIC_RELAXED)) < search->level_end) {
         uint64_t end = first + chunk < search->level_end ? first + chunk : search->level_end;
         __atomic_load_n(&search->code, __ATOMIC_ACQUIRE)->expand_range(w, first, end);
-        look_at_clock(w);
+        look_at_clock(search);
     }
     __atomic_load_n(&search->code, __ATOMIC_ACQUIRE)->flush(w);
     finish(w);
@@ -158,15 +133,11 @@ static void expand_level(Search *search)
 
 static bool note_level(Search *search)
 {
-    if (search->level_count + 2 > search->level_room) {
-        uint32_t room = search->level_room * 2;
-        uint64_t *levels = realloc(search->levels, room * sizeof *levels);
-        if (!levels) return false;
-        search->levels = levels;
-        search->level_room = room;
-    }
-    search->levels[search->level_count++] = search->level_end;
-    search->levels[search->level_count] = search->used;
+    uint64_t *levels = realloc(search->levels, (search->level_count + 2) * sizeof *levels);
+    if (!levels) return false;
+    search->levels = levels;
+    levels[search->level_count++] = search->level_end;
+    levels[search->level_count] = search->used;
     return true;
 }
 
@@ -183,7 +154,7 @@ static bool advance(Search *search)
     }
     search->level_start = search->level_end;
     search->level_end = search->used;
-    if (model.shape.hash_compact) {
+    if (search->kernel.shape.hash_compact) {
         Range *drained = &search->frontier_ranges[search->expanding == search->frontier_ranges[1].base];
         char *expanding = search->filling;
         madvise(drained->base, drained->bytes, MADV_DONTNEED);
@@ -195,26 +166,20 @@ static bool advance(Search *search)
 
 Outcome search_run(Search *search)
 {
-    search->start = now();
-    __atomic_store_n(&search->running, 1, __ATOMIC_RELEASE);
     search->active = 1;
-    model.begin(&search->workers[0]);
-    model.flush(&search->workers[0]);
+    search->kernel.begin(&search->workers[0]);
+    search->kernel.flush(&search->workers[0]);
     while (advance(search)) {
         if (search->before_level) search->before_level();
         expand_level(search);
     }
     stop_helpers(search);
-    double seconds = now() - search->start;
-    __atomic_store(&search->seconds, &seconds, __ATOMIC_RELAXED);
-    __atomic_store_n(&search->running, 0, __ATOMIC_RELEASE);
     return __atomic_load_n(&search->outcome, __ATOMIC_RELAXED);
 }
 
 /* --- allocation ------------------------------------------------------------------------------------------------------ */
 
-/* Allocate zeroed memory for one worker. No other worker uses its cache lines or, because of prefetching, adjacent
- * ones. */
+/* Allocate zeroed memory. Nothing else uses its cache lines or, because of prefetching, adjacent ones. */
 static void *own_memory(size_t bytes)
 {
     void *memory;
@@ -222,19 +187,17 @@ static void *own_memory(size_t bytes)
     return posix_memalign(&memory, OWN, bytes) ? NULL : memset(memory, 0, bytes);
 }
 
-static bool new_worker(Worker *w, Search *search, uint32_t id)
+static bool new_worker(Worker *w, Search *search)
 {
-    const Shape *shape = &model.shape;
+    const Shape *shape = &search->kernel.shape;
     w->search = search;
-    w->id = id;
     w->spare = NO_INDEX;
-    w->batch = own_memory(model.batch_bytes);
+    w->batch = own_memory(search->kernel.batch_bytes);
     w->taken = own_memory(shape->actions * sizeof *w->taken);
     w->discovered = own_memory((shape->actions + 1) * sizeof *w->discovered);
     w->bounds = own_memory(shape->bounds * sizeof *w->bounds);
-    w->marks = own_memory(shape->marks);
-    w->records = own_memory(shape->findings * record_bytes());
-    return w->batch && w->taken && w->discovered && w->bounds && w->marks && w->records;
+    w->records = own_memory(shape->findings * record_bytes(search->kernel.state_words));
+    return w->batch && w->taken && w->discovered && w->bounds && w->records;
 }
 
 static void free_worker(Worker *w)
@@ -243,7 +206,6 @@ static void free_worker(Worker *w)
     free(w->taken);
     free(w->discovered);
     free(w->bounds);
-    free(w->marks);
     free(w->records);
 }
 
@@ -255,35 +217,34 @@ static uint64_t first_slots(const Options *options)
     return slots;
 }
 
-static bool new_search(Search *search, const Options *options)
+static bool new_search(Search *search, const Kernel *kernel, const Options *options)
 {
+    search->kernel = *kernel;
     search->options = *options;
     if (!search->options.threads) search->options.threads = 1;
-    if (!search->options.max_bytes) search->options.max_bytes = default_memory();
-    search->code = &model;
+    search->code = kernel;
+    search->start = now();
     search->depth = BEFORE_INITIAL;
     search->sought = UINT64_MAX;
-    search->level_room = 64;
     search->workers = own_memory(search->options.threads * sizeof *search->workers);
-    search->levels = calloc(search->level_room, sizeof *search->levels);
-    search->stop_on = calloc(model.shape.findings, 1);
-    search->records = calloc(model.shape.findings, record_bytes());
+    search->levels = calloc(2, sizeof *search->levels);
+    search->stop_on = calloc(kernel->shape.findings, 1);
+    search->records = calloc(kernel->shape.findings, record_bytes(kernel->state_words));
     if (!search->workers || !search->levels || !search->stop_on || !search->records) return false;
-    if (options->stop_on) memcpy(search->stop_on, options->stop_on, model.shape.findings);
+    if (options->stop_on) memcpy(search->stop_on, options->stop_on, kernel->shape.findings);
     for (uint32_t i = 0; i < search->options.threads; i++)
-        if (!new_worker(&search->workers[i], search, i)) return false;
+        if (!new_worker(&search->workers[i], search)) return false;
     return reserve_arena(search) && reserve_segments(search) && reserve_frontiers(search)
            && reserve_table(search, first_slots(&search->options));
 }
 
-Search *search_new(const Options *options)
+Search *search_new(const Kernel *kernel, const Options *options)
 {
-    void *memory;
-    if (posix_memalign(&memory, CACHE_LINE, sizeof(Search))) return NULL;
-    Search *search = memset(memory, 0, sizeof(Search));
+    Search *search = own_memory(sizeof(Search));
+    if (!search) return NULL;
     pthread_mutex_init(&search->mutex, NULL);
     pthread_cond_init(&search->changed, NULL);
-    if (new_search(search, options)) return search;
+    if (new_search(search, kernel, options)) return search;
     search_free(search);
     return NULL;
 }
@@ -308,19 +269,9 @@ void search_free(Search *search)
 
 /* --- results ----------------------------------------------------------------------------------------------------------- */
 
-Shape model_shape(void)
+bool search_adopt(Search *search, const Kernel *other)
 {
-    return model.shape;
-}
-
-const Model *model_code(void)
-{
-    return &model;
-}
-
-bool search_adopt(Search *search, const Model *other)
-{
-    if (memcmp(&other->shape, &model.shape, sizeof model.shape) != 0) return false;
+    if (memcmp(&other->shape, &search->kernel.shape, sizeof search->kernel.shape) != 0) return false;
     __atomic_store_n(&search->code, other, __ATOMIC_RELEASE);
     return true;
 }
@@ -343,60 +294,43 @@ void search_progress(const Search *search, Progress *progress)
     progress->bytes = __atomic_load_n(&search->bytes, __ATOMIC_RELAXED);
     uint32_t depth = __atomic_load_n(&search->depth, __ATOMIC_RELAXED);
     progress->depth = depth == BEFORE_INITIAL ? 0 : depth;
-    progress->running = __atomic_load_n(&search->running, __ATOMIC_ACQUIRE);
-    __atomic_load(&search->seconds, &progress->seconds, __ATOMIC_RELAXED);
-    if (progress->running) progress->seconds = now() - search->start;
+    progress->seconds = now() - search->start;
 }
 
-void search_counts(const Search *search, uint64_t *taken, uint64_t *discovered, uint64_t *bounds, uint8_t *marks)
+void search_counts(const Search *search, uint64_t *taken, uint64_t *discovered, uint64_t *bounds)
 {
-    const Shape *shape = &model.shape;
+    const Shape *shape = &search->kernel.shape;
     memset(taken, 0, shape->actions * sizeof *taken);
     memset(discovered, 0, shape->actions * sizeof *discovered);
     memset(bounds, 0, shape->bounds * sizeof *bounds);
-    memset(marks, 0, shape->marks);
     for (uint32_t i = 0; i < search->options.threads; i++) {
         const Worker *w = &search->workers[i];
         for (uint32_t a = 0; a < shape->actions; a++) taken[a] += w->taken[a];
         for (uint32_t a = 0; a < shape->actions; a++) discovered[a] += (uint64_t)w->discovered[a];
         for (uint32_t b = 0; b < shape->bounds; b++) bounds[b] += w->bounds[b];
-        for (uint32_t m = 0; m < shape->marks; m++) marks[m] |= w->marks[m];
     }
-}
-
-uint32_t search_levels(const Search *search, uint64_t *sizes, uint32_t room)
-{
-    for (uint32_t i = 0; i < search->level_count && i < room; i++)
-        sizes[i] = search->levels[i + 1] - search->levels[i];
-    return search->level_count;
 }
 
 void search_finding(const Search *search, uint32_t finding, Finding *out)
 {
-    const Record *record = record_at(search->records, finding);
+    const Record *record = record_at(search->records, finding, search->kernel.state_words);
     *out = (Finding){record->found, record->depth, record->action, record->is_step};
-}
-
-double search_expected_loss(const Search *search)
-{
-    double states = (double)search->used;
-    return model.shape.hash_compact ? states * (states - 1) / 2 / 18446744073709551616.0 : 0;
 }
 
 uint32_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t room)
 {
-    const Record *record = record_at(search->records, finding);
-    uint32_t words = model.state_words, length = record->depth + 1 + record->is_step;
+    const Record *record = record_at(search->records, finding, search->kernel.state_words);
+    uint32_t words = search->kernel.state_words, length = record->depth + 1 + record->is_step;
+    size_t bytes = search->kernel.shape.state_bytes;
     if (!record->found || length > room) return 0;
     uint64_t *path = calloc((size_t)length * words, sizeof *path);
     Worker scratch = {0};
-    bool whole = new_worker(&scratch, search, 0) && path;
+    bool whole = new_worker(&scratch, search) && path;
     if (whole) {
         memcpy(path + (size_t)record->depth * words, record->words, (length - record->depth) * words * sizeof *path);
-        whole = (model.shape.hash_compact ? walk_hashes : walk_back)(search, &scratch, record->depth, path);
+        whole = (search->kernel.shape.hash_compact ? walk_hashes : walk_back)(search, &scratch, record->depth, path);
     }
-    for (uint32_t i = 0; whole && i < length; i++)
-        memcpy(states + (size_t)i * model.shape.state_bytes, path + (size_t)i * words, model.shape.state_bytes);
+    for (uint32_t i = 0; whole && i < length; i++) memcpy(states + i * bytes, path + (size_t)i * words, bytes);
     free_worker(&scratch);
     free(path);
     return whole ? length : 0;

@@ -1,7 +1,4 @@
-/* Data structures that both parts of the search use, and the layout of the visited set.
- *
- * kernel.h is compiled with each model and knows the size of a state. runtime.c is compiled once. Both include this
- * file; generated code does not use it.
+/* The data of a breadth-first search, which runtime.c, the kernels and disk/ share.
  *
  * The visited set is a hash table with open addressing. Each slot has 64 bits: 0, or a 24-bit tag from the hash and the
  * index of an entry plus one. The entries are in an arena, in order of levels. An entry consists of a link, which
@@ -17,13 +14,16 @@
 #ifndef SEARCH_H
 #define SEARCH_H
 
+#include "model.h"
 #include "runtime.h"
 
 #include <pthread.h>
+#include <time.h>
 
 #define INDEX_BITS 40
 #define INDEX_MASK ((UINT64_C(1) << INDEX_BITS) - 1)
 #define NO_INDEX UINT64_MAX
+#define BATCH 64  /* states that a worker collects before it looks them up */
 #define BLOCK 256 /* entries that a worker takes from the arena at once */
 #define CACHE_LINE 64
 #define OWN 128 /* two cache lines: distance between data that different threads write */
@@ -54,20 +54,18 @@ typedef struct {
     bool hit;
 } Pursuit;
 
-/* The model, which kernel.h exports to runtime.c. */
-struct Model {
+/* The descriptor of a kernel, which is compiled with a model and so knows the size of a state. */
+struct Kernel {
     Shape shape;
     uint32_t state_words, link_bytes, entry_bytes, batch_bytes;
     uint32_t segments;        /* of each state, or 0 if states are not compressed */
     void (*begin)(Worker *w); /* puts the initial states into the batch */
     void (*expand_range)(Worker *w, uint64_t first, uint64_t end);
     void (*flush)(Worker *w); /* looks up and stores the states in the batch */
-    void (*expand_one)(Worker *w, const uint64_t *state);       /* leaves successors in the batch */
+    void (*expand_one)(Worker *w, const uint64_t *state);       /* leaves successors in the batch; for traces */
     uint64_t (*hash_entry)(const Search *search, const char *entry);
     uint64_t (*hash_state)(const uint64_t *state);
-    bool (*holds)(const Search *search, const char *entry, const uint64_t *state); /* whether the entry contains it */
-    void (*load_entry)(const Search *search, const char *entry, uint64_t *state);  /* NULL with HASH_COMPACT */
-    uint64_t (*link_parent)(const char *entry);                 /* the bits of the previous state's hash in the link */
+    void (*load_entry)(const Search *search, const char *entry, uint64_t *state);  /* not with HASH_COMPACT */
     uint64_t (*parent_bits)(uint64_t hash);                     /* the bits of a hash that links contain */
 };
 
@@ -79,9 +77,7 @@ struct Worker {
     bool failed;         /* one of its steps was undefined */
     uint64_t steps;      /* taken so far; if `expand` does not change it, the state has no steps */
     uint64_t *taken;     /* for each action */
-    uint8_t *marks;
-    void *batch;         /* BATCH candidates, then the tables of footprints.h */
-    bool finding;        /* `check_state` has found something in the current state */
+    void *batch;         /* BATCH candidates (visited.h), then other data of the kernel */
     uint32_t pending;
     uint32_t ticks;      /* batches done, to check the time regularly */
     uint64_t next, end;  /* entries of this worker's block that are not used yet */
@@ -90,13 +86,7 @@ struct Worker {
     uint64_t *bounds;
     char *records;       /* a Record for each finding of the current level */
     Pursuit *pursuit;    /* NULL, except while a trace is built */
-    void *fair;          /* with FAIRNESS, after the search: the part of the graph that this worker builds */
-    uint64_t group;      /* the fairness group of the current step, or 0 if it is not fair */
-    uint64_t met;        /* the goals that are true in the current state, as bits */
-    uint32_t source;     /* the number of the current state */
-    uint32_t action;     /* the action of the current step */
     uint64_t transitions, expanded; /* published for `search_progress` */
-    uint32_t id;
     pthread_t thread;
 } __attribute__((aligned(OWN)));
 
@@ -126,7 +116,7 @@ struct Search {
     uint64_t segment_mask, segment_capacity;
 
     /* written while workers run */
-    const Model *code; /* the code that workers run: `model`, or the same model with more optimisation */
+    const Kernel *code; /* the code that workers run: `kernel`, or the same with more optimisation */
     uint64_t cursor __attribute__((aligned(CACHE_LINE))); /* next state to expand */
     uint64_t used __attribute__((aligned(CACHE_LINE)));   /* entries that workers have allocated */
     uint32_t stopped;      /* 1: workers must end the search */
@@ -147,20 +137,45 @@ struct Search {
     uint32_t helpers;      /* threads that were started; worker 0 runs in the caller's thread */
     double pace;           /* seconds of work for each state in the last level */
 
+    Kernel kernel;
     Options options;
     Worker *workers;
     uint32_t depth;        /* of the level that is expanded */
     uint64_t *levels;      /* first entry of each level, and of the one after the last */
-    uint32_t level_count, level_room;
+    uint32_t level_count;
     uint8_t *stop_on;
     void (*before_level)(void); /* NULL, or called before each level is expanded; for disk/ */
     Range arena_range, table_range, frontier_ranges[2], segment_range, segment_table_range;
-    double start, seconds;
-    uint32_t running;
+    double start;
     uint64_t bytes;
 };
 
-extern const Model model;
+static inline double now(void)
+{
+    struct timespec t;
+    clock_gettime(CLOCK_MONOTONIC, &t);
+    return (double)t.tv_sec + 1e-9 * (double)t.tv_nsec;
+}
+
+HOT size_t record_bytes(uint32_t words)
+{
+    return sizeof(Record) + 2 * 8 * (size_t)words;
+}
+
+HOT Record *record_at(char *records, uint32_t finding, uint32_t words)
+{
+    return (Record *)(void *)(records + finding * record_bytes(words));
+}
+
+/* Keep the lesser of two records, in this order: level, length of the run, state, action, next state. */
+static inline void keep_least(Record *kept, const Record *other, uint32_t words)
+{
+    int order = kept->where != other->where ? (int)kept->where - (int)other->where : (int)kept->is_step - (int)other->is_step;
+    if (order == 0) order = compare_words(kept->words, other->words, words);
+    if (order == 0) order = (kept->action > other->action) - (kept->action < other->action);
+    if (order == 0) order = compare_words(kept->words + words, other->words + words, words);
+    if (!kept->found || order > 0) memcpy(kept, other, record_bytes(words));
+}
 
 static inline void stop_seeking(Search *search, uint32_t finding)
 {
@@ -185,18 +200,16 @@ HOT uint64_t index_in(uint64_t slot)
 
 static inline uint64_t hash_of_segment(const Segment *s)
 {
-    __uint128_t first = (__uint128_t)(s->w[0] ^ UINT64_C(0x8bb84b93962eacc9)) * (s->w[1] ^ UINT64_C(0x4b33a62ed433d4a3));
-    __uint128_t second = (__uint128_t)(s->w[2] ^ UINT64_C(0x4d5a2da51de1aa47)) * (s->w[3] ^ UINT64_C(0x2d358dccaa6c78a5));
-    uint64_t h = (uint64_t)first ^ (uint64_t)(first >> 64) ^ ((uint64_t)second ^ (uint64_t)(second >> 64)) * 3;
-    __uint128_t product = (__uint128_t)h * UINT64_C(0x9e3779b97f4a7c15);
-    return (uint64_t)product ^ (uint64_t)(product >> 64);
+    uint64_t first = folded(s->w[0] ^ UINT64_C(0x8bb84b93962eacc9), s->w[1] ^ UINT64_C(0x4b33a62ed433d4a3));
+    uint64_t second = folded(s->w[2] ^ UINT64_C(0x4d5a2da51de1aa47), s->w[3] ^ UINT64_C(0x2d358dccaa6c78a5));
+    return folded(first ^ second * 3, UINT64_C(0x9e3779b97f4a7c15));
 }
 
-/* Functions of runtime.c for kernel.h. */
+/* Functions of runtime.c for kernels. */
 bool take_block(Worker *w);        /* allocates a block of entries; false: the search must end */
 bool share_segment(Search *search, const Segment *segment, uint32_t *number); /* false: the search must end */
 void halt(Search *search, Outcome outcome);
 void meet_to_grow(Worker *w);      /* waits for all workers, and grows the table with them */
-void look_at_clock(Worker *w);
+void look_at_clock(Search *search);
 
 #endif

@@ -1,6 +1,6 @@
 /* Storage of states: memory ranges, the arena of entries, and the table of the visited set, which can grow.
  *
- * Part of runtime.c. Lookup and insertion during the search are in kernel.h. The table changes its size only while all
+ * Part of runtime.c. Lookup and insertion during the search are in visited.h. The table changes its size only while all
  * workers wait. Then they insert the entries again together.
  */
 #ifndef STORE_H
@@ -8,21 +8,11 @@
 
 #include "search.h"
 
-#include <stdio.h>
 #include <sys/mman.h>
-#include <time.h>
-#include <unistd.h>
 
 #define HUGE_PAGE (UINT64_C(1) << 21)
 #define QUICK_SLOTS (UINT64_C(1) << 21) /* a smaller table grows by a factor of 4 */
 #define FIRST_SEGMENT_SLOTS (UINT64_C(1) << 12)
-
-static double now(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (double)t.tv_sec + 1e-9 * (double)t.tv_nsec;
-}
 
 /* --- memory ------------------------------------------------------------------------------------------------------ */
 
@@ -52,29 +42,6 @@ static void release(Range *range)
     range->base = NULL;
 }
 
-/* The number in a system file, or UINT64_MAX if there is none. */
-static uint64_t number_in(const char *path)
-{
-    unsigned long long number;
-    FILE *file = fopen(path, "r");
-    if (!file) return UINT64_MAX;
-    int read = fscanf(file, "%llu", &number);
-    fclose(file);
-    return read == 1 ? number : UINT64_MAX;
-}
-
-/* The default limit: 80 % of the memory of the machine or, on Linux, of the control group. */
-static uint64_t default_memory(void)
-{
-    long pages = sysconf(_SC_PHYS_PAGES), size = sysconf(_SC_PAGESIZE);
-    uint64_t bytes = pages > 0 && size > 0 ? (uint64_t)pages * (uint64_t)size : UINT64_C(1) << 30;
-    uint64_t groups[] = {number_in("/sys/fs/cgroup/memory.max"),
-                         number_in("/sys/fs/cgroup/memory/memory.limit_in_bytes")};
-    for (int i = 0; i < 2; i++)
-        if (groups[i] < bytes) bytes = groups[i];
-    return bytes / 10 * 8;
-}
-
 /* Reserve as much as the memory limit allows, or less if the system does not provide so many addresses. */
 static bool reserve_arena(Search *search)
 {
@@ -82,7 +49,7 @@ static bool reserve_arena(Search *search)
     while (!reserve(&search->arena_range, bytes))
         if ((bytes /= 2) < HUGE_PAGE) return false;
     search->arena = search->arena_range.base;
-    search->capacity = search->arena_range.bytes / model.entry_bytes;
+    search->capacity = search->arena_range.bytes / search->kernel.entry_bytes;
     if (search->capacity > INDEX_MASK - 1) search->capacity = INDEX_MASK - 1;
     return true;
 }
@@ -91,8 +58,8 @@ static bool reserve_arena(Search *search)
 static bool reserve_segments(Search *search)
 {
     uint64_t bytes = search->options.max_bytes, slots = FIRST_SEGMENT_SLOTS;
-    if (!model.segments) return true;
-    while (slots / 4 < (uint64_t)search->options.threads * BATCH * model.segments) slots *= 2;
+    if (!search->kernel.segments) return true;
+    while (slots / 4 < (uint64_t)search->options.threads * BATCH * search->kernel.segments) slots *= 2;
     if (bytes < slots * 8) bytes = slots * 8;
     while (!reserve(&search->segment_range, bytes) || !reserve(&search->segment_table_range, bytes)) {
         release(&search->segment_range);
@@ -108,8 +75,8 @@ static bool reserve_segments(Search *search)
 
 static bool reserve_frontiers(Search *search)
 {
-    uint64_t bytes = search->capacity * model.state_words * 8;
-    if (!model.shape.hash_compact) return true;
+    uint64_t bytes = search->capacity * search->kernel.state_words * 8;
+    if (!search->kernel.shape.hash_compact) return true;
     if (!reserve(&search->frontier_ranges[0], bytes) || !reserve(&search->frontier_ranges[1], bytes)) return false;
     search->expanding = search->frontier_ranges[0].base;
     search->filling = search->frontier_ranges[1].base;
@@ -118,20 +85,20 @@ static bool reserve_frontiers(Search *search)
 
 static char *entry_at(const Search *search, uint64_t index)
 {
-    return search->arena + index * model.entry_bytes;
+    return search->arena + index * search->kernel.entry_bytes;
 }
 
 static bool is_hole(const Search *search, uint64_t index)
 {
     static const char zeros[sizeof(uint64_t)];
-    return memcmp(entry_at(search, index), zeros, model.link_bytes) == 0;
+    return memcmp(entry_at(search, index), zeros, search->kernel.link_bytes) == 0;
 }
 
 static uint64_t bytes_for(const Search *search, uint64_t slots, uint64_t entries)
 {
-    uint64_t bytes = slots * 8 + entries * model.entry_bytes;
-    if (model.shape.hash_compact) bytes += (entries - search->level_start) * model.state_words * 8;
-    if (model.segments) bytes += search->segments_used * sizeof(Segment) + (search->segment_mask + 1) * 8;
+    uint64_t bytes = slots * 8 + entries * search->kernel.entry_bytes;
+    if (search->kernel.shape.hash_compact) bytes += (entries - search->level_start) * search->kernel.state_words * 8;
+    if (search->kernel.segments) bytes += search->segments_used * sizeof(Segment) + (search->segment_mask + 1) * 8;
     return bytes;
 }
 
@@ -148,7 +115,7 @@ static uint64_t room_with(const Search *search, uint64_t slots)
 {
     uint64_t most = slots - slots / 16 - slack(search), bytes = search->options.max_bytes;
     if (slots * 8 > search->table_range.bytes) return 0;
-    uint64_t fit = slots * 8 < bytes ? (bytes - slots * 8) / model.entry_bytes : 0;
+    uint64_t fit = slots * 8 < bytes ? (bytes - slots * 8) / search->kernel.entry_bytes : 0;
     return fit < most ? fit : most;
 }
 
@@ -213,7 +180,7 @@ bool share_segment(Search *search, const Segment *segment, uint32_t *number)
 static bool enlarge_segments(Search *search)
 {
     uint64_t slots = search->segment_mask + 1;
-    if (!model.segments || search->segments_used <= slots / 2) return true;
+    if (!search->kernel.segments || search->segments_used <= slots / 2) return true;
     if (slots * 4 * 8 > search->segment_table_range.bytes) return false;
     memset(search->segment_slots, 0, slots * 8);
     search->segment_mask = slots * 4 - 1;
@@ -263,7 +230,7 @@ static void rehash_range(Search *search, uint64_t first, uint64_t end)
         int count = 0;
         for (; first < end && count < 64; first++) {
             if (is_hole(search, first)) continue;
-            hashes[count] = model.hash_entry(search, entry_at(search, first));
+            hashes[count] = search->kernel.hash_entry(search, entry_at(search, first));
             indices[count] = first;
             __builtin_prefetch(&search->slots[hashes[count++] & search->mask], 1);
         }
@@ -306,36 +273,27 @@ void halt(Search *search, Outcome outcome)
     __atomic_store_n(&search->stopped, 1, __ATOMIC_RELEASE);
 }
 
-/* The size of the next block: 1 near the maximum number of states, so that the search stops exactly there. */
-static uint64_t block_size(const Search *search)
-{
-    uint64_t most = search->options.max_states, used = search->used;
-    if (!most || most - used > (uint64_t)2 * BLOCK * search->options.threads) return BLOCK;
-    return most > used ? 1 : 0;
-}
-
 bool take_block(Worker *w)
 {
     Search *search = w->search;
     pthread_mutex_lock(&search->mutex);
-    uint64_t first = search->used, size = block_size(search), bytes = bytes_for(search, search->mask + 1, first + size);
-    bool room = first + size <= search->capacity && bytes <= search->options.max_bytes
-                && !(search->full && first + size > search->limit);
-    if (size == 0 || !room) halt(search, size == 0 ? STOPPED_STATES : STOPPED_MEMORY);
-    if (size && room) {
+    uint64_t first = search->used, bytes = bytes_for(search, search->mask + 1, first + BLOCK);
+    bool room = first + BLOCK <= search->capacity && bytes <= search->options.max_bytes
+                && !(search->full && first + BLOCK > search->limit);
+    if (!room) halt(search, STOPPED_MEMORY);
+    if (room) {
         w->next = first;
-        w->end = first + size;
+        w->end = first + BLOCK;
         __atomic_store_n(&search->used, w->end, __ATOMIC_RELAXED);
         __atomic_store_n(&search->bytes, bytes, __ATOMIC_RELAXED);
         if (!search->full && w->end > search->limit) __atomic_store_n(&search->growing, 1, __ATOMIC_RELEASE);
     }
     pthread_mutex_unlock(&search->mutex);
-    return size && room;
+    return room;
 }
 
-void look_at_clock(Worker *w)
+void look_at_clock(Search *search)
 {
-    Search *search = w->search;
     double most = search->options.max_seconds;
     if (most > 0 && now() - search->start > most) halt(search, STOPPED_TIME);
 }
@@ -350,12 +308,12 @@ static uint64_t *slot_of(const Search *search, uint64_t index, uint64_t hash)
 
 static void move_entry(Search *search, uint64_t from, uint64_t to)
 {
-    uint64_t bytes = model.state_words * UINT64_C(8), base = search->level_end;
-    uint64_t hash = model.hash_entry(search, entry_at(search, from));
+    uint64_t bytes = search->kernel.state_words * UINT64_C(8), base = search->level_end;
+    uint64_t hash = search->kernel.hash_entry(search, entry_at(search, from));
     *slot_of(search, from, hash) = tag_of(hash) | (to + 1);
-    memcpy(entry_at(search, to), entry_at(search, from), model.entry_bytes);
-    memset(entry_at(search, from), 0, model.link_bytes);
-    if (model.shape.hash_compact)
+    memcpy(entry_at(search, to), entry_at(search, from), search->kernel.entry_bytes);
+    memset(entry_at(search, from), 0, search->kernel.link_bytes);
+    if (search->kernel.shape.hash_compact)
         memcpy(search->filling + (to - base) * bytes, search->filling + (from - base) * bytes, bytes);
 }
 

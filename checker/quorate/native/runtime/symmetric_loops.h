@@ -1,10 +1,11 @@
-/* Fair loops with symmetry reduction: from a fair component of canonical states to a run of the model. Part of
- * fairness.h.
+/* Fair loops with symmetry reduction: from a fair component of canonical states to a run of the model.
  *
  * Each place of the path has the names that the elements of its canonical state have in the run.
  */
-#ifndef SYMMETRIC_LOOPS_H
+#if defined SORTS && !defined SYMMETRIC_LOOPS_H
 #define SYMMETRIC_LOOPS_H
+
+#include "fair_paths.h"
 
 /* A group that a search follows to a state, with the names of this state. `edge` leads there from the lead `before`.
  * `other` is another lead in the same state, or NONE. */

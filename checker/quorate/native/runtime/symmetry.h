@@ -1,12 +1,14 @@
 /* Canonical states: the least image of a state under renamings of the elements of its sorts.
  *
- * Part of kernel.h if a model defines SORTS. runtime.h describes the functions that the model provides. Not all
+ * It is empty unless a model defines SORTS. model.h describes the functions that the model then provides. Not all
  * renamings are tried. First, the elements are ordered by keys that no renaming changes, as in colour refinement of
  * graphs. Then only elements with equal keys are permuted. Orders that differ only in interchangeable elements are
  * tried once.
  */
-#ifndef SYMMETRY_H
+#if defined SORTS && !defined SYMMETRY_H
 #define SYMMETRY_H
+
+#include "model.h"
 
 #define MAX_CELLS (SORTS * MAX_ELEMENTS / 2)
 
@@ -259,7 +261,8 @@ static __attribute__((noinline)) void canonical_by(const State *s, State *least,
     }
 }
 
-static inline void canonical(const State *s, State *least)
+/* The canonical form of a packed state, for library.py. */
+void model_canonical(const State *s, State *least)
 {
     canonical_by(s, least, NULL);
 }

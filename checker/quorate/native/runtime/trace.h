@@ -12,10 +12,12 @@
 /* The entry of a stored state, or of a stored hash if `state` is NULL; NO_INDEX if it is not stored. */
 static uint64_t find_entry(const Search *search, uint64_t hash, const uint64_t *state)
 {
+    uint64_t stored[search->kernel.state_words];
     for (uint64_t at = hash & search->mask, slot; (slot = search->slots[at]); at = (at + 1) & search->mask) {
         const char *entry = entry_at(search, index_in(slot));
-        if (tag_of(slot) != tag_of(hash) || model.hash_entry(search, entry) != hash) continue;
-        if (!state || model.holds(search, entry, state)) return index_in(slot);
+        if (tag_of(slot) != tag_of(hash) || search->kernel.hash_entry(search, entry) != hash) continue;
+        if (state) search->kernel.load_entry(search, entry, stored);
+        if (!state || memcmp(stored, state, sizeof stored) == 0) return index_in(slot);
     }
     return NO_INDEX;
 }
@@ -24,33 +26,34 @@ static uint64_t find_entry(const Search *search, uint64_t hash, const uint64_t *
 static uint64_t next_candidate(const Search *search, uint64_t from, uint64_t end, uint64_t bits)
 {
     for (; from < end; from++)
-        if (model.parent_bits(model.hash_entry(search, entry_at(search, from))) == bits) return from;
+        if (search->kernel.parent_bits(search->kernel.hash_entry(search, entry_at(search, from))) == bits) return from;
     return NO_INDEX;
 }
 
-static bool less(const uint64_t *a, const uint64_t *b)
+/* The bits of the previous state's hash in the link of an entry. */
+static uint64_t link_parent(const Search *search, uint64_t index)
 {
-    for (uint32_t i = 0; i < model.state_words; i++)
-        if (a[i] != b[i]) return a[i] < b[i];
-    return false;
+    uint64_t link = 0;
+    memcpy(&link, entry_at(search, index), search->kernel.link_bytes);
+    return link & search->kernel.parent_bits(UINT64_MAX);
 }
 
 /* Find the least state of the level before that matches the link of `state` and has a step to it. */
 static bool step_back(Search *search, Worker *w, uint32_t depth, const uint64_t *state, uint64_t *before)
 {
-    uint64_t hash = model.hash_state(state), index = find_entry(search, hash, state), end = search->levels[depth];
-    uint64_t other[model.state_words], reached[model.state_words];
+    uint64_t hash = search->kernel.hash_state(state), index = find_entry(search, hash, state), end = search->levels[depth];
+    uint64_t other[search->kernel.state_words], reached[search->kernel.state_words];
     Pursuit pursuit = {.hash = hash, .target = state, .best = reached};
     bool any = false;
     if (index == NO_INDEX) return false;
-    uint64_t bits = model.link_parent(entry_at(search, index));
+    uint64_t bits = link_parent(search, index);
     w->pursuit = &pursuit;
     for (uint64_t at = search->levels[depth - 1]; (at = next_candidate(search, at, end, bits)) != NO_INDEX; at++) {
-        model.load_entry(search, entry_at(search, at), other);
+        search->kernel.load_entry(search, entry_at(search, at), other);
         pursuit.hit = false;
-        model.expand_one(w, other);
-        model.flush(w);
-        if (!pursuit.hit || (any && !less(other, before))) continue;
+        search->kernel.expand_one(w, other);
+        search->kernel.flush(w);
+        if (!pursuit.hit || (any && compare_words(other, before, search->kernel.state_words) >= 0)) continue;
         memcpy(before, other, sizeof other);
         any = true;
     }
@@ -62,8 +65,8 @@ static bool step_back(Search *search, Worker *w, uint32_t depth, const uint64_t 
 static bool walk_back(Search *search, Worker *w, uint32_t depth, uint64_t *states)
 {
     for (uint32_t k = depth; k > 0; k--) {
-        uint64_t *state = states + (size_t)k * model.state_words;
-        if (!step_back(search, w, k, state, state - model.state_words)) return false;
+        uint64_t *state = states + (size_t)k * search->kernel.state_words;
+        if (!step_back(search, w, k, state, state - search->kernel.state_words)) return false;
     }
     return true;
 }
@@ -73,22 +76,21 @@ static bool walk_hashes(Search *search, Worker *w, uint32_t depth, uint64_t *sta
 {
     uint64_t *hashes = malloc((depth + 1) * sizeof *hashes);
     bool whole = hashes != NULL;
-    if (whole) hashes[depth] = model.hash_state(states + (size_t)depth * model.state_words);
+    if (whole) hashes[depth] = search->kernel.hash_state(states + (size_t)depth * search->kernel.state_words);
     for (uint32_t k = depth; whole && k > 0; k--) {
         uint64_t index = find_entry(search, hashes[k], NULL);
         if (index != NO_INDEX)
-            index = next_candidate(search, search->levels[k - 1], search->levels[k],
-                                   model.link_parent(entry_at(search, index)));
+            index = next_candidate(search, search->levels[k - 1], search->levels[k], link_parent(search, index));
         whole = index != NO_INDEX;
-        if (whole) hashes[k - 1] = model.hash_entry(search, entry_at(search, index));
+        if (whole) hashes[k - 1] = search->kernel.hash_entry(search, entry_at(search, index));
     }
     for (uint32_t k = 0; whole && k < depth; k++) {
-        uint64_t *state = states + (size_t)k * model.state_words;
+        uint64_t *state = states + (size_t)k * search->kernel.state_words;
         Pursuit pursuit = {.hash = hashes[k], .best = state};
         w->pursuit = &pursuit;
-        if (k) model.expand_one(w, state - model.state_words);
-        else model.begin(w);
-        model.flush(w);
+        if (k) search->kernel.expand_one(w, state - search->kernel.state_words);
+        else search->kernel.begin(w);
+        search->kernel.flush(w);
         whole = pursuit.hit;
     }
     w->pursuit = NULL;

@@ -6,9 +6,9 @@
 #ifndef VALUES_H
 #define VALUES_H
 
-#include "runtime.h"
+#include "model.h"
 
-#define SHARED static inline __attribute__((unused)) /* too long to be compiled again for each call */
+#define SHARED static inline UNUSED /* too long to be compiled again for each call */
 
 HOT uint64_t low_mask(unsigned width)
 {
@@ -48,11 +48,6 @@ HOT bool has_bit(const uint64_t *w, unsigned at)
 HOT void put_bit(uint64_t *w, unsigned at)
 {
     w[at / 64] |= UINT64_C(1) << (at % 64);
-}
-
-HOT void drop_bit(uint64_t *w, unsigned at)
-{
-    w[at / 64] &= ~(UINT64_C(1) << (at % 64));
 }
 
 /* for (each piece of at most 64 bits of a row): its offset and its width */
@@ -104,13 +99,6 @@ HOT unsigned count_bits(const uint64_t *w, unsigned at, unsigned width)
     unsigned count = 0;
     FOR_EACH_PIECE(i, n, width) count += (unsigned)__builtin_popcountll(load(w, at + i, n));
     return count;
-}
-
-/* Whether a row has a bit in common with a mask, which starts at a word boundary. */
-HOT bool meets_row(const uint64_t *w, unsigned at, const uint64_t *mask, unsigned width)
-{
-    FOR_EACH_PIECE(i, n, width) if (load(w, at + i, n) & mask[i / 64]) return true;
-    return false;
 }
 
 /* Operations on bit sets: whether a is a subset of b, then union, intersection and difference of `to` and a. */

@@ -1,6 +1,6 @@
 """Functions for canonical states: one renames the elements of permuted sorts, the others compute keys of elements.
 
-The key of an element is the same for all renamings of a state, see "Symmetry" in runtime.h.
+The key of an element is the same for all renamings of a state, see "Symmetry" in model.h.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from quorate.support.frozen import frozen
 
 STATE_READ, RENAMING, RENAMED = c.Name("s", c.STATE), c.Name("to", "const Renaming *"), c.Name("out", c.IMAGE)
 COLOURS, ELEMENT, SORT = c.Name("colours", "const Colours *"), c.Name("e", "uint32_t"), c.Name("sort", "uint32_t")
-"""Parameters; see "Symmetry" in runtime.h."""
+"""Parameters; see "Symmetry" in model.h."""
 
 
 def functions(encoding: Encoding, sorts: tuple[Permuted, ...]) -> Iterator[c.Function]:

@@ -14,7 +14,7 @@ from quorate.native.compiler import shapes as sh
 from quorate.support.frozen import frozen
 
 THE_WORKER = c.Name("w", c.WORKER)
-"""The first argument of the functions of runtime.h."""
+"""The first argument of the functions of model.h."""
 
 OVERFLOW: c.Body = (c.Do(c.operation("overflow", THE_WORKER)),)
 """The statements for a list that is full: the search ends, and starts again with longer lists."""

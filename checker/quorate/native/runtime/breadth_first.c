@@ -1,0 +1,132 @@
+/* The kernel that checks safety: it counts states and steps, and keeps the least state that shows each finding. */
+#include "footprints.h"
+#include "visited.h"
+
+/* The data of a worker at `w->batch`. */
+typedef struct {
+    Candidate batch[BATCH];
+    Memo memo;
+} Local;
+
+/* --- findings ------------------------------------------------------------------------------------------------------ */
+
+static inline bool wanted(const Worker *w, uint32_t finding)
+{
+    return !record_at(w->search->records, finding, STATE_WORDS)->found;
+}
+
+static __attribute__((noinline, cold)) void
+keep_finding(Worker *w, uint32_t finding, uint32_t where, const State *s, uint32_t action, const State *next)
+{
+    union {
+        Record record;
+        char bytes[sizeof(Record) + 2 * sizeof(State)];
+    } other = {.bytes = {0}};
+    other.record = (Record){.found = 1, .action = action, .where = where, .is_step = next != NULL};
+    memcpy(other.bytes + sizeof(Record), s, sizeof *s);
+    if (next) memcpy(other.bytes + sizeof(Record) + sizeof *s, next, sizeof *s);
+    keep_least(record_at(w->records, finding, STATE_WORDS), &other.record, STATE_WORDS);
+}
+
+static inline void found(Worker *w, uint32_t finding, const State *s)
+{
+    ((Local *)w->batch)->memo.finding = true;
+    if (wanted(w, finding)) keep_finding(w, finding, IN_STORED, s, UINT32_MAX, NULL);
+}
+
+static inline void found_step(Worker *w, uint32_t finding, const State *s, uint32_t action, const State *next)
+{
+    if (wanted(w, finding)) keep_finding(w, finding, IN_EXPANDED, s, action, next);
+}
+
+static inline void undefined(Worker *w, uint32_t finding, uint32_t action)
+{
+    w->failed = true;
+    if (wanted(w, finding)) keep_finding(w, finding, IN_EXPANDED, (const State *)w->state, action, NULL);
+}
+
+static inline void cut(Worker *w, uint32_t bound)
+{
+    w->cuts |= UINT64_C(1) << bound;
+}
+
+static inline void overflow(Worker *w)
+{
+    halt(w->search, STOPPED_CAPACITY);
+}
+
+/* --- steps --------------------------------------------------------------------------------------------------------- */
+
+static inline void pursue(Pursuit *pursuit, const Candidate *c)
+{
+    if (c->hash != pursuit->hash) return;
+    if (pursuit->target && memcmp(pursuit->target, &c->state, sizeof(State)) != 0) return;
+    if (pursuit->hit && compare_states(&c->state, (const State *)(const void *)pursuit->best) >= 0) return;
+    pursuit->hit = true;
+    memcpy(pursuit->best, &c->state, sizeof(State));
+}
+
+static __attribute__((noinline)) void flush(Worker *w)
+{
+    Local *local = w->batch;
+    if (w->pursuit) {
+        while (w->pending) pursue(w->pursuit, &local->batch[--w->pending]);
+        return;
+    }
+    for (const Candidate *c = local->batch, *end = c + take_batch(w); c < end; c++)
+        if (settle(w, c)) check_new_state(w, &local->memo, c->touched & w->search->sought, &c->state);
+}
+
+HOT void emit_still(Worker *w, uint32_t action)
+{
+    w->taken[action]++;
+    w->steps++;
+    if (STILL) check_step(w, STILL & w->search->sought, (const State *)w->state, action, (const State *)w->state);
+}
+
+static void emit(Worker *w, uint32_t action, uint64_t touched, const State *next)
+{
+    w->taken[action]++;
+    w->steps++;
+    check_step(w, touched & w->search->sought, (const State *)w->state, action, next);
+    if (push(w, touched, next, link_of(action, w->parent))) flush(w);
+}
+
+static inline void emit_initial(Worker *w, const State *state)
+{
+    if (push(w, ALL_TOUCHED, state, link_of(INITIAL, 0))) flush(w);
+}
+
+static void begin(Worker *w)
+{
+    w->state = NULL;
+    initial_states(w);
+}
+
+static inline void expand_state(Worker *w, const State *s)
+{
+    uint64_t steps = w->steps;
+    w->state = s;
+    w->parent = hash_of(s);
+    w->cuts = 0;
+    w->failed = false;
+    expand(w, s);
+    if (w->steps == steps && w->cuts == 0 && !w->failed && wanted(w, DEADLOCK) && !terminal(w, s))
+        keep_finding(w, DEADLOCK, IN_EXPANDED, s, UINT32_MAX, NULL);
+    FOR_EACH_BIT(bound, w->cuts) w->bounds[bound]++;
+}
+
+static void expand_range(Worker *w, uint64_t first, uint64_t end)
+{
+    for (State s; next_state(w, first, end, &s); first++) expand_state(w, &s);
+}
+
+static void expand_one(Worker *w, const uint64_t *state)
+{
+    State s;
+    memcpy(&s, state, sizeof(State));
+    expand_state(w, &s);
+}
+
+const Kernel kernel = {VISITED_MEMBERS, .batch_bytes = sizeof(Local), .begin = begin, .expand_range = expand_range,
+                       .flush = flush, .expand_one = expand_one};

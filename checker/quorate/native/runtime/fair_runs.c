@@ -1,0 +1,339 @@
+/* The kernel that checks liveness, for a model that defines FAIRNESS.
+ *
+ * Its search only stores all states. `fair_graph` then takes all steps again and stores them with their fairness
+ * groups, on several threads, and evaluates the goals. `fair_run` looks for one kind of run in this graph.
+ */
+#include "fair_paths.h"
+#include "symmetric_loops.h"
+
+/* A step whose target is in the batch, unless a bound disables it. */
+typedef struct {
+    uint64_t group;
+    uint32_t source;
+    Edge edge; /* `target`: NONE or not known yet; `label`: only the action */
+} Step;
+
+/* The data of a worker at `w->batch`. It builds the part of the graph with the steps from a range of states. */
+typedef struct {
+    Candidate batch[BATCH];
+    Step steps[BATCH];
+    FairGraph *graph; /* NULL during the search */
+    uint32_t source, to, action;
+    uint64_t group; /* of the current step, or 0 if it is not fair */
+    Edge *edges;
+    uint64_t used, room;
+} Part;
+
+/* --- the search ---------------------------------------------------------------------------------------------------- */
+
+static __attribute__((noinline)) void flush(Worker *w)
+{
+    for (const Candidate *c = w->batch, *end = c + take_batch(w); c < end; c++) settle(w, c);
+}
+
+/* It is not inlined, so that the steps of the model are compiled only once. */
+static __attribute__((noinline)) void expand_state(Worker *w, const State *s)
+{
+    w->state = s;
+    expand(w, s);
+}
+
+static void expand_range(Worker *w, uint64_t first, uint64_t end)
+{
+    for (State s; next_state(w, first, end, &s); first++) expand_state(w, &s);
+}
+
+const Kernel kernel = {VISITED_MEMBERS, .batch_bytes = sizeof(Part), .begin = initial_states,
+                       .expand_range = expand_range, .flush = flush};
+
+/* --- the graph ----------------------------------------------------------------------------------------------------- */
+
+/* Zeroed memory, which belongs to the graph until `free_arrays`. Check the status before it is used. */
+static void *new_array(FairGraph *g, uint64_t count, size_t size)
+{
+    void *array = g->arrays[g->array_count++] = g->status ? NULL : calloc(count + 1, size);
+    if (!array) fail(g, FAIR_MEMORY);
+    return array;
+}
+
+/* Free all but the first arrays. */
+static void free_arrays(FairGraph *g, uint32_t first)
+{
+    while (g->array_count > first) free(g->arrays[--g->array_count]);
+}
+
+static bool more_edges(Part *part)
+{
+    FairGraph *g = part->graph;
+    uint64_t room = part->room ? part->room * 2 : 4096;
+    uint64_t bytes = g->search->bytes + room * sizeof(Edge) * (g->search->options.threads + 1);
+    Edge *edges = bytes > g->search->options.max_bytes ? NULL : realloc(part->edges, room * sizeof(Edge));
+    if (!edges) {
+        fail(g, FAIR_MEMORY);
+        halt(g->search, STOPPED_MEMORY);
+        return false;
+    }
+    part->edges = edges;
+    part->room = room;
+    return true;
+}
+
+static uint32_t stored_at(const Search *search, const Candidate *c)
+{
+    for (uint64_t at = c->at;; at = (at + 1) & search->mask) {
+        uint64_t slot = search->slots[at];
+        if (!slot) return NONE;
+        if (tag_of(slot) == tag_of(c->hash) && same_state(search, entry_at(search, index_in(slot)), c))
+            return (uint32_t)index_in(slot);
+    }
+}
+
+static void add_edges(Worker *w)
+{
+    Part *part = w->batch;
+    FairGraph *g = part->graph;
+    uint32_t count = w->pending;
+    w->pending = 0;
+    for (uint32_t i = 0; i < count; i++)
+        if (part->steps[i].edge.target != NONE) approach(w->search, &part->batch[i]);
+    for (uint32_t i = 0; i < count; i++) {
+        const Step *step = &part->steps[i];
+        if (part->used == part->room && !more_edges(part)) return;
+        Edge *edge = &part->edges[part->used++];
+        *edge = step->edge;
+        if (edge->target != NONE) {
+            edge->target = stored_at(w->search, &part->batch[i]);
+            if (edge->target == NONE || step->group & UNDEFINED_GROUP) fail(g, FAIR_UNSUPPORTED);
+        }
+        if (step->group) edge->label |= group_number(g, step->group << 12 | action_of_edge(*edge)); /* drops that bit */
+        g->first[step->source + 1]++;
+    }
+}
+
+/* Add the current step of a state: to `next`, or NULL if a bound disables it. */
+static void add_step(Worker *w, uint32_t action, const State *next)
+{
+    Part *part = w->batch;
+    const State *s = w->state, *observed = part->graph->observed;
+    Candidate *c = &part->batch[w->pending];
+    Step *step = &part->steps[w->pending];
+    bool changed = !next;
+    if (next) {
+        FOR_EACH_WORD(i, changed |= ((s->w[i] ^ next->w[i]) & observed->w[i]) != 0);
+#ifdef SORTS
+        Renaming used;
+        canonical_by(next, &c->state, &used);
+        step->edge.back = names_before(&used);
+#else
+        FOR_EACH_WORD(i, c->state.w[i] = next->w[i]);
+#endif
+        locate(w->search, c);
+    }
+    step->edge.target = next ? 0 : NONE;
+    step->edge.label = action << GROUP_BITS;
+    step->source = part->source;
+    step->group = changed ? part->group : 0;
+    if (++w->pending == BATCH) add_edges(w);
+}
+
+static void *take_steps(void *argument)
+{
+    Worker *w = argument;
+    Part *part = w->batch;
+    FairGraph *g = part->graph;
+    for (State state; part->source < part->to && (part->source % 1024 || going(g)); part->source++) {
+        load_state(g->search, entry_at(g->search, part->source), &state);
+        check_state(w, ALL_TOUCHED, &state);
+        expand_state(w, &state);
+        if (w->failed || g->goals[part->source] >> FAULT & 1) fail(g, FAIR_UNSUPPORTED);
+    }
+    add_edges(w);
+    return NULL;
+}
+
+/* Build the parts with the workers of the search, and join them. In each, the steps are in the order of their states. */
+static void take_all_steps(FairGraph *g)
+{
+    Worker *workers = g->search->workers;
+    uint32_t threads = g->states < 4096 ? 1 : g->search->options.threads, running = 1;
+    for (uint64_t i = 0; i < threads; i++) {
+        Part *part = workers[i].batch;
+        part->graph = g;
+        part->source = (uint32_t)(g->states * i / threads);
+        part->to = (uint32_t)(g->states * (i + 1) / threads);
+    }
+    while (running < threads && !pthread_create(&workers[running].thread, NULL, take_steps, &workers[running])) running++;
+    take_steps(&workers[0]);
+    for (uint32_t i = 1; i < running; i++) pthread_join(workers[i].thread, NULL);
+    for (uint32_t i = running; i < threads; i++) take_steps(&workers[i]);
+    for (uint32_t s = 0; s < g->states; s++) g->first[s + 1] += g->first[s];
+    g->edges = new_array(g, g->first[g->states], sizeof(Edge));
+    for (uint64_t i = 0, used = 0; i < threads; i++) {
+        Part *part = workers[i].batch;
+        if (g->edges && part->used) memcpy(g->edges + used, part->edges, part->used * sizeof(Edge));
+        used += part->used;
+        free(part->edges);
+    }
+}
+
+void fair_free(FairGraph *g)
+{
+    if (!g) return;
+    free_arrays(g, 0);
+    free(g->path);
+#ifdef SORTS
+    free(g->path_names);
+#endif
+    free(g);
+}
+
+/* The graph of a complete search, which must outlive it and can have only one. NULL: out of memory. */
+FairGraph *fair_graph(Search *search, const uint64_t *observed, const uint8_t *strong)
+{
+    FairGraph *g = calloc(1, sizeof *g);
+    if (!g) return NULL;
+    g->search = search;
+    g->observed = (const State *)observed;
+    g->strong = strong;
+    g->states = (uint32_t)search->used;
+    g->initial = (uint32_t)search->levels[1];
+    if (search->used >= OUTSIDE) fail(g, FAIR_UNSUPPORTED);
+    g->first = new_array(g, g->states, sizeof *g->first);
+    g->goals = new_array(g, g->states, sizeof *g->goals);
+    g->groups = new_array(g, GROUPS, sizeof *g->groups);
+    g->mark = new_array(g, g->states, 1);
+    g->component = new_array(g, g->states, sizeof *g->component);
+    g->tally.number = new_array(g, GROUPS, 4);
+    g->tally.last = new_array(g, GROUPS, 4);
+    g->tally.groups = new_array(g, GROUPS, 4);
+    g->tally.taken = new_array(g, GROUPS, 1);
+    g->tally.unserved = new_array(g, GROUPS, 1);
+#ifdef SORTS
+    g->names = new_array(g, g->states, sizeof *g->names);
+#endif
+    if (g->status == FOUND_NONE) take_all_steps(g);
+    return g;
+}
+
+uint32_t fair_status(const FairGraph *g)
+{
+    return g->status;
+}
+
+/* Why the search was stopped, if the status is FAIR_STOPPED. */
+uint32_t fair_outcome(const FairGraph *g)
+{
+    return g->search->outcome;
+}
+
+/* --- functions for the model --------------------------------------------------------------------------------------- */
+
+static void emit(Worker *w, uint32_t action, uint64_t touched, const State *next)
+{
+    w->steps++;
+    if (((Part *)w->batch)->graph)
+        add_step(w, action, next);
+    else if (push(w, touched, next, link_of(action, 0)))
+        flush(w);
+}
+
+static inline void emit_initial(Worker *w, const State *state)
+{
+    if (push(w, 0, state, link_of(INITIAL, 0))) flush(w);
+}
+
+static inline void fair(Worker *w, uint32_t action, uint64_t group)
+{
+    Part *part = w->batch;
+    part->action = action;
+    part->group = group;
+}
+
+static inline void cut(Worker *w, uint32_t bound UNUSED)
+{
+    Part *part = w->batch;
+    if (part->graph && part->group) add_step(w, part->action, NULL);
+}
+
+static inline void found(Worker *w, uint32_t finding, const State *s UNUSED)
+{
+    Part *part = w->batch;
+    part->graph->goals[part->source] |= UINT64_C(1) << finding;
+}
+
+HOT void emit_still(Worker *w, uint32_t action UNUSED) { w->steps++; }
+static inline void undefined(Worker *w, uint32_t finding UNUSED, uint32_t action UNUSED) { w->failed = true; }
+static inline void overflow(Worker *w) { halt(w->search, STOPPED_CAPACITY); }
+static inline bool wanted(const Worker *w UNUSED, uint32_t finding UNUSED) { return true; }
+static inline void found_step(Worker *w UNUSED, uint32_t finding UNUSED, const State *s UNUSED, uint32_t action UNUSED,
+                              const State *next UNUSED) {}
+
+/* --- answers ------------------------------------------------------------------------------------------------------------- */
+
+static void look_for_run(FairGraph *g, const FairQuestion *q, Components *c)
+{
+    uint32_t lasting = mark_region(g, q, c->list), stops = 0;
+    for (uint32_t i = 0; i < lasting; i++)
+        if (can_stop(g, q, c->list[i])) {
+            g->mark[c->list[i]] |= FAIR;
+            stops++;
+        }
+    if (!stops) mark_fair(g, q, c, lasting);
+    bool any = false;
+    for (uint32_t s = 0; s < g->states && !any; s++) any = g->mark[s] & FAIR;
+    if (!any || !going(g)) return;
+    uint32_t *before = new_array(g, g->states, 2 * sizeof *before), *queue = new_array(g, g->states, 2 * sizeof *queue);
+    if (g->status == FOUND_NONE) put_stem(g, q, before, queue);
+#ifdef SORTS
+    if (g->status == FOUND_NONE) name_stem(g);
+#endif
+    g->loop_from = g->path_length - 1;
+    if (!stops && g->status == FOUND_NONE) put_loop(g, q, before, queue);
+}
+
+/* Looks for a run. FOUND_RUN: `fair_path` has it. */
+uint32_t fair_run(FairGraph *g, const FairQuestion *q)
+{
+    uint32_t kept = g->array_count;
+    Components c = {0};
+    c.stack = new_array(g, g->states, sizeof *c.stack);
+    c.list = new_array(g, g->states, sizeof *c.list);
+    c.out = new_array(g, g->states, sizeof *c.out);
+    c.visits = new_array(g, g->states, sizeof *c.visits);
+    c.todo = new_array(g, g->states, sizeof *c.todo);
+    g->path_length = 0;
+    if (g->status == FOUND_NONE) look_for_run(g, q, &c);
+    free_arrays(g, kept);
+    return g->status != FOUND_NONE ? g->status : g->path_length ? FOUND_RUN : FOUND_NONE;
+}
+
+/* The number of states of the last run that was found, and the position where its loop begins. */
+uint32_t fair_path(const FairGraph *g, uint32_t *loop_from)
+{
+    *loop_from = g->loop_from;
+    return g->path_length;
+}
+
+/* One state of this run, packed. */
+void fair_state(const FairGraph *g, uint32_t place, uint8_t *packed)
+{
+    State state;
+    state_on_path(g, place, &state);
+    memcpy(packed, &state, STATE_BYTES);
+}
+
+/* Whether all of these goals are true in some state. */
+bool fair_occurs(const FairGraph *g, uint64_t goals)
+{
+    for (uint32_t s = 0; s < g->states; s++)
+        if ((g->goals[s] & goals) == goals) return true;
+    return false;
+}
+
+/* Whether a bound disables a fair step in some state. */
+bool fair_limited(const FairGraph *g)
+{
+    for (uint64_t e = 0; e < g->first[g->states]; e++)
+        if (g->edges[e].target == NONE) return true;
+    return false;
+}

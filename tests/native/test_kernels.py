@@ -1,0 +1,70 @@
+"""A generated model does not depend on the search: another kernel can use the same text."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from graphlib import TopologicalSorter
+from pathlib import Path
+
+import pytest
+from quorate.explore.problem import Options
+from quorate.explore.reference import explore as interpreted
+from quorate.explore.search import DEADLOCK, FAULT
+from quorate.native.build import SOURCES, find_compiler
+from quorate.native.compiler.program import generate
+from quorate.native.engine import FIRST_ROOM
+
+from tests.explore.exploring import first, spec_of
+from tests.native.agreeing import question_of
+
+LAMPS = """
+sort Node
+state lit: Set[Node] = {}
+state last: Node? = none
+action light(n in Node)
+    require size(lit) < 3
+    lit := lit union {n}
+    last := n
+invariant Few
+    size(lit) < 3
+invariant LastIsLit
+    forall n in Node: last != n or n in lit
+step Grows
+    old(lit) subset lit
+step Stays
+    old(last) == last
+reachable All
+    size(lit) == size(Node)
+instance i
+    Node = 4
+"""
+
+
+@pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+@pytest.mark.parametrize("symmetric", [False, True])
+def test_a_depth_first_kernel_agrees_with_the_interpreter(symmetric, tmp_path):
+    spec, options = spec_of(LAMPS), Options(stop_at_first=False)
+    question = question_of(spec, first(spec), options)
+    (tmp_path / "generated.h").write_text(generate(question, FIRST_ROOM, symmetric).text)
+    kernel = Path(__file__).parent / "depth_first.c"
+    command = [*find_compiler().command, "-Werror", f"-I{SOURCES}", "-include", "generated.h", kernel, "-o", "search"]
+    subprocess.run(command, cwd=tmp_path, check=True)
+    states, steps, *findings = map(int, subprocess.check_output([tmp_path / "search"]).split())
+
+    reference, subjects = interpreted(question, options), [DEADLOCK, FAULT, *range(len(question.goals))]
+    assert {subjects[finding] for finding in findings} == {found.subject for found in reference.found}
+    assert {DEADLOCK, 0, 3} <= {found.subject for found in reference.found}
+    # With symmetry, there is one state for each number of lit nodes up to three.
+    assert (states, steps) == ((4, 12) if symmetric else (reference.states, reference.transitions))
+
+
+def test_c_files_include_each_other_at_the_top_and_without_a_cycle():
+    includes = {}
+    for path in SOURCES.parent.rglob("*.[ch]"):
+        code = re.sub(r"(?s)/\*.*?\*/", "", path.read_text(encoding="utf-8"))
+        assert "#include" not in code[re.search(r"(?m)^[^#\n]", code).start() :], path.name
+        includes[path.name] = re.findall(r'#include "(.*)"', code)
+    TopologicalSorter(includes).prepare()
+    assert includes["model.h"] == []
+    assert includes["symmetry.h"] == includes["footprints.h"] == includes["values.h"] == ["model.h"]
