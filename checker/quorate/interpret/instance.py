@@ -370,8 +370,9 @@ class _Worlds:
                 low, high = domains.bounds(type_)
                 if not low <= value <= high:
                     raise ValueError(f"{value} is outside {low}..{high}")
-            case ty.Option(item) if value is not None:
-                self._must_fit(item, value)
+            case ty.Option(item):
+                if value is not None:
+                    self._must_fit(item, value)
             case ty.Record():
                 for (_, item), part in zip(domains.fields(type_), value, strict=True):
                     self._must_fit(item, part)
@@ -381,8 +382,12 @@ class _Worlds:
             case ty.Seq(_, item) | ty.Map(_, item):
                 for part in value:
                     self._must_fit(item, part)
-            case _:
+            case ty.Bool() | ty.Int() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 pass
+            case ty.Message() | ty.Bag() | ty.Queue():
+                raise TypeError(f"a constant cannot be of type {ty.show(type_)}")
+            case _:
+                assert_never(type_)
 
     def _extend(self, i: int, due: Sequence[Sequence[ir.Expr]]) -> Iterator[dict[str, Value]]:
         """All interpretations that extend the values of the first `i` constants.
@@ -494,10 +499,4 @@ def _constant(value: Eval) -> Any:
 
 def _has_integers(type_: ty.Type) -> bool:
     """Whether the type contains unbounded integers, and so has infinitely many values."""
-    match type_:
-        case ty.Int():
-            return True
-        case ty.Option(item) | ty.Set(item) | ty.Seq(_, item) | ty.Map(_, item):
-            return _has_integers(item)
-        case _:
-            return False
+    return any(isinstance(part, ty.Int) for part in ty.types_in(type_))

@@ -199,19 +199,12 @@ class _Sizes:
 
     def sets(self, type_: t.Type) -> int:
         """The nesting depth of sets in a type, including those in records."""
-        match type_:
-            case t.Set(item):
-                return 1 + self.sets(item)
-            case t.Option(item) | t.Seq(_, item):
-                return self.sets(item)
-            case t.Map(key, value):
-                return max(self.sets(key), self.sets(value))
-            case t.Record(name):
-                if name not in self.nested:
-                    self.nested[name] = max((self.sets(item) for _, item in self.records[name].fields), default=0)
-                return self.nested[name]
-            case _:
-                return 0
+        if isinstance(type_, t.Record):
+            name = type_.name
+            if name not in self.nested:
+                self.nested[name] = max((self.sets(item) for _, item in self.records[name].fields), default=0)
+            return self.nested[name]
+        return isinstance(type_, t.Set) + max(map(self.sets, t.component_types(type_)), default=0)
 
     def too_nested(self, span: Span) -> None:
         message = f"sets are nested more than {MOST_SETS} deep"
@@ -238,13 +231,8 @@ def _checked(operations: int) -> int:
 
 def _records(type_: t.Type) -> Iterator[str]:
     """The names of the records in a type, and an empty string for each other part."""
-    match type_:
-        case t.Record(name):
-            yield name
-        case t.Option(item) | t.Set(item) | t.Seq(_, item):
-            yield from _records(item)
-        case t.Map(key, value):
-            yield from _records(key)
-            yield from _records(value)
-        case _:
-            yield ""
+    parts = (type_.item,) if isinstance(type_, t.Seq) else t.component_types(type_)
+    if not parts:
+        yield type_.name if isinstance(type_, t.Record) else ""
+    for part in parts:
+        yield from _records(part)

@@ -103,15 +103,7 @@ def _constants(spec: ir.Spec) -> set[str]:
 
 
 def _bounds(type_: t.Type) -> tuple[ir.Expr, ...]:
-    match type_:
-        case t.Range(low, high):
-            return (low, high)
-        case t.Option(item) | t.Set(item) | t.Bag(item):
-            return _bounds(item)
-        case t.Map(key, value) | t.Seq(key, value):
-            return _bounds(key) + _bounds(value)
-        case _:
-            return ()
+    return tuple(end for part in t.types_in(type_) if isinstance(part, t.Range) for end in (part.low, part.high))
 
 
 def _unused_names(spec: ir.Spec) -> Iterator[Diagnostic]:

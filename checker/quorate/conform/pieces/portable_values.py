@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
-from typing import TypeAlias
+from typing import TypeAlias, assert_never
 
 from quorate.conform.pieces.runs_of_keys import Fields, KeyRun, compact, is_constant, part
 from quorate.conform.stepping.folding import Axis, Unknown
@@ -61,8 +61,10 @@ class _Conversion:
                 return tuple((self.value(item, x), copies) for x, copies in value)
             case ty.Queue():
                 return tuple((kind, self.message(kind, x)) for kind, x in value)
-            case _:
+            case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return value
+            case _:
+                assert_never(type_)
 
     def _element(self, type_: ty.Sort | ty.Order, value: Value) -> Value:
         raise NotImplementedError

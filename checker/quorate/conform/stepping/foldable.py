@@ -21,28 +21,9 @@ from quorate.language.traverse import binders, children, everything, expressions
 _Reasons: TypeAlias = Iterator[tuple[Collection[str], str]]
 
 
-def inner_types(spec: ir.Spec, type_: ty.Type) -> Iterator[ty.Type]:
-    """A type and the types of all parts of its values."""
-    yield type_
-    inner: list[ty.Type] = []
-    match type_:
-        case ty.Option(item) | ty.Set(item) | ty.Bag(item):
-            inner = [item]
-        case ty.Map(key, item) | ty.Seq(key, item):
-            inner = [key, item]
-        case ty.Record(name):
-            inner = [each for r in spec.records if r.name == name for _, each in r.fields]
-        case ty.Message(name):
-            inner = [each for m in spec.messages if m.name == name for _, each in m.layout]
-        case ty.Queue(kinds):
-            inner = [ty.Message(kind) for kind in kinds]
-    for each in inner:
-        yield from inner_types(spec, each)
-
-
 def names_in(spec: ir.Spec, type_: ty.Type) -> set[str]:
     """The sorts and orders whose elements occur in values of the type."""
-    return {each.name for each in inner_types(spec, type_) if isinstance(each, ty.Sort | ty.Order)}
+    return {each.name for each in ty.types_in(type_, spec) if isinstance(each, ty.Sort | ty.Order)}
 
 
 class Foldable:
@@ -88,7 +69,7 @@ class Foldable:
 
     def _of_types(self) -> _Reasons:
         for variable in self._spec.variables:
-            for type_ in inner_types(self._spec, variable.type):
+            for type_ in ty.types_in(variable.type, self._spec):
                 if isinstance(type_, ty.Seq):
                     yield self._names(type_.index), f"they are positions of a sequence in `{variable.name}`"
                 elif isinstance(type_, ty.Map) and (not isinstance(type_.key, ty.Order) or self._is_long(type_.value)):
@@ -96,7 +77,7 @@ class Foldable:
 
     def _is_long(self, type_: ty.Type) -> bool:
         """Whether the type contains a map or a set over a growing order."""
-        for each in inner_types(self._spec, type_):
+        for each in ty.types_in(type_, self._spec):
             match each:
                 case ty.Map(ty.Order(name), _) | ty.Set(ty.Order(name)) if name in self._orders:
                     return True

@@ -302,17 +302,7 @@ def as_integer(text: Json) -> int | None:
 
 def sorts_in(type_: ty.Type) -> frozenset[str]:
     """The sorts and orders whose elements occur in values of the type, except within records."""
-    match type_:
-        case ty.Sort(name) | ty.Order(name):
-            return frozenset({name})
-        case ty.Option(item) | ty.Set(item):
-            return sorts_in(item)
-        case ty.Map(key, item):
-            return sorts_in(key) | sorts_in(item)
-        case ty.Seq(index, item):
-            return sorts_in(index) | sorts_in(item)
-        case _:
-            return frozenset()
+    return frozenset(part.name for part in ty.types_in(type_) if isinstance(part, ty.Sort | ty.Order))
 
 
 def parts(place: str) -> Iterator[str]:

@@ -158,18 +158,12 @@ def _is_known(ex: Expressions, name: str, scope: Scope) -> bool:
 
 
 def _enumerable(ex: Expressions, type_: t.Type, span: Span) -> None:
-    match type_:
-        case t.Int():
+    for part in t.types_in(type_):
+        if isinstance(part, t.Int):
             ex.report.error("Q0306", "`Int` is infinite", span, "write a range, such as `0..N`")
-        case t.Message(name):
-            ex.report.error("Q0306", f"`{name}` is a kind of message, not a set", span, f"write `in sent {name}`")
-        case t.Option(item) | t.Set(item) | t.Seq(_, item):
-            _enumerable(ex, item, span)
-        case t.Map(key, value):
-            _enumerable(ex, key, span)
-            _enumerable(ex, value, span)
-        case _:
-            pass
+        if isinstance(part, t.Message):
+            hint = f"write `in sent {part.name}`"
+            ex.report.error("Q0306", f"`{part.name}` is a kind of message, not a set", span, hint)
 
 
 def item_type(ex: Expressions, expr: ir.Expr) -> t.Type:

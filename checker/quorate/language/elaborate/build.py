@@ -90,8 +90,10 @@ def blank(symbols: Symbols, type_: t.Type, span: Span) -> ir.Expr:
             return set_of(type_, (), span)
         case t.Map(key, value):
             return map_of(symbols.fresh("n", key, span), blank(symbols, value, span))
-        case _:
+        case t.Bag() | t.Queue():
             return ir.Empty(type=type_, span=span)
+        case _:
+            raise TypeError(f"{t.show(type_)} has no blank value")
 
 
 def variable(symbols: Symbols, read: ir.Read, kind: ir.NetworkKind, message: str | None = None) -> ir.VariableDecl:

@@ -348,12 +348,4 @@ def _names_in(type_: s.TypeTree) -> set[str]:
 
 def _contained(type_: t.Type) -> set[str]:
     """The records that values of the type contain directly."""
-    match type_:
-        case t.Record(name):
-            return {name}
-        case t.Option(item) | t.Set(item):
-            return _contained(item)
-        case t.Map(key, value) | t.Seq(key, value):
-            return _contained(key) | _contained(value)
-        case _:
-            return set()
+    return {part.name for part in t.types_in(type_) if isinstance(part, t.Record)}

@@ -100,16 +100,10 @@ def _numbers(symbols: Symbols, index: t.Type) -> bool:
 
 def well_formed(symbols: Symbols, type_: t.Type, span: Span) -> None:
     """Report maps whose keys cannot be enumerated. Records are checked as far as their fields are known."""
-    match type_:
-        case t.Map(key, value):
-            if not _is_key(symbols, key):
-                hint = "use a sort, an order, a quorum, an enum, `Bool` or a range, or a record or option of these"
-                symbols.report.error("Q0311", f"`{t.show(key)}` cannot be the key type of a map", span, hint)
-            well_formed(symbols, value, span)
-        case t.Option(item) | t.Set(item) | t.Seq(_, item):
-            well_formed(symbols, item, span)
-        case _:
-            pass
+    for part in t.types_in(type_):
+        if isinstance(part, t.Map) and not _is_key(symbols, part.key):
+            hint = "use a sort, an order, a quorum, an enum, `Bool` or a range, or a record or option of these"
+            symbols.report.error("Q0311", f"`{t.show(part.key)}` cannot be the key type of a map", span, hint)
 
 
 def _is_key(symbols: Symbols, type_: t.Type) -> bool:
@@ -129,17 +123,13 @@ def _is_key(symbols: Symbols, type_: t.Type) -> bool:
 
 def storable(report: Diagnostics, type_: t.Type, span: Span, what: str) -> None:
     """Report a type whose values cannot be part of a state: unbounded integers and messages."""
-    match type_:
-        case t.Int():
+    for part in t.types_in(type_):
+        if isinstance(part, t.Int):
             hint = "write a range, such as `0..N`, instead of `Int`"
             report.error("Q0309", f"{what} cannot hold unbounded integers", span, hint)
-        case t.Message(name):
-            hint = f"store the fields of `{name}` that you need in a record"
+        if isinstance(part, t.Message):
+            hint = f"store the fields of `{part.name}` that you need in a record"
             report.error("Q0309", f"{what} cannot hold a message", span, hint)
-        case t.Option(item) | t.Set(item) | t.Seq(_, item) | t.Map(_, item):
-            storable(report, item, span, what)
-        case _:
-            pass
 
 
 # --- constant integers ------------------------------------------------------------------------------

@@ -10,6 +10,7 @@ import itertools
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from math import factorial
+from typing import assert_never
 
 from quorate.interpret.domains import Value
 from quorate.language import ir
@@ -154,7 +155,11 @@ def renamed(encoding: Encoding, type_: ty.Type, value: Value, sort: str, row: tu
                 return frozenset(go(item, x) for x in value)
             case ty.Seq(_, item):
                 return tuple(go(item, x) for x in value)
-            case _:
+            case ty.Bool() | ty.Int() | ty.Range() | ty.Order() | ty.Quorum() | ty.Enum():
                 return value
+            case ty.Bag() | ty.Queue():
+                raise TypeError(f"a constant cannot be of type {ty.show(type_)}")
+            case _:
+                assert_never(type_)
 
     return go(type_, value)

@@ -1,0 +1,45 @@
+"""A recursive function over types must not silently skip a kind of type, such as one that is added later."""
+
+from __future__ import annotations
+
+import ast
+import re
+from pathlib import Path
+
+CHECKER = Path(__file__).parents[2] / "checker" / "quorate"
+
+OPEN_ON_PURPOSE = {
+    "display.py: from_value",  # hands the other types to a function that refuses unknown ones
+    "encoding.py: fitting",  # the same
+    "instances.py: _value",  # hands the other types to the type checker
+    "overrides.py: _value",  # None refuses the value
+    "overrides.py: _wanted",  # words the refusal
+    "candidates.py: of_value",  # only suggests rankings
+    "coercions.py: conversion",  # not recursive: only words a hint
+}
+STILL_OPEN = {"folded_evaluation.py: check_single", "endless.py: parts", "cross_check.py: _bounded"}
+
+
+def open_walks(source):
+    for function in ast.walk(ast.parse(source)):
+        if isinstance(function, ast.FunctionDef) and "Type" in ast.unparse(function.args):
+            text = "\n".join(map(ast.unparse, function.body))
+            if not re.search(rf"(?<![\w.])(self\.)?{function.name}\b", text):
+                continue
+            for match in (node for node in function.body if isinstance(node, ast.Match)):
+                over_types = any(re.search(r"\b(t|ty)\.Option\(", ast.unparse(c.pattern)) for c in match.cases)
+                last = ast.unparse(match.cases[-1].body[-1]), ast.unparse(function.body[-1])
+                if over_types and not any(line.startswith(("assert_never", "raise")) for line in last):
+                    yield function.name
+
+
+def test_each_walk_over_types_is_exhaustive() -> None:
+    sources = ((path.name, path.read_text()) for path in CHECKER.rglob("*.py"))
+    found = {f"{file}: {name}" for file, text in sources if ".Option(" in text for name in open_walks(text)}
+    assert found <= OPEN_ON_PURPOSE | STILL_OPEN
+
+
+def test_a_walk_with_a_silent_default_is_found() -> None:
+    walk = "def f(x: ty.Type):\n match x:\n  case ty.Option(item):\n   return f(item)\n  case _:\n   "
+    assert list(open_walks(walk + "return False")) == ["f"]
+    assert list(open_walks(walk + "assert_never(x)")) == []
