@@ -216,7 +216,7 @@ def test_a_counterexample_to_induction_has_a_run() -> None:
     text = Reading(page([verdict])).text
     assert "P is not preserved by Server.stand" in text
     assert "a state that satisfies all assumptions\ns0.term = 0\n" in text
-    assert "the lemmas are too weak to exclude the state above" in text
+    assert "a lemma must exclude the state above, or the property is false" in text
     assert "s0.term = 1 since step 1" in text
     assert "Try: s0.term > 0" in text
     found = replace(o, failure=replace(failure, reachable=True, run=trace))

@@ -89,7 +89,7 @@ def everything() -> Verdict:
     result = PropertyResult("P", "step", Status.VIOLATED, place, trace, (clause,), "because", "Q0601")
     census = Census(2, 1, 1, 1, holding().census.actions, (("crashes", 2),), (clause,), ("Value",))
     expectation = Expectation("violated P", False, "nothing", place, "P")
-    failure = InductionFailure(trace, (("n", "2"),), ("v",), clause, True, trace, ("x > 0",), "Small")
+    failure = InductionFailure(trace, (("n", "2"),), ("v",), clause, True, trace, ("x > 0",), "Small", (("n", "3"),))
     obligation = ObligationResult(
         "P on M",
         "preserve",

@@ -13,11 +13,12 @@ from dataclasses import replace
 from quorate.explore.search import End, Limits, Watch, search
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import Fault
-from quorate.interpret.instance import Instance
+from quorate.interpret.instance import Instance, instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import NotARun, place, trace_from_states
 from quorate.interpret.witness import why_false
 from quorate.language import ir
+from quorate.language import types as ty
 from quorate.prove.lemma_suggestions import suggestions
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.counterexample import RankingInState
@@ -32,6 +33,11 @@ from quorate.prove.solver.grounding import FiniteScope
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, InductionFailure, Trace, show
+
+Sizes = tuple[tuple[str, str], ...]
+
+_MORE_ELEMENTS = 3  # the most that are added to each sort in the search for a run
+_MOST_STATES = 3_000  # of each such instance; a count, so that the report is the same on each machine
 
 
 @frozen
@@ -163,13 +169,17 @@ def failure(
     states = [found.before] if found.after is None else [found.before, found.after]
     trace = trace_from_states(found.interpreter, states, _clauses(plan, o), from_anywhere=True)
     reachable, run = classify(plan, o, found, budget.explore)
+    larger: Sizes = ()
+    if reachable is False:
+        run, larger = _at_larger_sizes(plan, o, found.instance, budget.explore)
+        reachable = run is not None
     sizes = tuple((sort.name, str(scope.sizes[sort])) for sort in instance_sorts(plan.spec))
     proposed: tuple[str, ...] = ()
     if budget.suggest > 0 and reachable is not True and o.kind in ("kept", "step", "derived"):
         proposed = suggestions(plan.spec, scope, [fact.general for fact in relevant], budget.suggest)
     facts = tuple(fact.text for fact in relevant)
     excluded = min(_unnamed(plan, o, found), key=o.about.__ne__, default="") if o.named else ""
-    return InductionFailure(trace, sizes, facts, found.clause, reachable, run, proposed, excluded)
+    return InductionFailure(trace, sizes, facts, found.clause, reachable, run, proposed, excluded, larger)
 
 
 def _unnamed(plan: ProofPlan, o: Obligation, found: Counterexample) -> Iterator[str]:
@@ -216,12 +226,43 @@ def _fewest(
 
 def classify(plan: ProofPlan, o: Obligation, found: Counterexample, seconds: float) -> tuple[bool | None, Trace | None]:
     """Whether a run of this size violates the property: True with the run, False after a complete search, else None."""
-    clauses = _clauses(plan, o)
-    interpreter = found.interpreter
     if o.kind == "initially":
-        return True, trace_from_states(interpreter, [found.before])
-    if not clauses or o.kind == "defined":
+        return True, trace_from_states(found.interpreter, [found.before])
+    if not _clauses(plan, o) or o.kind == "defined":
         return None, None
+    return _violation(plan, o, found.interpreter, seconds)
+
+
+def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: float) -> tuple[Trace | None, Sizes]:
+    """A run with more elements that violates the property, and its sizes; or the largest sizes that have no such run.
+
+    The smallest counterexample to induction often has too few elements for a run that leads to it.
+    """
+    spec, complete = plan.spec, Sizes()
+    numbers = tuple(
+        (c.name, ir.Const(small.worlds[0].constants[c.name], type=c.type, span=c.span))
+        for c in spec.constants
+        if isinstance(c.type, ty.Int)
+    )
+    for more in range(1, _MORE_ELEMENTS + 1) if small.decl.sizes else ():
+        decl = replace(small.decl, sizes=tuple((name, n + more) for name, n in small.decl.sizes), constants=numbers)
+        try:
+            violated, run = _violation(plan, o, Interpreter(instantiate(spec, decl)), seconds, _MOST_STATES)
+        except (SpecError, Fault):
+            continue  # majorities may not satisfy the assumptions at this size, for example
+        if violated is None:
+            break
+        complete = tuple((name, str(n)) for name, n in decl.sizes)
+        if violated:
+            return run, complete
+    return None, complete
+
+
+def _violation(
+    plan: ProofPlan, o: Obligation, interpreter: Interpreter, seconds: float, states: int | None = None
+) -> tuple[bool | None, Trace | None]:
+    """Like `classify`, for the instance of an interpreter."""
+    clauses = _clauses(plan, o)
 
     def fails(state: State) -> bool:
         return not interpreter.holds(clauses, state)
@@ -230,7 +271,7 @@ def classify(plan: ProofPlan, o: Obligation, found: Counterexample, seconds: flo
         return not interpreter.holds(clauses, after, before)
 
     watch = Watch(on_step=breaks) if o.kind == "step" else Watch(on_state=fails)
-    limits = Limits(work=seconds, stop_on=frozenset((0,)), deadlock=False)
+    limits = Limits(work=seconds, states=states, stop_on=frozenset((0,)), deadlock=False)
     answer = search(interpreter, len(interpreter.spec.actions), [watch], limits)
     for hit in answer.found:
         if hit.subject == 0:  # with an abstract network, the run may not exist in the declared one

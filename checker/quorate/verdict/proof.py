@@ -12,10 +12,12 @@ class InductionFailure:
     """A counterexample to induction: a step from a state in which all hypotheses hold to one in which the goal fails.
 
     `trace` has this step, or no step if the goal fails in the state itself. `relevant` has the relevant parts of the
-    state. `reachable` is True if there is a `run` to the first state, False if an exhaustive search of this size did
-    not reach it, and None if it is unknown. `suggestions` are clauses that exclude the state and hold in every state of
-    the finite instances. `excluded_by` is a property that the state violates, but that is missing in the `from` of the
-    proof.
+    state. `reachable` is True if a `run` from an initial state violates the property, False if no run of this size
+    does, and None if it is unknown. `larger` are the sizes of the run if it needs more elements, or else the largest
+    sizes that were also searched completely.
+
+    `suggestions` are clauses that exclude the state and hold in every state of the finite instances. `excluded_by` is a
+    property that the state violates, but that is missing in the `from` of the proof.
     """
 
     trace: Trace
@@ -26,6 +28,7 @@ class InductionFailure:
     run: Trace | None = None
     suggestions: tuple[str, ...] = ()
     excluded_by: str = ""
+    larger: tuple[tuple[str, str], ...] = ()
 
 
 @frozen

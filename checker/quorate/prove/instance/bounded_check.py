@@ -38,7 +38,18 @@ def explore(problem: Problem, options: Options, progress: Callable[[Progress], N
         reached = End.INTERRUPTED
     zeros = (0,) * len(problem.interpreter.spec.actions)
     found = tuple(Found(subject, run) for subject, run in sorted(search.found.items(), key=lambda item: len(item[1])))
-    return Answer(reached, 0, 0, search.depth, 0, zeros, zeros, {}, found, time.monotonic() - start)
+    return Answer(
+        reached,
+        0,
+        0,
+        search.depth if reached is End.DEPTH else search.covered,
+        0,
+        zeros,
+        zeros,
+        {},
+        found,
+        time.monotonic() - start,
+    )
 
 
 ENGINE = Engine("bmc", explore, Preserves.SHORTEST_RUNS)
@@ -50,6 +61,12 @@ class _BoundedSearch:
     def __init__(self, problem: Problem, depth: int, end: float | None) -> None:
         self.problem, self.depth, self.end = problem, depth, end
         self.found: dict[int, tuple[State, ...]] = {}
+        self.searched = [0] * len(problem.interpreter.instance.worlds)
+
+    @property
+    def covered(self) -> int:
+        """The number of steps up to which all runs of all worlds were searched."""
+        return min(self.searched, default=0)
 
     @property
     def stopping(self) -> bool:
@@ -80,6 +97,7 @@ class _BoundedSearch:
                         target = t.and_(defined, t.not_(holds)) if goal.is_violation else holds
                         self.look(unrolling, assumed, subject, target, number)
                         self.look(unrolling, assumed, FAULT, t.not_(defined), number)
+                self.searched[world] = number
         finally:
             unrolling.close()
 

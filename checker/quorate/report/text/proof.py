@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from dataclasses import replace
 
 from quorate.report.text.exploration import render_result
 from quorate.report.text.state_changes import brief
@@ -18,29 +19,37 @@ from quorate.verdict import (
     ProofGraph,
     PropertyResult,
     Status,
+    Trace,
     Verdict,
 )
 
 _SLOW = 0.5  # seconds; a slower obligation is named
-_MOST_SHOWN = 3  # counterexamples shown in full
+_MOST_NAMED = 4  # further obligations that a short report names
+_MOST_ROWS = 12  # of the table of a failed proof, before properties with the same result are only counted
+_MOST_DEPENDENCIES = 20  # lines of the tree in a short report
 _OF_RANKINGS = ("start", "pending", "ranking", "helpful", "stays")  # kinds of obligations
 
 
 def report(verdict: Verdict, look: Look, view: View | None = None) -> str:
-    """The complete report: counterexamples to induction, the verdict line, properties, dependencies, and statistics."""
+    """The report: counterexamples to induction, the verdict line, properties, dependencies, and statistics.
+
+    Without `view.full`, the report of a failed proof is short: one counterexample, and no dependencies.
+    """
     view = view or View()
     broken = [o for o in verdict.obligations if o.failure is not None]
-    shown = broken if view.full else broken[:_MOST_SHOWN]
-    blocks = [render_failure(o, look, view) for o in shown]
+    if view.full:
+        blocks = [render_failure(o, look, view) for o in broken]
+    else:
+        broken.sort(key=_clearest_first)
+        blocks = [render_failure(o, look, view) for o in broken[:1]]
+        blocks.append("\n".join(_others("also:", [headline(o) for o in broken[1:]], look)))
     if not broken and not verdict.violations:
         blocks.append(look.paint(printable(f"{verdict.spec}, {verdict.instance}"), "strong"))
-    if len(shown) < len(broken):
-        blocks.append("  " + look.paint(f"and {len(broken) - len(shown)} more; --full shows all of them", "warn"))
     blocks += [render_result(p, verdict, look, view) for p in verdict.violations if not verdict.obligations]
-    blocks.append("\n".join(_undecided(verdict, look)))
+    blocks.append("\n".join(_undecided(verdict, look, view)))
     blocks.append(sentence(answer(verdict), look))
-    blocks.append(_properties(verdict, look))
-    blocks.append(_graph(verdict, look))
+    blocks.append(_properties(verdict, look, view))
+    blocks.append(_graph(verdict, look, view))
     blocks.append("\n".join(_remarks(verdict, look)))
     blocks.append(look.paint(_numbers(verdict), "soft"))
     return "\n\n".join(block for block in blocks if block)
@@ -63,21 +72,49 @@ def answer(verdict: Verdict) -> Cell:
 # --- obligations that fail or are undecided ---------------------------------------------------------
 
 
+def _clearest_first(o: ObligationResult) -> tuple[bool, int, bool]:
+    """The shortest run from an initial state explains most, and an undefined operation least."""
+    run = None if o.failure is None else o.failure.run
+    return run is None, len(run.steps) if run else 0, o.kind in ("defined", "range")
+
+
+def _others(label: str, texts: list[str], look: Look) -> Iterator[str]:
+    """Failures that a short report only names or counts."""
+    for text in texts[:_MOST_NAMED]:
+        yield from _labelled(label, text, None, look)
+    if texts:
+        more = f"and {len(texts) - _MOST_NAMED} more; " if len(texts) > _MOST_NAMED else ""
+        yield " " * 11 + look.paint(f"{more}--full shows each of them", "soft")
+
+
+def _sizes(sizes: tuple[tuple[str, str], ...]) -> str:
+    return ", ".join(f"{name} {size}" for name, size in sizes)
+
+
 def render_failure(o: ObligationResult, look: Look, view: View | None = None) -> str:
     """A counterexample to induction: the state, the step, the clause that fails, and whether the state is reachable."""
     failure, view = o.failure, view or View()
     assert failure is not None
-    sizes = ", ".join(f"{name} {size}" for name, size in failure.sizes)
+    run = failure.run if failure.run is not None and failure.run.steps else None
+    only_run = run is not None and not view.full
+    sizes = _sizes(failure.larger if only_run and failure.larger else failure.sizes)
     opening = headline(o) + (f" ({sizes})" if sizes else "")
     parts = ["\n".join(look.paint(line, "bad") for line in wrap(printable(opening), look.width, indent=2))]
+    if run is not None and only_run:  # the witnesses of the clause belong to the state that is left out
+        failure = replace(failure, clause=failure.clause and replace(failure.clause, witnesses=()))
+        return "\n\n".join([*parts, _run(run, look, view), "\n".join(_why(o, failure, look))])
     if failure.relevant:
         parts.append("\n".join(["  In a state that satisfies all assumptions, and", *_facts(failure, look)]))
     if failure.trace.steps:
         parts.append(render_trace(failure.trace, look, View(view.full, view.only, view.hide)))
     parts.append("\n".join(_why(o, failure, look)))
-    if failure.run is not None and failure.run.steps:
-        parts.append("  A run from an initial state that violates it:\n\n" + render_trace(failure.run, look, view))
+    if run is not None:
+        parts.append(_run(run, look, view))
     return "\n\n".join(parts)
+
+
+def _run(run: Trace, look: Look, view: View) -> str:
+    return "  A run from an initial state that violates it:\n\n" + render_trace(run, look, view)
 
 
 def headline(o: ObligationResult) -> str:
@@ -127,7 +164,8 @@ def _why(o: ObligationResult, failure: InductionFailure, look: Look) -> Iterator
 
 def meaning(o: ObligationResult, failure: InductionFailure) -> str:
     if failure.reachable:
-        return "this state is reachable: the protocol or the property is wrong"
+        larger = f" with {_sizes(failure.larger)}" if failure.larger else ""
+        return f"a run{larger} violates the property: the protocol or the property is wrong"
     if failure.excluded_by:
         itself = " itself" if failure.excluded_by == o.property else ""
         return f"`{failure.excluded_by}`{itself} excludes this state, but `from` does not name it"
@@ -136,18 +174,25 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
     if o.kind in _OF_RANKINGS:
         return "a lemma must exclude this state, the ranking is wrong, or a step must be `fair`"
     if failure.reachable is False:
-        return "no run of this size violates the property: the lemmas are too weak to exclude the state above"
+        larger = f", nor one with {_sizes(failure.larger)}" if failure.larger else ""
+        return (
+            f"no run of this size violates the property{larger}: "
+            "a lemma must exclude the state above, or the property is false in another instance"
+        )
     return "it is unknown whether this state is reachable: the lemmas are too weak, or the protocol is wrong"
 
 
-def _undecided(verdict: Verdict, look: Look) -> Iterator[str]:
-    for o in verdict.obligations:
-        if o.status is Status.UNKNOWN and (o.tried or not verdict.cut):  # obligations not tried are only counted
-            yield from _labelled("unknown:", o.name, o.place, look)
-            yield from (" " * 11 + line for line in wrap(printable(o.message), look.width - 11))
-            if o.tried:
-                tried = f"tried: {'; '.join(o.tried)}"
-                yield from (" " * 11 + look.paint(line, "soft") for line in wrap(tried, look.width - 11, indent=2))
+def _undecided(verdict: Verdict, look: Look, view: View) -> Iterator[str]:
+    # After a cut, obligations that were not tried are only counted.
+    undecided = [o for o in verdict.obligations if o.status is Status.UNKNOWN and (o.tried or not verdict.cut)]
+    shown = undecided if view.full else undecided[:1]
+    for o in shown:
+        yield from _labelled("unknown:", o.name, o.place, look)
+        yield from (" " * 11 + line for line in wrap(printable(o.message), look.width - 11))
+        if o.tried:
+            tried = f"tried: {'; '.join(o.tried)}"
+            yield from (" " * 11 + look.paint(line, "soft") for line in wrap(tried, look.width - 11, indent=2))
+    yield from _others("unknown:", [o.name for o in undecided[len(shown) :]], look)
 
 
 def _labelled(label: str, text: str, place: Place | None, look: Look) -> Iterator[str]:
@@ -161,12 +206,33 @@ def _labelled(label: str, text: str, place: Place | None, look: Look) -> Iterato
 # --- properties -------------------------------------------------------------------------------------
 
 
-def _properties(verdict: Verdict, look: Look) -> str:
+def _properties(verdict: Verdict, look: Look, view: View) -> str:
+    """A row for each property. The short report of a failed proof only counts those of many that have no failure."""
+    if view.full or not _has_failed(verdict) or len(verdict.properties) <= _MOST_ROWS:
+        return table([_row(p, verdict) for p in verdict.properties], look)
+    failing = {o.property for o in verdict.obligations if o.failure is not None}
+    by_result: dict[Cell, list[PropertyResult]] = {}
+    for p in sorted(verdict.properties, key=lambda p: (p.status is not Status.VIOLATED, p.status is Status.HOLDS)):
+        if p.status is Status.UNKNOWN and p.name in failing:
+            p = replace(p, message="a counterexample to induction")
+        by_result.setdefault(status_cell(p, verdict), []).append(p)
     rows: list[list[Cell]] = []
-    for p in verdict.properties:
-        text, tone = status_cell(p, verdict)
-        rows.append([(printable(p.name), "plain"), (p.kind, "soft"), (printable(text), tone)])
-    return table(rows, look)
+    for (text, tone), same in by_result.items():
+        if len(same) <= _MOST_NAMED:
+            rows += [_row(p, verdict) for p in same]
+        else:
+            rows.append([(f"{len(same)} properties", "plain"), ("", "soft"), (printable(text), tone)])
+    hidden = "  " + look.paint("--full lists all properties, and the dependencies of their proofs", "soft")
+    return f"{table(rows[:_MOST_ROWS], look)}\n{hidden}"
+
+
+def _has_failed(verdict: Verdict) -> bool:
+    return verdict.assurance not in (Assurance.PROVED, Assurance.INDUCTIVE)
+
+
+def _row(p: PropertyResult, verdict: Verdict) -> list[Cell]:
+    text, tone = status_cell(p, verdict)
+    return [(printable(p.name), "plain"), (p.kind, "soft"), (printable(text), tone)]
 
 
 def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
@@ -181,9 +247,11 @@ def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
             return f"not proved: {p.message}" if p.message else "not proved", "warn"
 
 
-def _graph(verdict: Verdict, look: Look) -> str:
+def _graph(verdict: Verdict, look: Look, view: View) -> str:
     """A tree of dependencies for each property, except lemmas, that is not part of another tree."""
     if verdict.graph is None or not any(below for _, below in verdict.graph.needs):
+        return ""
+    if _has_failed(verdict) and not view.full:
         return ""
     kinds = {p.name: p.kind for p in verdict.properties}
     lines = ["  Proof dependencies:"]
@@ -191,6 +259,8 @@ def _graph(verdict: Verdict, look: Look) -> str:
     for name, _ in verdict.graph.needs:
         if kinds.get(name) in ("invariant", "step", "liveness") and name not in shown:
             lines += ["    " + line for line in tree(verdict.graph, name, shown)]
+    if len(lines) > _MOST_DEPENDENCIES and not view.full:
+        return "  " + look.paint("--full shows the dependencies of the proofs", "soft")
     return "\n".join(lines)
 
 

@@ -1,0 +1,67 @@
+"""What a failed proof or a cut search says: no more than was established, and briefly."""
+
+from __future__ import annotations
+
+import pytest
+from proving import spec, verdict
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.prove.instance import bounded_check
+from quorate.report.text import proof
+from quorate.report.text.style import Look
+from quorate.report.text.trace import View
+from quorate.verdict import Assurance
+
+POKED = """spec Poked
+sort Node
+state poked: Set[Node] = {}
+state broken: Set[Node] = {}
+action poke(a in Node, b in Node)
+    require GUARD
+    poked := poked union {b}
+action fail(n in Node)
+    require n in poked
+    broken := broken union {n}
+invariant Clean
+    forall n in Node: n not in broken
+"""
+
+
+def words(found) -> str:
+    return " ".join(proof.report(found, Look()).split())
+
+
+def test_a_property_that_needs_more_elements_to_be_false_is_violated() -> None:
+    found = verdict(POKED.replace("GUARD", "a != b"))
+    assert found.assurance is Assurance.VIOLATED
+    assert len(found.violations[0].trace.steps) == 2
+    assert "a run with Node 2 violates the property" in words(found)
+
+
+def test_a_missing_lemma_is_not_stated_as_a_fact() -> None:
+    found = verdict(POKED.replace("GUARD", "a in poked"))
+    assert found.assurance is Assurance.INCONCLUSIVE
+    assert "nor one with Node 4: a lemma must exclude the state above, or the property is false" in words(found)
+
+
+@pytest.mark.slow
+def test_a_failed_proof_with_many_properties_fits_on_a_screen() -> None:
+    lemmas = "".join(f"invariant Same{i}\n    broken == {{}}\nproof Same{i}\n    from Clean\n" for i in range(40))
+    found = verdict(POKED.replace("GUARD", "a != b") + lemmas)
+    short, full = (proof.report(found, Look(), View(full)) for full in (False, True))
+    assert len(short.splitlines()) <= 40 and "40 properties" in short and "Proof dependencies" not in short
+    assert "Same39" in full and "Proof dependencies" in full
+
+
+def test_bounded_model_checking_reports_the_depth_that_it_reached(monkeypatch) -> None:
+    extend = bounded_check.Unrolling.extend
+
+    def three_steps(unrolling):
+        if len(unrolling.states) > 3:
+            raise TimeoutError
+        extend(unrolling)
+
+    monkeypatch.setattr(bounded_check.Unrolling, "extend", three_steps)
+    read = spec(POKED.replace("GUARD", "a in poked") + "instance two\n    Node = 2\n")
+    found = check(read, read.instances[0], Options(depth=500), engine=bounded_check.ENGINE)
+    assert (found.cut, found.census.depth) == ("time", 3)
