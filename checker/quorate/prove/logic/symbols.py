@@ -165,9 +165,8 @@ class Membership:
     family: Sort
 
 
-@frozen
-class Fact:
-    """A fact of a query. `occurrence` counts the facts that have the same name."""
+class Fact(NamedTuple):
+    """A fact of a query. `occurrence` counts the facts that have the same name. A tuple, since it is hashed often."""
 
     name: str
     occurrence: int = 1

@@ -122,21 +122,22 @@ class Writer:
 
 @frozen
 class _Declaration:
-    """An uninterpreted symbol, with the sorts of its arguments and its result."""
+    """An uninterpreted symbol, with the sorts of its arguments and its result, and the line that declares it."""
 
     symbol: Symbol
     arguments: tuple[Sort, ...]
     result: Sort
+    line: str
 
 
 @frozen
 class _Piece:
-    """The part of a script for one fact: assertions, closed terms with their text, symbols by name, and sorts."""
+    """The part of a script for one fact: assertions, closed terms with their text, and symbols and sorts by name."""
 
     lines: tuple[str, ...]
     terms: Mapping[Term, str]
     symbols: Mapping[str, _Declaration]
-    sorts: Mapping[Sort, None]
+    sorts: Mapping[str, Sort]
 
 
 @dataclass
@@ -146,7 +147,7 @@ class _Text:
     vocabulary: Vocabulary
     style: Style
     symbols: dict[str, _Declaration] = field(default_factory=dict)
-    sorts: dict[Sort, None] = field(default_factory=dict)
+    sorts: dict[str, Sort] = field(default_factory=dict)
 
     def piece(self, origin: Origin, formula: Term) -> _Piece:
         parts = normal_forms.clauses(formula, origin)
@@ -225,9 +226,10 @@ class _Text:
     def sort(self, sort: Sort) -> str:
         if self.is_int(sort):
             return sort_name(t.INT)
+        text = sort_name(sort)
         if not isinstance(sort, _Interpreted):
-            self.sorts[sort] = None
-        return sort_name(sort)
+            self.sorts[text] = sort
+        return text
 
     def term(self, x: Term) -> str:
         match x.op:
@@ -256,7 +258,7 @@ class _Text:
         if isinstance(symbol, Element):
             self.sort(x.sort)  # its declaration includes the values
         elif text not in self.symbols:
-            self.symbols[text] = _Declaration(symbol, tuple(a.sort for a in x.args), x.sort)
+            self.declare(symbol, tuple(a.sort for a in x.args), x.sort)
         return f"({text} {' '.join(map(self.term, x.args))})" if x.args else text
 
     def _step(self, symbol: BuiltIn, args: tuple[Term, ...]) -> str:
@@ -298,15 +300,14 @@ class _Text:
 
     # --- declarations and axioms
 
-    def used_sorts(self) -> list[Sort]:
-        """The sorts that need a declaration."""
-        found = {s for d in self.symbols.values() for s in (*d.arguments, d.result)} | set(self.sorts)
-        declared = (s for s in found if not isinstance(s, _Interpreted) and not self.is_int(s))
-        return sorted(declared, key=lambda s: (show_sort(s), sort_name(s)))
+    def declare(self, symbol: Symbol, arguments: tuple[Sort, ...], result: Sort) -> None:
+        text = name(symbol)
+        line = f"(declare-fun {text} ({' '.join(map(self.sort, arguments))}) {self.sort(result)})"
+        self.symbols[text] = _Declaration(symbol, arguments, result, line)
 
     def declarations(self) -> str:
         lines: list[str] = []
-        for sort in self.used_sorts():
+        for sort in sorted(self.sorts.values(), key=lambda s: (show_sort(s), sort_name(s))):
             if isinstance(sort, ty.Enum):
                 values = " ".join(f"({name(Element(i, sort))})" for i in range(self.vocabulary.enums[sort]))
                 lines.append(f"(declare-datatypes (({sort_name(sort)} 0)) (({values})))")
@@ -316,8 +317,7 @@ class _Text:
                 lines += self._order_symbols(sort)
         if self.style.orders == "int":
             lines += [f"(declare-const {top} Int)" for top in sorted(map(_top, self.vocabulary.orders))]
-        for text, d in sorted(self.symbols.items()):
-            lines.append(f"(declare-fun {text} ({' '.join(map(self.sort, d.arguments))}) {self.sort(d.result)})")
+        lines += [d.line for _, d in sorted(self.symbols.items())]
         return "\n".join(lines)
 
     def _order_symbols(self, sort: Sort) -> list[str]:
@@ -331,11 +331,10 @@ class _Text:
 
     def axioms(self) -> list[tuple[str, str]]:
         found: list[str] = []
-        used = self.used_sorts()
         for sort in self.vocabulary.orders:
             if self.style.orders == "int":
                 found += self._integer_axioms(sort)
-            elif sort in used:
+            elif sort_name(sort) in self.sorts:
                 found += self._order_axioms(sort)
         return [("axioms", axiom) for axiom in found]
 
@@ -367,7 +366,7 @@ class _Text:
         ]
         if self.style.marks:
             mark = name(Auxiliary("mark", sort))
-            self.symbols[mark] = _Declaration(Auxiliary("mark", sort), (sort,), t.BOOL)
+            self.declare(Auxiliary("mark", sort), (sort,), t.BOOL)
             axioms.append(
                 f"(forall ((|a| {s}) (|b| {s})) (! (=> (and ({mark} |a|) ({mark} |b|))"
                 f" (and (or ({le} |a| |b|) ({le} |b| |a|)) (or (= |a| |b|) (not ({le} |a| |b|)) (not ({le} |b| |a|)))))"
