@@ -24,12 +24,12 @@ from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.counterexample import RankingInState
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.state_facts import FactWriter
-from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import Sort, instance_sorts
 from quorate.prove.obligations import Obligation, ProofPlan, stated
 from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
+from quorate.prove.structure import Decoder, Structure
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, InductionFailure, Trace, show

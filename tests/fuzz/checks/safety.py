@@ -25,11 +25,11 @@ from quorate.native.engine import explore as compiled
 from quorate.prove.instance.bounded_check import ENGINE as BOUNDED
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.instance.unrolling import Seeding, Unrolling
-from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import Stored, Uninterpreted
 from quorate.prove.obligations import plan, stated
 from quorate.prove.prove import growing
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
+from quorate.prove.structure import Decoder, Structure
 from quorate.prove.transitions import placed
 from quorate.source import Source
 from quorate.verdict import Assurance, Status, Verdict

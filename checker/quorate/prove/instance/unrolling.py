@@ -20,7 +20,6 @@ from quorate.prove.instance.integers import named
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, item_type
-from quorate.prove.logic.structure import Decoder, Structure
 from quorate.prove.logic.symbols import (
     Element,
     FieldName,
@@ -35,6 +34,7 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, Options, SymbolicValue
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import NO, YES, FiniteScope, Grounder
+from quorate.prove.structure import Decoder, Structure
 from quorate.prove.transitions import Transition, outside_formulas, placed, transition
 
 
