@@ -22,7 +22,7 @@ from quorate.prove.prove import growing, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import Hint, HintCache
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
-from quorate.prove.solver.queries import Session
+from quorate.prove.solver.queries import QuerySession
 from quorate.prove.solver.worker_pool import CannotStart, Child, end_idle_solvers
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
@@ -360,9 +360,9 @@ def test_proofs_are_recalled_from_the_cache(tmp_path: Path) -> None:
 def test_cached_proof_counts_only_for_the_same_text(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The solver is not called again, unless the text or the program has changed or the cache is damaged."""
     discharged: list[str] = []
-    unsat_core = Session.unsat_core
+    unsat_core = QuerySession.unsat_core
 
-    def counted(self: Session, work: Any, *query: Any) -> Any:
+    def counted(self: QuerySession, work: Any, *query: Any) -> Any:
         discharged.append(work.obligation.name)
         return unsat_core(self, work, *query)
 
@@ -375,7 +375,7 @@ def test_cached_proof_counts_only_for_the_same_text(tmp_path: Path, monkeypatch:
         cache.save()
         return len(discharged)
 
-    monkeypatch.setattr(Session, "unsat_core", counted)
+    monkeypatch.setattr(QuerySession, "unsat_core", counted)
     text = COUNTER.format(guard="N")
     assert run(text) > 0 and run(text) == 0
     assert run("# a line more\n" + text) == 0, "the text for the solver should not depend on line numbers"

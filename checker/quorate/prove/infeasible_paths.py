@@ -20,7 +20,7 @@ from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.finite_scope import Core, FiniteModel
 from quorate.prove.solver.phases import CORE, CORE_WITH_MORE_WORK, NAMED_PREMISES
-from quorate.prove.solver.queries import Session, Work
+from quorate.prove.solver.queries import ObligationWork, QuerySession
 from quorate.prove.transitions import Assumption, Transition
 from quorate.support.cache_directory import directory
 from quorate.support.frozen import frozen
@@ -78,7 +78,7 @@ class _PathQueries:
         self.plan = plan(growing(spec))
         self.steps = self.plan.transitions
         self.discharger = Discharger(self.plan, ProofOptions(jobs=1), HintCache(directory()))
-        self.session = Session(self.discharger.writer, self.discharger.children[0])
+        self.session = QuerySession(self.discharger.writer, self.discharger.children[0])
 
     def never(
         self, steps: Iterable[Transition], deadline: float | None, *, with_invariants: bool
@@ -101,7 +101,7 @@ class _PathQueries:
         outcome = self.discharger.checks[2].decide(o.facts, t.FALSE, smallest=False)
         if isinstance(outcome, FiniteModel):
             return False
-        work, queries = Work(o, budget.steps(self.discharger.options.timeout)), NAMED_PREMISES[:_FIRST]
+        work, queries = ObligationWork(o, budget.steps(self.discharger.options.timeout)), NAMED_PREMISES[:_FIRST]
         if with_invariants and isinstance(outcome, Core):
             work.core = frozenset(o.facts[i].name for i in outcome.facts)
             queries += (*CORE, *CORE_WITH_MORE_WORK)

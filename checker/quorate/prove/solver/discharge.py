@@ -24,7 +24,7 @@ from quorate.prove.solver.finite_scope import Core, FiniteCheck, FiniteModel, fu
 from quorate.prove.solver.grounding import instances
 from quorate.prove.solver.phases import Action, Phase, Query
 from quorate.prove.solver.profile import Profile
-from quorate.prove.solver.queries import Proof, QueryWriter, Session, Work
+from quorate.prove.solver.queries import ObligationWork, Proof, QuerySession, QueryWriter
 from quorate.prove.solver.smtlib import Script
 from quorate.prove.solver.threads import Threads, once, turns
 from quorate.prove.solver.worker_pool import Child
@@ -134,7 +134,9 @@ class Discharger:
         """Whether the properties have few instances in the larger scope."""
         return sum(instances(f.formula, self.checks[3].scope) for f in self.plan.invariants) <= _CHEAP
 
-    def decide(self, phase: Phase, session: Session, work: Work, model: FiniteModel | None) -> Discharged | None:
+    def decide(
+        self, phase: Phase, session: QuerySession, work: ObligationWork, model: FiniteModel | None
+    ) -> Discharged | None:
         """The result of the first step of a phase that has one."""
         if model is not None and phase.scope is not None:
             self.doubt()
@@ -148,7 +150,7 @@ class Discharger:
                 return found
         return None
 
-    def step(self, step: Query | Action, session: Session, work: Work) -> Discharged | None:
+    def step(self, step: Query | Action, session: QuerySession, work: ObligationWork) -> Discharged | None:
         match step:
             case Query():
                 return self.proved(work, session.first_proof(work, [step])) if self.applies(step, work) else None
@@ -168,12 +170,12 @@ class Discharger:
             case _:
                 assert_never(step)
 
-    def applies(self, query: Query, work: Work) -> bool:
+    def applies(self, query: Query, work: ObligationWork) -> bool:
         if query.only == "universal":
             return self.is_small and all(f.name in self.writer.relevance.universal for f in self.plan.invariants)
         return query.only in (None, "named" if work.obligation.named else "unnamed")
 
-    def proved(self, work: Work, proof: Proof | None, recalled: bool = False) -> Discharged | None:
+    def proved(self, work: ObligationWork, proof: Proof | None, recalled: bool = False) -> Discharged | None:
         if proof is None:
             return None
         o = work.obligation
@@ -181,7 +183,7 @@ class Discharger:
         how = proof.query.strategy
         return Discharged(o, "proved", how, proof.used, work.seconds, recalled=recalled, script=proof.script)
 
-    def counterexample(self, work: Work, size: int | None) -> FiniteModel | None:
+    def counterexample(self, work: ObligationWork, size: int | None) -> FiniteModel | None:
         """Check the obligation in a finite scope, once. If it holds there, record the facts that it needs."""
         if size is None or size in work.scopes or self.stopped:
             return None
@@ -194,7 +196,7 @@ class Discharger:
             work.minimal_core = frozenset(outcome.few)
         return outcome if isinstance(outcome, FiniteModel) else None
 
-    def refuted_elsewhere(self, work: Work) -> Discharged | None:
+    def refuted_elsewhere(self, work: ObligationWork) -> Discharged | None:
         """Search for a counterexample in further scopes, for obligations that hold with two and with three elements."""
         o = work.obligation
         for other in further_scopes(self.plan, [*(f.formula for f in o.facts), o.goal]):
@@ -207,7 +209,7 @@ class Discharger:
                     return found
         return None
 
-    def refuted(self, work: Work, model: FiniteModel, check: FiniteCheck) -> Discharged | None:
+    def refuted(self, work: ObligationWork, model: FiniteModel, check: FiniteCheck) -> Discharged | None:
         """The refuted obligation with its counterexample, if the structure represents one."""
         from quorate.prove.counterexample import failure  # most proofs do not need it
 
@@ -219,7 +221,7 @@ class Discharger:
             self.budget = replace(self.budget, explore=max(self.budget.explore / 2, self.options.budget.explore / 10))
         return Discharged(o, "refuted", seconds=work.seconds, failure=broken, tried=tuple(work.tried))
 
-    def undecided(self, work: Work) -> Discharged:
+    def undecided(self, work: ObligationWork) -> Discharged:
         """The result for an undecided obligation, with possible reasons and ways to help the prover."""
         o, parts = work.obligation, [f"No strategy decided it within {self.options.timeout:g} s of work"]
         if work.core is not None:
@@ -242,13 +244,13 @@ class _Schedule:
         self.idle: LifoQueue[Child] = LifoQueue()
         for child in [discharger.checks[2].child] if discharger.is_small else discharger.children:
             self.idle.put(child)
-        self.pool: Threads[list[Work], list[Discharged | None]] = Threads(self.idle.qsize())
+        self.pool: Threads[list[ObligationWork], list[Discharged | None]] = Threads(self.idle.qsize())
 
     def run(self, obligations: list[Obligation]) -> None:
         self.record(Discharged(o, "proved", how=o.decided) for o in obligations if o.decided)
-        works = [Work(o, steps(self.options.timeout)) for o in obligations if not o.decided]
+        works = [ObligationWork(o, steps(self.options.timeout)) for o in obligations if not o.decided]
         works = self.phase(phases.CORE_REUSE, self.phase(phases.DIRECT, works))
-        hard: list[Work] = []
+        hard: list[ObligationWork] = []
         while works:  # one obligation of each property shows which facts the others need
             first = list({work.obligation.about: work for work in reversed(works)}.values())
             if left := self.phase(phases.SMALL_SCOPE, first):
@@ -257,7 +259,7 @@ class _Schedule:
             works = self.phase(phases.CORE_REUSE, [work for work in works if work not in first])
         self.phase(phases.PORTFOLIO, self.phase(phases.RELEVANCE_FILTER, hard))
 
-    def phase(self, phase: Phase, works: list[Work]) -> list[Work]:
+    def phase(self, phase: Phase, works: list[ObligationWork]) -> list[ObligationWork]:
         """Run a phase on the obligations in parallel, and return those without a result. Raises _OutOfTime."""
         for known in self.results.values():
             self.discharger.writer.needed[known.obligation.about].update(known.used)
@@ -279,25 +281,27 @@ class _Schedule:
             self.results[result.obligation] = result
             self.report(result)
 
-    def batch(self, phase: Phase, turn: AbstractContextManager[None], works: list[Work]) -> list[Discharged | None]:
+    def batch(
+        self, phase: Phase, turn: AbstractContextManager[None], works: list[ObligationWork]
+    ) -> list[Discharged | None]:
         """The results of a phase. Batches use a finite check in turn, because it learns from each query."""
         discharger = self.discharger
         with turn:
             models = [discharger.counterexample(work, phase.scope) for work in works]
-        session = Session(discharger.writer, self.idle.get(), self.options.seed, fresh=not discharger.is_small)
+        session = QuerySession(discharger.writer, self.idle.get(), self.options.seed, fresh=not discharger.is_small)
         try:
             return [discharger.decide(phase, session, *each) for each in zip(works, models, strict=True)]
         finally:
             self.idle.put(session.child)
 
 
-def _batches(phase: Phase, works: list[Work]) -> list[list[Work]]:
+def _batches(phase: Phase, works: list[ObligationWork]) -> list[list[ObligationWork]]:
     """The obligations in batches of whole groups."""
-    groups: dict[object, list[Work]] = {}
+    groups: dict[object, list[ObligationWork]] = {}
     for work in works:
         o = work.obligation
         groups.setdefault(id(o.path) if phase.batch == "path" else o.about, []).append(work)
-    batches: list[list[Work]] = []
+    batches: list[list[ObligationWork]] = []
     for members in groups.values():
         if batches and len(batches[-1]) + len(members) <= _BATCH:
             batches[-1] += members

@@ -20,7 +20,7 @@ from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.grounding import FiniteScope, Grounder, instances
 from quorate.prove.solver.profile import Profile
-from quorate.prove.solver.requests import Answer, Shrink, Solve
+from quorate.prove.solver.requests import Shrink, Solve, SolverAnswer
 from quorate.prove.solver.worker_pool import Child
 from quorate.prove.transitions import Assumption
 from quorate.support.frozen import frozen
@@ -121,13 +121,13 @@ class FiniteCheck:
 
     def solve(
         self, assumptions: Sequence[int], smallest: bool = False, kept: Sequence[int] = (), model: bool = True
-    ) -> Answer:
+    ) -> SolverAnswer:
         """The solver's answer for the assumptions."""
         given, wanted = list(assumptions), self.grounder.variables() if model else []
         request = Solve(op="solve", assumptions=given, smallest=smallest, kept=[*kept], model=wanted, steps=self.steps)
         return self.ask(request)
 
-    def ask(self, request: Solve | Shrink) -> Answer:
+    def ask(self, request: Solve | Shrink) -> SolverAnswer:
         limit = patience(self.steps)
         self.grounder.circuit.define(request["assumptions"])
         clauses = self.grounder.circuit.clauses

@@ -38,7 +38,7 @@ class Proof:
 
 
 @dataclass(eq=False)
-class Work:
+class ObligationWork:
     """The state of the work on one obligation. `left`: the remaining solver steps. `seconds`: the time of solvers.
 
     `scopes`: the finite scopes that were tried. `core`: the names of the facts in their unsat cores, if there was one.
@@ -67,7 +67,7 @@ class QueryWriter:
         self.needed: dict[str, set[str]] = defaultdict(set)
         """By property: the facts that its proved obligations used."""
 
-    def premises(self, work: Work, selection: Premises) -> Sequence[Assumption]:
+    def premises(self, work: ObligationWork, selection: Premises) -> Sequence[Assumption]:
         """The facts for a query: usually all givens, and the selected hypotheses."""
         o, relevance, names = work.obligation, self.relevance, set[str]()
         match selection:
@@ -103,7 +103,7 @@ class QueryWriter:
 
 
 @dataclass
-class Session:
+class QuerySession:
     """A sequence of queries in one solver process. `fresh`: the next one starts a new context there."""
 
     writer: QueryWriter
@@ -111,7 +111,7 @@ class Session:
     seed: int = 0
     fresh: bool = False
 
-    def first_proof(self, work: Work, queries: Iterable[Query]) -> Proof | None:
+    def first_proof(self, work: ObligationWork, queries: Iterable[Query]) -> Proof | None:
         """Try the queries in order until one succeeds, the work limit is reached, or the process is closed."""
         for query in queries:
             if self.child.closed or work.left <= 0:
@@ -120,7 +120,7 @@ class Session:
                 return proof
         return None
 
-    def attempt(self, work: Work, query: Query) -> Proof | None:
+    def attempt(self, work: ObligationWork, query: Query) -> Proof | None:
         """Run a query unless it has failed before, and try to make the unsat core of its proof smaller."""
         facts, limit, before = self.writer.premises(work, query.premises), steps(query.seconds), work.left
         same = (query.encoding, query.seed, tuple(f.name for f in facts))
@@ -139,7 +139,7 @@ class Session:
             return self.prove(work, used, query, before - work.left) or proof
         return proof
 
-    def prove(self, work: Work, facts: Sequence[Assumption], query: Query, limit: int) -> Proof | None:
+    def prove(self, work: ObligationWork, facts: Sequence[Assumption], query: Query, limit: int) -> Proof | None:
         """The proof of the obligation from these facts, with at most `limit` steps for each case."""
         script = self.writer.script(work.obligation, facts, query)
         splits = [[(("case", case),) for case in cases] for cases in script.splits[:_MOST_SPLITS]]
@@ -154,7 +154,7 @@ class Session:
                 return Proof(query, facts, tuple(sorted(used & {f.name for f in facts})), script)
         return None
 
-    def unsat_core(self, work: Work, script: Script, query: Query, limit: int) -> Sequence[str] | None:
+    def unsat_core(self, work: ObligationWork, script: Script, query: Query, limit: int) -> Sequence[str] | None:
         """The labels of assertions that contradict each other; None if the solver finds none."""
         encoding, limit = ENCODINGS[query.encoding], max(1, min(limit, work.left))
         request = Prove(

@@ -54,7 +54,7 @@ class Shrink(TypedDict):
 Request = Prove | Recheck | AddClauses | Solve | Shrink
 
 
-class Answer(TypedDict, total=False):
+class SolverAnswer(TypedDict, total=False):
     """`answer` is `sat`, `unsat`, `unknown`, `added`, `missing` or `error`. `used`: the labels in an unsat core.
 
     `seconds`, `started`: CPU time of the request, and of the start of the process. The last three have literals.

@@ -26,7 +26,7 @@ Premises = Literal[
 
 
 @frozen
-class Encoding:
+class QueryEncoding:
     """The style of the formulas and the solver's settings. `split`: prove the cases of a disjunction one by one."""
 
     style: Style
@@ -52,15 +52,15 @@ class Encoding:
 _PLAIN = Style("free", marks=False, witnesses=False)
 
 ENCODINGS = {
-    "marks": Encoding(Style("free")),
-    "more triggers": Encoding(Style("free", thorough=True)),
-    "marks, integers": Encoding(Style("int")),
-    "marks everywhere": Encoding(Style("free", generous=True)),
-    "plain": Encoding(_PLAIN, mbqi=True),
-    "plain, eager": Encoding(_PLAIN, relevancy=0, mbqi=True),
-    "marks, eager": Encoding(Style("free"), relevancy=0),
-    "marks, integers, eager": Encoding(Style("int"), relevancy=0),
-    "few marks, eager": Encoding(Style("free", witnesses=False), relevancy=0),
-    "default solver": Encoding(_PLAIN, mbqi=True, simple=False),
-    "case splits": Encoding(Style("free"), relevancy=0, split=True),
+    "marks": QueryEncoding(Style("free")),
+    "more triggers": QueryEncoding(Style("free", thorough=True)),
+    "marks, integers": QueryEncoding(Style("int")),
+    "marks everywhere": QueryEncoding(Style("free", generous=True)),
+    "plain": QueryEncoding(_PLAIN, mbqi=True),
+    "plain, eager": QueryEncoding(_PLAIN, relevancy=0, mbqi=True),
+    "marks, eager": QueryEncoding(Style("free"), relevancy=0),
+    "marks, integers, eager": QueryEncoding(Style("int"), relevancy=0),
+    "few marks, eager": QueryEncoding(Style("free", witnesses=False), relevancy=0),
+    "default solver": QueryEncoding(_PLAIN, mbqi=True, simple=False),
+    "case splits": QueryEncoding(Style("free"), relevancy=0, split=True),
 }

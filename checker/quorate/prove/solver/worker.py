@@ -16,7 +16,7 @@ from typing import assert_never
 
 import z3  # type: ignore[import-untyped]
 
-from quorate.prove.solver.requests import Answer, Prove, Recheck, Request
+from quorate.prove.solver.requests import Prove, Recheck, Request, SolverAnswer
 from quorate.support.host import thread_time
 from quorate.support.processes import READY
 
@@ -44,7 +44,7 @@ class Prover:
         self.taken = 0
         """The total number of solver steps in this context."""
 
-    def prove(self, request: Prove) -> Answer:
+    def prove(self, request: Prove) -> SolverAnswer:
         """Check whether the assertions contradict each other. If so, `used` names those that do."""
         if request["fresh"] or self.context is None:
             self.context, self.taken = z3.Context(), 0
@@ -67,7 +67,7 @@ class Prover:
         return answer
 
 
-def _answer(solver: z3.Solver, result: z3.CheckSatResult) -> Answer:
+def _answer(solver: z3.Solver, result: z3.CheckSatResult) -> SolverAnswer:
     reason = solver.reason_unknown() if result == z3.unknown else ""
     return {"answer": str(result), "reason": reason, "steps": _taken(solver)}
 
@@ -87,7 +87,7 @@ def _names_in_core(solver: z3.Solver) -> Iterator[str]:
         yield z3.Z3_get_symbol_string(context, z3.Z3_get_decl_name(context, symbol))
 
 
-def recheck(request: Recheck) -> Answer:
+def recheck(request: Recheck) -> SolverAnswer:
     """The answer of cvc5 for a complete SMT-LIB 2 text, or `missing` if cvc5 is not installed."""
     try:
         import cvc5  # type: ignore[import-not-found]
@@ -121,7 +121,7 @@ class SatSolver:
             self.literals[number] = variable if number > 0 else z3.Not(variable)
         return self.literals[number]
 
-    def add(self, clauses: Sequence[Sequence[int]]) -> Answer:
+    def add(self, clauses: Sequence[Sequence[int]]) -> SolverAnswer:
         names = sorted({abs(x) for clause in clauses for x in clause})
         declarations = [f"(declare-const b{name} Bool)" for name in names]
         texts = [" ".join(f"b{x}" if x > 0 else f"(not b{-x})" for x in clause) for clause in clauses]
@@ -130,7 +130,9 @@ class SatSolver:
         self.solver.add(z3.parse_smt2_string(text, ctx=self.solver.ctx))
         return {"answer": "added"}
 
-    def solve(self, assumptions: list[int], steps: int, smallest: bool, kept: list[int], model: list[int]) -> Answer:
+    def solve(
+        self, assumptions: list[int], steps: int, smallest: bool, kept: list[int], model: list[int]
+    ) -> SolverAnswer:
         """Whether the assumptions can be true together: an unsat core, or the values of the variables `model`.
 
         With `smallest`, the answer also has a core that is minimized with limited work. It always contains `kept`.
@@ -176,7 +178,7 @@ class SatSolver:
                 others = self.core(rest)
         return [*kept, *others]
 
-    def shrink(self, assumptions: list[int], facts: list[int], steps: int, model: list[int]) -> Answer:
+    def shrink(self, assumptions: list[int], facts: list[int], steps: int, model: list[int]) -> SolverAnswer:
         """A model of the assumptions in which few facts are true. Facts are made false one by one where possible."""
         if self.check(assumptions, steps) != z3.sat:
             return {"answer": "unknown", "reason": "no model"}
@@ -204,7 +206,7 @@ class Solvers:
         """Z3 counts steps for each context, so workers in the same process must not share one."""
         return SatSolver(z3.Context())
 
-    def answer(self, request: Request) -> Answer:
+    def answer(self, request: Request) -> SolverAnswer:
         """The answer to a request, with the CPU `seconds` that it took."""
         begin = thread_time()
         try:
@@ -248,7 +250,7 @@ def main() -> None:
     sys.stdout.write(READY)
     sys.stdout.flush()
     os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stderr.fileno())  # discard Z3's warnings, which are not read
-    started: Answer = {"started": time.process_time()}  # the first answer contains it
+    started: SolverAnswer = {"started": time.process_time()}  # the first answer contains it
     for line in sys.stdin:
         request = json.loads(line)
         if request["reset"]:

@@ -17,7 +17,7 @@ from collections.abc import Callable
 from contextlib import suppress
 
 from quorate.prove.solver.profile import Profile
-from quorate.prove.solver.requests import Answer, Request
+from quorate.prove.solver.requests import Request, SolverAnswer
 from quorate.support import host, processes
 
 _PHASES = {"prove": "solver queries", "recheck": "second solver"}
@@ -64,7 +64,7 @@ class Child:
     def __init__(self, profile: Profile | None = None) -> None:
         self.profile = profile or Profile()
         self.process: processes.Process | None = None
-        self.here: Callable[[Request], Answer] | None = None
+        self.here: Callable[[Request], SolverAnswer] | None = None
         self.ready = False
         self.closed = False
         self.losses = 0
@@ -83,7 +83,7 @@ class Child:
                 self.ready = idle is not None
             return self.process
 
-    def ask(self, request: Request, seconds: float) -> Answer:
+    def ask(self, request: Request, seconds: float) -> SolverAnswer:
         """The answer to a request, or `unknown` if it takes longer than `seconds` of elapsed time.
 
         The `seconds` in the answer are the CPU time of the process. Raises CannotStart.
@@ -106,14 +106,14 @@ class Child:
             self.losses += 1
             self._end()
             return _lost(time.monotonic() - begin)
-        answer: Answer = json.loads(line)
+        answer: SolverAnswer = json.loads(line)
         self.busy = answer["answer"] == "error"  # the solver may be out of memory
         self.profile.add(_PHASES.get(request["op"], "finite scopes"), answer["seconds"])
         if "started" in answer:
             self.profile.add("start of solvers", answer["started"])
         return answer
 
-    def _ask_here(self, request: Request) -> Answer:
+    def _ask_here(self, request: Request) -> SolverAnswer:
         """The answer of a solver in this process."""
         from quorate.prove.solver.worker import Solvers
 
@@ -170,5 +170,5 @@ def _is_shortage(code: int, last: str) -> bool:
     return resource.getrlimit(resource.RLIMIT_AS)[0] != resource.RLIM_INFINITY
 
 
-def _lost(seconds: float) -> Answer:
+def _lost(seconds: float) -> SolverAnswer:
     return {"answer": "unknown", "reason": "the solver was stopped", "seconds": seconds}
