@@ -11,7 +11,7 @@ from quorate.explain import Page, codes, names, page
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.interpret.instance import default_instance
-from quorate.language.elaborate.node_faults import KINDS
+from quorate.language.elaborate.system.node_faults import KINDS
 from quorate.language.load import load_source
 from quorate.prove.obligations import plan
 from quorate.source import Diagnostic, Severity, Source, SpecError

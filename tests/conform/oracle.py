@@ -18,7 +18,7 @@ from quorate.conform.stepping.single_step import Done
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.language import types as ty
-from quorate.language.elaborate.rounds import NEXT_ROUND
+from quorate.language.elaborate.system.rounds import NEXT_ROUND
 from walks import NAMELESS, EventWriter, ways
 
 Json = dict[str, Any]

@@ -19,7 +19,7 @@ from quorate.export import terms as tla
 from quorate.interpret.execute import Executor
 from quorate.interpret.instance import _Worlds
 from quorate.language.control_paths import _Lowering
-from quorate.language.elaborate.network import Networking
+from quorate.language.elaborate.system.network import Networking
 from quorate.native.compiler.lower import quantifiers
 from quorate.native.compiler.lower.actions import _Steps
 from quorate.native.compiler.optimise.masks import _Masks

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from catalogue import ROOT, SPECS
-from quorate.language.elaborate.collections import BUILTIN_FUNCTIONS
+from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.keywords import TYPES, VALUES, words
 from quorate.lsp.index import Index

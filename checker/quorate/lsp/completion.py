@@ -6,7 +6,7 @@ import re
 import string
 from collections.abc import Iterable, Iterator
 
-from quorate.language.elaborate.collections import BUILTIN_FUNCTIONS
+from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
 from quorate.language.name_uses import Alternatives, Entity
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, VALUES, words
 from quorate.language.syntax.parser import block_part, keywords

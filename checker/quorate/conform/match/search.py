@@ -30,7 +30,7 @@ from quorate.interpret.evaluation_errors import CutOff
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.elaborate.rounds import NEXT_ROUND
+from quorate.language.elaborate.system.rounds import NEXT_ROUND
 from quorate.support.frozen import frozen
 
 _MOST_TRIED = 1000

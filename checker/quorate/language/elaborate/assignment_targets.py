@@ -10,11 +10,11 @@ from typing import NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate import name_resolution
-from quorate.language.elaborate.coercions import brief, value_of
-from quorate.language.elaborate.collections import not_indexable
 from quorate.language.elaborate.context import Broken, Failed, Reads, Role, Scope
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas import name_resolution
+from quorate.language.elaborate.formulas.coercions import brief, value_of
+from quorate.language.elaborate.formulas.collections import not_indexable
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen

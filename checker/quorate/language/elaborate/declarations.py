@@ -11,9 +11,9 @@ from typing import Literal, TypeVar
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.collections import BUILTIN_FUNCTIONS
 from quorate.language.elaborate.context import Broken, EnumValue, Failed, Symbols, TypeName
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.elaborate.type_trees import named_type, storable, type_of, well_formed
 from quorate.language.name_uses import Alternatives

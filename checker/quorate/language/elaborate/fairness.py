@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language.elaborate.context import Reads, Scope, Symbols
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
 from quorate.support.frozen import frozen
 

@@ -8,10 +8,10 @@ from typing import NoReturn, TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.coercions import brief
 from quorate.language.elaborate.context import Broken, Failed, Scope, Symbols, TypeName
-from quorate.language.elaborate.expressions import Expressions
-from quorate.language.elaborate.name_resolution import fields_of
+from quorate.language.elaborate.formulas.coercions import brief
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.name_resolution import fields_of
 from quorate.language.elaborate.properties import DEADLOCK
 from quorate.language.elaborate.type_trees import constant_integer
 from quorate.language.element_names import position, prefixes

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field, replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
-from quorate.language.elaborate.binders import bind_all, item_type
 from quorate.language.elaborate.context import Failed, Reads, Scope, Symbols
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas.binders import bind_all, item_type
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.properties import about_liveness
 from quorate.language.elaborate.steps import Steps, full_name, parameter_scope
 from quorate.language.elaborate.topological_order import ordered, shown_cycle

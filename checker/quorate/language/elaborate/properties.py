@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from quorate.language import ir
 from quorate.language.elaborate.context import Scope, Symbols
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.steps import Steps
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.syntax import tree as s

@@ -12,9 +12,6 @@ from typing import Literal, assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate import name_resolution
-from quorate.language.elaborate.binders import self_binder
-from quorate.language.elaborate.collections import BUILTIN_FUNCTIONS
 from quorate.language.elaborate.context import (
     Broken,
     Definition,
@@ -28,19 +25,22 @@ from quorate.language.elaborate.context import (
     TypeName,
 )
 from quorate.language.elaborate.declarations import Declarations
-from quorate.language.elaborate.elements import with_elements
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas import name_resolution
+from quorate.language.elaborate.formulas.binders import self_binder
+from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
+from quorate.language.elaborate.formulas.elements import with_elements
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.typing_rules import typed
 from quorate.language.elaborate.instances import elaborate_instances
 from quorate.language.elaborate.liveness import LivenessProperties
-from quorate.language.elaborate.network import Networking
-from quorate.language.elaborate.node_faults import is_sound
-from quorate.language.elaborate.partitions import Partitions
 from quorate.language.elaborate.properties import Properties
-from quorate.language.elaborate.rounds import Rounds
 from quorate.language.elaborate.statements import Bodies
 from quorate.language.elaborate.steps import Steps
+from quorate.language.elaborate.system.network import Networking
+from quorate.language.elaborate.system.node_faults import is_sound
+from quorate.language.elaborate.system.partitions import Partitions
+from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.type_trees import storable, type_of
-from quorate.language.elaborate.typing_rules import typed
 from quorate.language.name_uses import NameUses
 from quorate.language.syntax import tree as s
 from quorate.source import Diagnostic, Fix, SpecError

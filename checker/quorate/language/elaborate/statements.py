@@ -10,8 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import assert_never
 
 from quorate.language import ir
-from quorate.language.elaborate import assignment_targets, messages
-from quorate.language.elaborate.binders import bind_all, poisoned, self_binder, unshadowed, value_parameters
+from quorate.language.elaborate import assignment_targets
 from quorate.language.elaborate.context import (
     Broken,
     Definition,
@@ -23,7 +22,9 @@ from quorate.language.elaborate.context import (
     Scope,
     Symbols,
 )
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas.binders import bind_all, poisoned, self_binder, unshadowed, value_parameters
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.system import messages
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen

@@ -8,16 +8,16 @@ from typing import Literal, NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate import messages
-from quorate.language.elaborate.binders import bind_all, local, self_binder, unshadowed
-from quorate.language.elaborate.connectivity import Links
 from quorate.language.elaborate.context import Failed, Role, Scope, Symbols
-from quorate.language.elaborate.expressions import Expressions
 from quorate.language.elaborate.fairness import StepFairness
-from quorate.language.elaborate.network import Networking
-from quorate.language.elaborate.node_faults import Failures
-from quorate.language.elaborate.rounds import Rounds
+from quorate.language.elaborate.formulas.binders import bind_all, local, self_binder, unshadowed
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.statements import Bodies, BodyKind
+from quorate.language.elaborate.system import messages
+from quorate.language.elaborate.system.connectivity import Links
+from quorate.language.elaborate.system.network import Networking
+from quorate.language.elaborate.system.node_faults import Failures
+from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 

@@ -7,7 +7,7 @@ from typing import assert_never
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Broken, Diagnostics, Failed, Scope, Symbols, TypeName
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 

@@ -6,11 +6,12 @@ from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate import collections, messages, name_resolution, operators
-from quorate.language.elaborate.binders import bind_all
-from quorate.language.elaborate.coercions import plain
 from quorate.language.elaborate.context import Scope
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas import collections, name_resolution, operators
+from quorate.language.elaborate.formulas.binders import bind_all
+from quorate.language.elaborate.formulas.coercions import plain
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.system import messages
 from quorate.language.syntax import tree as s
 
 

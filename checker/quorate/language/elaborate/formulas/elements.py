@@ -10,10 +10,10 @@ from collections.abc import Mapping
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.coercions import plain
 from quorate.language.elaborate.context import Scope, Symbols, TypeName
-from quorate.language.elaborate.expressions import Expressions, TypingRules
-from quorate.language.elaborate.typing_rules import typed
+from quorate.language.elaborate.formulas.coercions import plain
+from quorate.language.elaborate.formulas.expressions import Expressions, TypingRules
+from quorate.language.elaborate.formulas.typing_rules import typed
 from quorate.language.element_names import position, prefixes
 from quorate.language.syntax import tree as s
 from quorate.source import Span

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.coercions import brief, value_of
 from quorate.language.elaborate.context import RESERVED, Definition, Failed, Role, Scope, TypeName
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas.coercions import brief, value_of
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.type_trees import BUILTIN_TYPES, named_type, type_of
 from quorate.language.syntax import tree as s
 from quorate.source import Span

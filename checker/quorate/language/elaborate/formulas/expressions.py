@@ -13,7 +13,6 @@ from typing import NoReturn, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.coercions import brief, conversion, lifted, value_of
 from quorate.language.elaborate.context import (
     MAX_DEPTH,
     Definition,
@@ -25,6 +24,7 @@ from quorate.language.elaborate.context import (
     Scope,
     Symbols,
 )
+from quorate.language.elaborate.formulas.coercions import brief, conversion, lifted, value_of
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 

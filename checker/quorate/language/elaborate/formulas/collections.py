@@ -8,11 +8,11 @@ from typing import NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate import operators
-from quorate.language.elaborate.binders import bind_all, bind_one, local
-from quorate.language.elaborate.coercions import brief, lifted, plain, value_of
 from quorate.language.elaborate.context import NeedsType, Scope
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas import operators
+from quorate.language.elaborate.formulas.binders import bind_all, bind_one, local
+from quorate.language.elaborate.formulas.coercions import brief, lifted, plain, value_of
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen

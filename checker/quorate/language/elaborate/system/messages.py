@@ -10,12 +10,13 @@ from typing import Literal, NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate import binders, build
-from quorate.language.elaborate.coercions import lifted, value_of
+from quorate.language.elaborate import build
 from quorate.language.elaborate.context import Broken, Failed, Scope
-from quorate.language.elaborate.expressions import Expressions
-from quorate.language.elaborate.network import Each, Networking
-from quorate.language.elaborate.rounds import Rounds
+from quorate.language.elaborate.formulas import binders
+from quorate.language.elaborate.formulas.coercions import lifted, value_of
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.system.network import Each, Networking
+from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 

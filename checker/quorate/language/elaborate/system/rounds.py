@@ -10,9 +10,9 @@ from __future__ import annotations
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
-from quorate.language.elaborate.connectivity import Links
 from quorate.language.elaborate.context import Role, Symbols
-from quorate.language.elaborate.network import Networking
+from quorate.language.elaborate.system.connectivity import Links
+from quorate.language.elaborate.system.network import Networking
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen

@@ -7,10 +7,6 @@ from typing import NoReturn, assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate import collections
-from quorate.language.elaborate.binders import self_binder, value_parameters
-from quorate.language.elaborate.coercions import plain, value_of
-from quorate.language.elaborate.connectivity import Links
 from quorate.language.elaborate.context import (
     Broken,
     Definition,
@@ -23,8 +19,12 @@ from quorate.language.elaborate.context import (
     Scope,
     TypeName,
 )
-from quorate.language.elaborate.expressions import Expressions
-from quorate.language.elaborate.rounds import Rounds
+from quorate.language.elaborate.formulas import collections
+from quorate.language.elaborate.formulas.binders import self_binder, value_parameters
+from quorate.language.elaborate.formulas.coercions import plain, value_of
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.system.connectivity import Links
+from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.element_names import is_element
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s

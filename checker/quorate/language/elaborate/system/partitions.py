@@ -13,13 +13,13 @@ from typing import Literal
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
-from quorate.language.elaborate.binders import self_binder
-from quorate.language.elaborate.connectivity import Links
 from quorate.language.elaborate.context import NodeType, Role, Scope, Symbols
-from quorate.language.elaborate.expressions import Expressions
-from quorate.language.elaborate.network import LinkCondition, Networking
-from quorate.language.elaborate.node_faults import allowed
+from quorate.language.elaborate.formulas.binders import self_binder
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.statements import Bodies
+from quorate.language.elaborate.system.connectivity import Links
+from quorate.language.elaborate.system.network import LinkCondition, Networking
+from quorate.language.elaborate.system.node_faults import allowed
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen

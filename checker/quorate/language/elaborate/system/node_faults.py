@@ -11,12 +11,12 @@ from typing import Literal
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
-from quorate.language.elaborate.binders import local, self_binder
 from quorate.language.elaborate.context import Failed, Role, Scope, Symbols
-from quorate.language.elaborate.expressions import Expressions
-from quorate.language.elaborate.network import Networking
-from quorate.language.elaborate.rounds import Rounds
+from quorate.language.elaborate.formulas.binders import local, self_binder
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.statements import Bodies
+from quorate.language.elaborate.system.network import Networking
+from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
 from quorate.support.frozen import frozen

@@ -7,10 +7,10 @@ from typing import NoReturn, assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.binders import item_type, local
-from quorate.language.elaborate.coercions import brief, conversion, lifted, value_of
 from quorate.language.elaborate.context import Failed, NeedsType, Scope, TypeName
-from quorate.language.elaborate.expressions import Expressions
+from quorate.language.elaborate.formulas.binders import item_type, local
+from quorate.language.elaborate.formulas.coercions import brief, conversion, lifted, value_of
+from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 

@@ -1,0 +1,1 @@
+"""Expressions with their types. The entry point is `typing_rules`, which has one case for each kind."""
