@@ -413,3 +413,9 @@ def test_incomplete_search_after_an_expected_violation_is_inconclusive() -> None
     assert (verdict.assurance, verdict.depth_bound) == (Assurance.BOUNDED, 3)
     cut = replace(verdict, assurance=Assurance.INCONCLUSIVE, cut="time")
     assert cut.outcome is Outcome.BUDGET
+
+
+def test_the_variable_without_an_initial_value_is_named() -> None:
+    text = "constant N: Int\nstate ok: Bool = any\nstate slot: 1..N = any\ninvariant I\n    ok\ninstance i\n    N = 0\n"
+    with pytest.raises(SpecError, match="`slot` has no possible initial value"):
+        verdict_of(text)

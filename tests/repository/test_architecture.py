@@ -28,7 +28,7 @@ MAY_IMPORT = {
     "bundle": {"explain", "language"},
     "language": {"source"},
     "interpret": SEMANTICS,
-    "explore": SEMANTICS | {"engines"},
+    "explore": SEMANTICS,
     "native": SEMANTICS | {"explore"},
     "engines": SEMANTICS | {"explore", "native"},
     "prove": SEMANTICS | {"explore"},

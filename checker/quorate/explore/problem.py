@@ -125,8 +125,9 @@ def first_state(interpreter: Interpreter) -> State:
     for state in interpreter.initial():
         return state
     spec, name = interpreter.spec, interpreter.instance.decl.name
-    empty = next((v for v in spec.variables if v.initial is None), spec)
-    message = f"`{spec.name}` has no initial state in `{name}`: a variable has no possible initial value"
+    domains = interpreter.instance.worlds[0].domains
+    empty = next(v for v in spec.variables if v.initial is None and not domains.size(v.type))
+    message = f"`{spec.name}` has no initial state in `{name}`: `{empty.name}` has no possible initial value"
     raise SpecError([Diagnostic("Q0512", message, empty.span, "change the type or the sizes that it depends on")])
 
 

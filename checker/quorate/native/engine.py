@@ -16,7 +16,7 @@ from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options, Problem
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, Progress, memory_used
 from quorate.interpret.interpreter import State
-from quorate.native.build import BuildError, Compilation, Work, build, kept
+from quorate.native.build import BuildError, Compilation, Work, build, compiler_notes, kept
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.shapes import Unsupported
 from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
@@ -98,7 +98,9 @@ def explore(
         answer = (searcher or _search)(problem, options, program, library, SearchWatch(progress, start, better))
         if answer is not None:
             unreduced = program.unreduced if options.symmetry else ()
-            return replace(answer, seconds=time.monotonic() - start, notes=(*answer.notes, *unreduced))
+            return replace(
+                answer, seconds=time.monotonic() - start, notes=(*answer.notes, *unreduced, *compiler_notes())
+            )
         room *= 2
     raise Unavailable(f"a collection may have more than {MOST_ROOM} items")
 

@@ -20,7 +20,7 @@ from quorate.native.compiler.shapes import Finite, Shape, parts
 from quorate.support.frozen import frozen
 
 MOST_SORTS, MOST_ELEMENTS, MOST_LISTED = 8, 16, 7
-"""Two limits of runtime.h, and the maximum size of a sort whose permutations are listed because only some are
+"""Two limits of model.h, and the maximum size of a sort whose permutations are listed because only some are
 allowed."""
 
 

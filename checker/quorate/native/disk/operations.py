@@ -58,7 +58,7 @@ def packed(words: Sequence[int]) -> bytes:
 
 @cache
 def _compiled() -> ctypes.CDLL:
-    return build(Work(f'#include "../disk/disk.c" /* {engine_digest()} */\n', (), "-O2", kernel=None))
+    return build(Work(f'#include "../disk/runtime/disk.c" /* {engine_digest()} */\n', (), "-O2", kernel=None))
 
 
 def _files(*files: StateFile) -> ctypes.Array[_File]:

@@ -1,4 +1,4 @@
-"""ObligationWork limits for solvers, counted in the solver's own steps, so that results do not depend on the machine's load."""
+"""Work limits for solvers, counted in the solver's own steps, so that results do not depend on the machine's load."""
 
 from __future__ import annotations
 
