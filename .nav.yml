@@ -34,6 +34,7 @@ nav:
       - docs/api.md
       - docs/conformance.md
       - docs/trace-format.md
+      - docs/scenarios.md
       - docs/real-systems.md
       - docs/case-studies/pysyncobj.md
       - docs/histories.md
