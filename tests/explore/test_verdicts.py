@@ -15,6 +15,7 @@ from quorate.explore.reference import explore
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found
 from quorate.interpret.replay import NotARun
 from quorate.native.build import find_compiler
+from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status, Verdict
 
 from tests.explore.exploring import codes_of, first, result, spec_of, verdict_of
