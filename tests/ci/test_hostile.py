@@ -250,10 +250,10 @@ def test_a_saved_verdict_prints_no_escape_sequences(project: Project, quorate: C
 
 @pytest.mark.parametrize("kind", ["instance", "file"])
 def test_reports_have_no_commands(kind: Literal["instance", "file"]) -> None:
-    """The `file` of a JUnit case was not escaped, so the whole report could not be read."""
+    """The `file` of a JUnit suite was not escaped, so the whole report could not be read."""
     report = Report((Result(NAME, EVIL, kind, Outcome.INVALID, message=EVIL),), exit_code=2)
-    (case,) = ET.fromstring(junit(report)).iter("testcase")
-    assert "\x1b" not in case.attrib["file"] and case.attrib["file"].endswith(".spec")
+    (suite,) = ET.fromstring(junit(report)).iter("testsuite")
+    assert "\x1b" not in suite.attrib["file"] and suite.attrib["file"].endswith(".spec")
     (line,) = workflow_commands(report)
     assert line.startswith("::error file=") and line.isprintable()
     assert "\n::" not in summary(report) and "\x1b" not in summary(report)

@@ -17,7 +17,7 @@ OPEN_ON_PURPOSE = {
     "candidates.py: of_value",  # only suggests rankings
     "coercions.py: conversion",  # not recursive: only words a hint
 }
-STILL_OPEN = {"folded_evaluation.py: check_single", "endless.py: parts", "cross_check.py: _bounded"}
+STILL_OPEN = {"endless.py: parts", "cross_check.py: _bounded"}
 
 
 def open_walks(source):

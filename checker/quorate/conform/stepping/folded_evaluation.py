@@ -7,6 +7,7 @@ tests for `none` by identity, and lookups by hash.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import assert_never
 
 from quorate.conform.stepping.folding import Axis, Unknown, known
 from quorate.conform.stepping.sparse_evaluation import NarrowEvaluator
@@ -89,14 +90,21 @@ def check_single(domains: Domains, axes: Mapping[str, Axis], type_: ty.Type, val
     match type_:
         case ty.Order(name) if name in axes:
             axes[name].single(value)
-        case ty.Option(item) if value is not None:
-            check_single(domains, axes, item, value)
+        case ty.Option(item):
+            if value is not None:
+                check_single(domains, axes, item, value)
         case ty.Record():
             for (_, item), part in zip(domains.fields(type_), value, strict=True):
                 check_single(domains, axes, item, part)
         case ty.Set(item) | ty.Map(_, item) | ty.Seq(_, item):
             for part in value:
                 check_single(domains, axes, item, part)
+        case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+            pass
+        case ty.Message() | ty.Bag() | ty.Queue():
+            pass  # a step does not choose the content of a message
+        case _:
+            assert_never(type_)
 
 
 def _some(value: Value) -> Value:
