@@ -89,7 +89,7 @@ FAULTS = {
     ),
     "choices_of_one_name": fault("steps_agree", 110, (_Taking.parameter, "(binder.name, count,", "(binder.name, 1,")),
     "constant_without_element": fault(
-        "constants_exist", 14, (_Worlds._must_fit, "case ty.Set(item):", "case ty.Set(item) if False:")
+        "constants_exist", 14, (_Worlds._must_fit, "sorted(value, key=domains.key(item))", "()")
     ),
     "disabled_but_undefined": fault(
         "induction_agrees", 2545, (_Lowering.disabled, "if not at.items", "if True or not at.items")
