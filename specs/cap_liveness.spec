@@ -9,7 +9,9 @@ fair Node.on Ask
 fair Node.on Answer
 strongly fair answer_alone              # partitions may come and go
 
+# A new read abandons the one before. A client that always begins again never gets an answer.
 liveness EveryReadIsAnswered
+    assuming no Node.begin_read
     forall n in Node: n.reading leads to not n.reading
 
 instance available_one

@@ -47,6 +47,7 @@ EXPECTED_VIOLATIONS = (
     ("two_phase_commit_blocking", "three"),
     ("dining_philosophers_starvation", "five"),
     ("cap_liveness", "consistent_one"),
+    ("paxos_duel", "duel"),
 )
 
 COMPILED = {"chubby", "dynamo_anomalies", "floodset"}

@@ -112,7 +112,8 @@ def test_a_violation_can_be_expected() -> None:
 
 def test_a_step_beyond_a_bound_is_enabled_but_never_taken() -> None:
     """A run that stops only because the instance ends is no violation, but it is not checked either."""
-    verdict = verdict_of(COUNTER)
+    assert liveness(verdict_of(COUNTER)).status is Status.VIOLATED  # the count goes on forever
+    verdict = verdict_of(COUNTER.replace("eventually done", "eventually size({k in Number | k < n}) == 4"))
     assert liveness(verdict).message == "each fair run goes beyond the bounds of the instance"
     assert liveness(verdict).status is Status.UNKNOWN and verdict.outcome is Outcome.UNKNOWN
     assert loop(liveness(verdict_of(COUNTER.replace("    fair\n", "")))) == (0, 0)
@@ -132,7 +133,8 @@ def test_a_bound_can_disable_a_step_before_its_parameters_are_chosen() -> None:
         instance one
             Number = 2
         """
-    assert liveness(verdict_of(text)).status is Status.UNKNOWN
+    trace = liveness(verdict_of(text)).trace
+    assert trace is not None and trace.loop_from is None and trace.repeats is not None  # it does not stop at the end
 
 
 def test_assumptions_limit_only_the_end_of_a_run() -> None:

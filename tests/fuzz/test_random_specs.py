@@ -91,3 +91,11 @@ def test_a_failing_spec_is_made_small() -> None:
     text = spec_text(0, 5)
     small = shrunk(text, lambda attempt: "instance i" in attempt)
     assert "instance i" in small and len(small.splitlines()) < 5
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [1, 2])
+def test_engines_agree_on_liveness(seed: int) -> None:
+    campaign = compare(seed, specs=20, kind="liveness")
+    assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)
+    assert all(campaign.checked[name] > campaign.unsupported[name] for name in campaign.checked)

@@ -128,7 +128,7 @@ def test_the_page_connects_the_steps_that_repeat(example: tuple[Verdict, str]) -
 def test_the_page_lists_enabled_steps_that_are_not_fair() -> None:
     text = page([verdict_of(STOPPED)])
     assert "<code>n1 on Token</code> is enabled in the last state, but not fair" in text
-    assert "add the line <code>fair</code>" in text
+    assert "add the line <code>fair Node.on Token</code>" in text
 
 
 def test_the_page_of_a_trace_alone_says_how_the_run_goes_on(example: tuple[Verdict, str]) -> None:

@@ -5,12 +5,14 @@ The interpreter replays each run that an engine reports. A verdict never claims 
 
 from __future__ import annotations
 
+import time
 from dataclasses import replace
 
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine
 from quorate.explore.expectations import expectations, notes
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
+from quorate.explore.liveness.state_space import SearchBudget
 from quorate.explore.problem import Goal, Options, Problem, problem
 from quorate.explore.reference import INTERPRETER
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, OnProgress
@@ -75,7 +77,8 @@ def _liveness_results(
     elif answer.end is not End.COMPLETE or any(found.subject == FAULT for found in answer.found):
         why = "the search did not cover all states"
     else:
-        return check_liveness(spec, decl, lambda steps: runs(steps, options, progress, answer))
+        budget = SearchBudget(None if options.timeout is None else time.monotonic() + options.timeout, options.memory)
+        return check_liveness(spec, decl, lambda steps: runs(steps, options, progress, answer), budget)
     return LivenessResults(tuple(unknown(p, f"not checked: {why}") for p in wanted))
 
 
@@ -149,7 +152,9 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
     )
     open_ = [result for result in liveness.properties if result.status is Status.UNKNOWN]
     if open_ and verdict.assurance is Assurance.EXHAUSTIVE:
-        reason = "; ".join(dict.fromkeys(f"{result.name} is not decided: {result.message}" for result in open_))
+        reason = "; ".join(
+            dict.fromkeys(f"{result.name} is not decided: {result.message.partition('; ')[0]}" for result in open_)
+        )
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
     if verdict.failures or (verdict.violations and answer.end is End.FOUND):
         verdict = replace(verdict, assurance=Assurance.VIOLATED, reason="")

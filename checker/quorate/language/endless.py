@@ -7,6 +7,7 @@ other orders are like sorts, which are finite at any size.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -20,18 +21,26 @@ def endless_orders(spec: ir.Spec) -> frozenset[str]:
     if not spec.orders:
         return frozenset()
     steps = list(reached(spec, spec.actions))
-    whole = list(everything(spec))
-    stepped = {part.type for part in whole if isinstance(part, ir.Next | ir.Previous)}
-    stepped |= {part.index for part in whole if isinstance(part, ty.Seq)}
+    stepped = stepped_orders(spec)
     compared = {part.left.type for part in steps if isinstance(part, ir.Binary) and part.operator in _COMPARISONS}
     compared |= {part.key.type for part in steps if isinstance(part, ir.Extreme)}
     moving = {part for type_ in compared for part in parts(spec, type_)} & _chosen(spec, steps)
     return frozenset(
         order.name
         for order in spec.orders
-        if ty.Order(order.name) in stepped
+        if order.name in stepped
         or (ty.Order(order.name) in moving and not names_nodes(spec, order.name) and not _acts(spec, order))
     )
+
+
+def stepped_orders(spec: ir.Spec) -> frozenset[str]:
+    """The orders whose next or previous elements the spec uses, or that index a sequence."""
+    found = set[str]()
+    for part in everything(spec):
+        match part:
+            case ir.Next(type=ty.Order(name)) | ir.Previous(type=ty.Order(name)) | ty.Seq(ty.Order(name), _):
+                found.add(name)
+    return frozenset(found)
 
 
 def names_nodes(spec: ir.Spec, order: str) -> bool:
@@ -56,6 +65,10 @@ def parts(spec: ir.Spec, type_: ty.Type, *, members: bool = True) -> Iterator[ty
             inner = [key, item] if members else [item]
         case ty.Queue(kinds):
             inner = [ty.Message(kind) for kind in kinds]
+        case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+            pass
+        case _:
+            assert_never(type_)
     for each in inner:
         yield from parts(spec, each, members=members)
 

@@ -5,16 +5,19 @@ The result is a spec, so all exploration engines use the same transformations. P
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterable
 from dataclasses import replace
+from functools import reduce
 from typing import assert_never
 
 from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
+from quorate.language.endless import reached
 from quorate.language.liveness import formulas, without_liveness
-from quorate.language.traverse import free, subterms
+from quorate.language.traverse import everything, free, subterms
 from quorate.source import Span
 
 
@@ -193,11 +196,14 @@ LIMITED = {"crashes": ("crash", "stop"), "timeouts": ("timeout",), "partitions":
 """For each limit of an instance on steps, the kinds of actions that it counts."""
 
 
-def with_limits(spec: ir.Spec, limits: dict[str, int]) -> ir.Spec:
-    """The spec with counters for limited steps, and with a bounded number of messages."""
+def with_limits(spec: ir.Spec, limits: dict[str, int], *, changes_only: bool = False) -> ir.Spec:
+    """The spec with counters for limited steps, and with a bounded number of messages.
+
+    With `changes_only`, a limit does not apply to a fair step that changes nothing, which must not count as enabled.
+    """
     for name, kinds in LIMITED.items():
         if name in limits:
-            spec = _counted(spec, name, kinds, limits[name])
+            spec = _counted(spec, name, kinds, limits[name], changes_only)
     if "messages" in limits:
         spec = _few_messages(spec, limits["messages"])
     return spec
@@ -207,7 +213,7 @@ def _integer(value: int, span: Span) -> ir.Expr:
     return ir.Const(type=t.Int(), span=span, value=value)
 
 
-def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int) -> ir.Spec:
+def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int, changes_only: bool) -> ir.Spec:
     """The spec with a counter of steps of these kinds, which cannot exceed `most`."""
     if not any(a.kind in kinds for a in spec.actions):
         return spec
@@ -222,9 +228,27 @@ def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int) -> ir.
         few = ir.Binary(type=t.Bool(), span=action.span, operator="<", left=now, right=_integer(most, action.span))
         more = ir.Binary(type=t.Int(), span=action.span, operator="+", left=now, right=_integer(1, action.span))
         bound = ir.Within(few, Limit(name, most), action.span)
-        return replace(action, body=(*action.body, bound, ir.Assign(name, more, action.span)))
+        count = (bound, ir.Assign(name, more, action.span))
+        if changes_only and action.fairness is not None:
+            return replace(action, body=_if_changed(spec, action, count))
+        return replace(action, body=(*action.body, *count))
 
     return replace(spec, variables=(*spec.variables, counter), actions=tuple(map(counting, spec.actions)))
+
+
+def _if_changed(spec: ir.Spec, action: ir.ActionDecl, then: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
+    """The body of the action, followed by more statements if it has changed a variable."""
+    span, written = action.span, {part.variable for part in reached(spec, action.body) if isinstance(part, ir.Assign)}
+    uids = itertools.count(1 + max((part.uid for part in everything(spec) if isinstance(part, ir.Binder)), default=0))
+    before, differences = [], []
+    for variable in (v for v in spec.variables if v.name in written and v.kind != "ghost"):
+        now = ir.Read(variable.name, type=t.erased(variable.type), span=span)
+        binder = ir.Binder("before", next(uids), now.type, None, span)
+        old = ir.Local(binder.name, binder.uid, type=now.type, span=span)
+        before.append(ir.Let(binder, now, span))
+        differences.append(ir.Binary("!=", old, now, type=t.Bool(), span=span))
+    changed = ir.Or((*differences, ir.Const(False, type=t.Bool(), span=span)), type=t.Bool(), span=span)
+    return (*before, *action.body, ir.Choice(((changed, then),), (), span))
 
 
 def _few_messages(spec: ir.Spec, most: int) -> ir.Spec:
@@ -232,23 +256,27 @@ def _few_messages(spec: ir.Spec, most: int) -> ir.Spec:
 
     Counts messages in transit, or messages sent if the network does not distinguish them.
     """
-    growing = spec.network is not None and spec.network.kind == "set"
-    counted = [v for v in spec.variables if v.holds_messages and (v.kind == "sent") is growing]
-    if not counted:
-        return spec
-    names = {v.name for v in counted}
+    names = {v.name for v in _counted_messages(spec)}
 
     def bounded(action: ir.ActionDecl) -> ir.ActionDecl:
-        if not names & _adds(action.body, spec):
+        total = message_count(spec, action.span)
+        if total is None or not names & _adds(action.body, spec):
             return action
-        counts = [_count(v, action.span) for v in counted]
-        total = counts[0]
-        for count in counts[1:]:
-            total = ir.Binary(type=t.Int(), span=action.span, operator="+", left=total, right=count)
         few = ir.Binary(type=t.Bool(), span=action.span, operator="<=", left=total, right=_integer(most, action.span))
         return replace(action, body=(*action.body, ir.Within(few, Limit("messages", most), action.span)))
 
     return replace(spec, actions=tuple(map(bounded, spec.actions)))
+
+
+def _counted_messages(spec: ir.Spec) -> list[ir.VariableDecl]:
+    growing = spec.network is not None and spec.network.kind == "set"
+    return [v for v in spec.variables if v.holds_messages and (v.kind == "sent") is growing]
+
+
+def message_count(spec: ir.Spec, span: Span) -> ir.Expr | None:
+    """The number that `messages <= n` limits. None if the spec has no messages."""
+    counts = [_count(variable, span) for variable in _counted_messages(spec)]
+    return reduce(lambda a, b: ir.Binary("+", a, b, type=t.Int(), span=span), counts) if counts else None
 
 
 def _count(variable: ir.VariableDecl, span: Span) -> ir.Expr:

@@ -38,7 +38,7 @@ def cross_check(spec: ir.Spec, proved: Sequence[ir.Property], seconds: float, *,
     obligations are proved, so no operation may be undefined either. Raises FalseProof.
     """
     declared = sorted(spec.instances, key=lambda decl: sum(size for _, size in decl.sizes))
-    instances = [*(partial(instantiate, spec, decl) for decl in declared), partial(_small_instance, spec)]
+    instances = [*(partial(instantiate, spec, decl) for decl in declared), partial(small_instance, spec)]
     end, checked = thread_time() + seconds, False
     for done, instance in enumerate(instances):
         begin, waiting = thread_time(), len(instances) - done
@@ -95,7 +95,7 @@ class _Comparison:
 # --- an instance for any spec -----------------------------------------------------------------------
 
 
-def _small_instance(spec: ir.Spec) -> Instance:
+def small_instance(spec: ir.Spec) -> Instance:
     """The first of some small instances that satisfies the assumptions. Raises SpecError if none does."""
     assumed = tuple(p for p in spec.properties if p.kind == "assume")
     named = (int(e.value) for e in everything(assumed) if isinstance(e, ir.Const) and isinstance(e.type, ty.Int))

@@ -68,6 +68,10 @@ def prove(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgres
     found = _cut_short(verdict(obligations, premises, results, options, time.monotonic() - start), discharger.cut)
     with options.profile.phase("cross-check"):
         found = _cross_checked(spec, found)
+        if spec.rankings:
+            from quorate.prove.liveness.vacuity import with_vacuity  # most proofs do not need the search
+
+            found = with_vacuity(spec, found)
     if options.smt2 is not None:
         _write(options.smt2, results)
     if options.recheck:

@@ -86,6 +86,8 @@ def _case(result: Result, verdict: Verdict, p: PropertyResult) -> Case:
     match p.status:
         case Status.HOLDS | Status.REACHED:
             return Case(p.name)
+        case Status.UNKNOWN if p in verdict.doubts:
+            return Case(p.name, *_open(result), headline(p, verdict), render_result(p, verdict, PLAIN))
         case Status.VIOLATED | Status.UNREACHED:
             if p not in verdict.failures:
                 return Case(p.name)

@@ -52,6 +52,7 @@ RULES = {
         Rule("internal-error", "An error inside Quorate."),
         Rule("idle-action", "An action is never taken in any instance that was explored."),
         Rule("untested-implication", "The left side of an implication is never true in any instance."),
+        Rule("qualified-liveness", "A liveness property is vacuous, or holds only within the bounds."),
         Rule("unused-lemma", "No proof depends on a lemma."),
         Rule("stale-setting", "The configuration names a file, instance or property that does not exist."),
     )
@@ -143,7 +144,7 @@ def _of_result(result: Result) -> Iterator[Finding]:
 
 
 def _of_verdict(result: Result, verdict: Verdict) -> Iterator[Finding]:
-    for violation in verdict.failures:
+    for violation in (*verdict.failures, *verdict.doubts):
         yield _violation(result, verdict, violation)
     for expectation in verdict.expectations:
         if expectation.met is False:
@@ -162,6 +163,7 @@ def _of_verdict(result: Result, verdict: Verdict) -> Iterator[Finding]:
 def _violation(result: Result, verdict: Verdict, violation: PropertyResult) -> Finding:
     unreached = violation.status is Status.UNREACHED
     rule = "unreachable" if unreached else _BY_KIND.get(violation.kind, "violated-invariant")
+    rule = "unknown" if violation in verdict.doubts else rule
     title = f"{headline(violation, verdict)} ({verdict.spec}, {result.name})"
     known = not result.is_new(violation)
     return Finding(
@@ -244,6 +246,9 @@ def _remarks(file: str, verdicts: list[Verdict]) -> Iterator[Finding]:
         if (clause.text, clause.place) in untested:
             title = f"vacuous: the left side of `{clause.text}` is never true in any instance"
             yield Finding("untested-implication", "warning", file, title, title, clause.text, clause.place)
+    for p in {p.name: p for verdict in verdicts for p in verdict.qualified}.values():
+        title = f"{p.name}: {p.message}"
+        yield Finding("qualified-liveness", "warning", file, title, title, p.name, p.place)
     for verdict in verdicts:
         places = {p.name: p.place for p in verdict.properties}
         for name in verdict.graph.unused if verdict.graph is not None else ():

@@ -9,7 +9,7 @@ from quorate.verdict.conformance import Conformance, Conforms, Deviation, EventA
 from quorate.verdict.history import Anomaly, Answered, Consistency
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
 from quorate.verdict.proof import InductionFailure, ObligationResult, ProofGraph
-from quorate.verdict.trace import Clause, Edge, Place, StateGraph, Step, Trace, Variable
+from quorate.verdict.trace import Clause, Edge, Place, Repetition, StateGraph, Step, Trace, Variable
 from quorate.verdict.values import (
     BagValue,
     MapValue,
@@ -47,6 +47,7 @@ __all__ = [
     "ProofGraph",
     "PropertyResult",
     "RecordValue",
+    "Repetition",
     "SeqValue",
     "SetValue",
     "ShownValue",

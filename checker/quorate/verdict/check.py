@@ -106,6 +106,16 @@ class Verdict:
         return tuple(p for p in self.properties if p.status in (Status.VIOLATED, Status.UNREACHED))
 
     @property
+    def doubts(self) -> tuple[PropertyResult, ...]:
+        """Undecided properties with a run that may violate them."""
+        return tuple(p for p in self.properties if p.status is Status.UNKNOWN and p.trace is not None)
+
+    @property
+    def qualified(self) -> tuple[PropertyResult, ...]:
+        """Liveness properties that hold, but with a `message` that limits what this means."""
+        return tuple(p for p in self.properties if p.kind == "liveness" and p.status is Status.HOLDS and p.message)
+
+    @property
     def failures(self) -> tuple[PropertyResult, ...]:
         """The violations that the instance does not expect."""
         expected = {e.about for e in self.expectations if e.met}

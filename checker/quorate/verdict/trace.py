@@ -61,6 +61,18 @@ class Variable:
 
 
 @frozen
+class Repetition:
+    """The steps of a run after the state `start` repeat, and each round takes what `uses` says: `a higher Ballot`.
+
+    `forever`: they are shown to repeat without end. Otherwise they were only repeated a number of times.
+    """
+
+    start: int
+    uses: str
+    forever: bool
+
+
+@frozen
 class Trace:
     """A run from an initial state: `states` has one more element than `steps`.
 
@@ -68,7 +80,8 @@ class Trace:
     the role's nodes. `constants` holds the interpretation under which the run was found.
 
     An infinite run has `loop_from`: the last state is equal to `states[loop_from]`, and the steps from there on repeat
-    forever. If this is the last state itself, the run stops there.
+    forever. If this is the last state itself, the run stops there. A run that never comes back to a state has
+    `repeats` instead.
     """
 
     variables: tuple[Variable, ...]
@@ -76,12 +89,19 @@ class Trace:
     steps: tuple[Step, ...]
     constants: tuple[tuple[str, ShownValue], ...] = ()
     loop_from: int | None = None
+    repeats: Repetition | None = None
 
     @property
     def loop(self) -> range:
-        """The steps that repeat forever, counted from 1. Empty if the run is finite or stops."""
+        """The steps that repeat, counted from 1. Empty if the run is finite or stops."""
         last = len(self.steps)
-        return range((last if self.loop_from is None else self.loop_from) + 1, last + 1)
+        start = self.loop_from if self.repeats is None else self.repeats.start
+        return range((last if start is None else start) + 1, last + 1)
+
+    @property
+    def goes_on(self) -> bool:
+        """Whether the trace stands for an infinite run, or one that may be."""
+        return self.loop_from is not None or self.repeats is not None
 
 
 @frozen

@@ -1,7 +1,8 @@
 """The results for the liveness properties of an instance.
 
 They are about the fair runs of the instance without its other properties, and thus without ghost state. A property
-holds if no fair run violates it. The interpreter replays each violation and checks that it is fair.
+holds if no fair run violates it, within the bounds or by using them up (`endless`).
+The interpreter replays each violation and checks that it is fair.
 """
 
 from __future__ import annotations
@@ -10,17 +11,26 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import closing
 from dataclasses import dataclass, field, replace
+from itertools import islice
 
 from quorate.explore.liveness.advice import advice
+from quorate.explore.liveness.assumptions import assumptions, fair_actions
+from quorate.explore.liveness.endless.confirm import EndlessRun
+from quorate.explore.liveness.endless.find import EndlessRuns
+from quorate.explore.liveness.endless.larger import initial_states
+from quorate.explore.liveness.endless.search import ClauseChoice
+from quorate.explore.liveness.endless.within import StepsWithin
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns, FoundRun, OutOfBudget, Question, Undefined
-from quorate.explore.liveness.replay import Violation, loop_of
-from quorate.interpret.display import to_value
+from quorate.explore.liveness.reference import ReferenceRuns, bindings
+from quorate.explore.liveness.replay import loop_of, violation_of
+from quorate.explore.liveness.results import beyond_bounds, known, violated
+from quorate.explore.liveness.state_space import SearchBudget
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import place, text, trace_from_states
 from quorate.language import ir
-from quorate.language.specialise import for_instance
+from quorate.language.specialise import for_instance, with_limits
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Cut, PropertyResult, Status
 
@@ -39,24 +49,31 @@ class LivenessResults:
 
 def unknown(property_: ir.Liveness, why: str) -> PropertyResult:
     """The result for a property that was not decided."""
-    return PropertyResult(property_.name, property_.kind, Status.UNKNOWN, place(property_.span), message=why)
+    return known(property_, Status.UNKNOWN, why)
 
 
-def check_liveness(spec: ir.Spec, decl: ir.InstanceDecl, runs_of: Callable[[FairSteps], FairRuns]) -> LivenessResults:
-    """Decide all liveness properties of an instance. `runs_of` may raise OutOfBudget and Undefined."""
+def check_liveness(
+    spec: ir.Spec, decl: ir.InstanceDecl, runs_of: Callable[[FairSteps], FairRuns], budget: SearchBudget | None = None
+) -> LivenessResults:
+    """Decide all liveness properties of an instance. `runs_of` may raise OutOfBudget and Undefined.
+
+    `budget` limits the work beyond the bounds of the instance.
+    """
     start = time.monotonic()
     relevant = replace(spec, properties=tuple(p for p in spec.properties if p.kind == "assume"))
-    small = for_instance(relevant, decl)
+    unlimited = for_instance(relevant, replace(decl, limits=()))
+    small = with_limits(unlimited, dict(decl.limits), changes_only=True)
     found: list[PropertyResult] = []
     vacuous: list[Clause] = []
     cut: Cut = ""
     remarks: tuple[str, ...] = ()
     steps = FairSteps(Interpreter(instantiate(small, decl)))
+    endless = EndlessRuns(steps.interpreter, unlimited, budget or SearchBudget())
     try:
         with closing(runs_of(steps)) as runs:
             remarks = runs.notes
             for property_ in small.liveness:
-                checker = _Checker(steps, runs, property_)
+                checker = _Checker(steps, runs, endless, property_)
                 found += checker.results()
                 vacuous += checker.vacuous
     except Undefined as undefined:
@@ -71,7 +88,19 @@ def check_liveness(spec: ir.Spec, decl: ir.InstanceDecl, runs_of: Callable[[Fair
     why = "interrupted" if cut == "interrupted" else f"out of {cut}"
     decided = {result.name for result in found}
     found += (unknown(property_, why) for property_ in small.liveness if property_.name not in decided)
-    return LivenessResults(tuple(found), tuple(vacuous), cut, time.monotonic() - start, remarks)
+    holding = {result.name for result in found if result.status is Status.HOLDS}
+    relied = assumptions(small, [(p, fair_actions(small, p)) for p in small.liveness if p.name in holding])
+    return LivenessResults(tuple(found), tuple(vacuous), cut, time.monotonic() - start, (*remarks, *relied))
+
+
+def vacuity(runs: FairRuns, property_: ir.Liveness) -> str:
+    """Why the property says nothing about these runs, or an empty text."""
+    if all(clause.premise is not None and not runs.begins(clause) for clause in property_.clauses):
+        return "vacuous: the left side of `leads to` is never true"
+    restricted = property_.assumed or property_.excluded
+    if restricted and all(runs.find(Question(property_, None, within)) is None for within in (False, True)):
+        return "vacuous: no fair run satisfies the assumptions"
+    return ""
 
 
 @dataclass
@@ -80,17 +109,28 @@ class _Checker:
 
     steps: FairSteps
     runs: FairRuns
+    endless: EndlessRuns
     property_: ir.Liveness
     vacuous: list[Clause] = field(default_factory=list)
 
     def results(self) -> Iterator[PropertyResult]:
         """The result for the property, and for an undefined operation in it."""
         try:
-            found = self.violation()
-            yield self.without_violation() if found is None else self.violated(*found)
+            yield self.result()
         except Undefined as undefined:
             yield unknown(self.property_, "an operation is undefined")
             yield _undefined(self.steps.interpreter, undefined)
+
+    def result(self) -> PropertyResult:
+        found = self.violation()
+        if found is not None and not self.endless.is_fair_with_more(self.steps.interpreter, self.property_, *found):
+            self.steps = StepsWithin(self.endless.bounds)
+            self.runs = ReferenceRuns(self.steps, self.endless.budget)
+            found = self.violation()
+        if found is not None:
+            return self.violated(*found)
+        beyond = self.endless.find(self.targets())
+        return beyond_bounds(beyond) if isinstance(beyond, EndlessRun) else self.without_violation(beyond)
 
     def violation(self, *, within_bounds: bool = False) -> tuple[ir.LeadsTo, FoundRun] | None:
         """The first clause that a fair run violates, and the run."""
@@ -100,39 +140,37 @@ class _Checker:
                 return clause, run
         return None
 
-    def known(self, status: Status, message: str = "") -> PropertyResult:
-        return replace(unknown(self.property_, message), status=status)
+    def targets(self) -> Iterator[ClauseChoice]:
+        """Each clause for each world of the instance and each choice of its names."""
+        interpreter = self.endless.instance
+        for world in range(len(interpreter.instance.worlds)):
+            for state in islice(initial_states(interpreter, world), 1):
+                for clause in self.property_.clauses:
+                    for names in bindings(interpreter, clause.binders, state, {}):
+                        yield ClauseChoice(self.property_, clause, world, names)
 
     def violated(self, clause: ir.LeadsTo, run: FoundRun) -> PropertyResult:
         """The result for a run that violates a clause. Raises NotARun if the interpreter does not confirm it."""
         interpreter = self.steps.interpreter
-        actions, predicate = enumerate(interpreter.spec.actions), interpreter.predicate
-        excluded = frozenset(number for number, action in actions if action.qualified in self.property_.excluded)
-        violation = Violation(
-            None if clause.premise is None else predicate((clause.premise,), run.names),
-            predicate((clause.goal,), run.names),
-            predicate(self.property_.assumed),
-            excluded,
-        )
+        violation = violation_of(interpreter, self.property_, clause, run.names)
         loop = loop_of(self.steps, run.states, run.loop_from, violation)
-        trace = trace_from_states(interpreter, run.states, (clause.goal,), loop_from=run.loop_from, excluded=excluded)
-        domains = interpreter.domains(run.states[0])
-        witnesses = tuple((b.name, to_value(domains, b.type, run.names[b.uid])) for b in clause.binders)
-        failed = Clause(text(clause.span), witnesses, place(clause.span))
-        return replace(self.known(Status.VIOLATED, advice(interpreter, loop)), trace=trace, clauses=(failed,))
+        found = violated(interpreter, self.property_, clause, run.names, run.states, run.loop_from)
+        return replace(found, message=advice(interpreter, loop))
 
-    def without_violation(self) -> PropertyResult:
-        """The result for a property that no run violates. It is unknown if a bound disables a step of each run."""
-        unused = [c for c in self.property_.clauses if c.premise is not None and not self.runs.begins(c)]
+    def without_violation(self, searched: bool) -> PropertyResult:
+        """The result for a property that no run violates. It is unknown if a bound disables a step of each run.
+
+        `searched`: the search for runs beyond the bounds was complete.
+        """
+        property_ = self.property_
+        unused = [c for c in property_.clauses if c.premise is not None and not self.runs.begins(c)]
         self.vacuous += (Clause(text(clause.span), (), place(clause.span)) for clause in unused)
-        limited = self.property_.assumed or self.property_.excluded or self.runs.limited()
-        if not limited or self.runs.find(Question(self.property_, None)) is not None:
-            return self.known(Status.HOLDS)
-        if self.violation(within_bounds=True) is not None:
-            return self.known(Status.UNKNOWN, "each fair run goes beyond the bounds of the instance")
-        if self.runs.find(Question(self.property_, None, within_bounds=True)) is None:
-            return self.known(Status.HOLDS, "vacuous: no fair run satisfies the assumptions")
-        return self.known(Status.HOLDS)
+        limited = self.runs.limited() and self.runs.find(Question(property_, None)) is None
+        if limited and self.violation(within_bounds=True) is not None:
+            return unknown(property_, "each fair run goes beyond the bounds of the instance")
+        names = ", ".join(self.endless.bounds.names)
+        partly = "" if searched else f"only within the bounds: the search for runs that use up {names} was not complete"
+        return known(property_, Status.HOLDS, vacuity(self.runs, property_) or partly)
 
 
 def _undefined(interpreter: Interpreter, found: Undefined) -> PropertyResult:

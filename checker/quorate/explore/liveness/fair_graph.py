@@ -66,7 +66,7 @@ def fair_components(graph: FairGraph, inside: Iterable[int]) -> Iterator[set[int
     run that stays within `inside` ends up in one of them."""
     todo = [set(inside)]
     while todo:
-        for component in _strongly_connected(graph, todo.pop()):
+        for component in strongly_connected(graph, todo.pop()):
             steps = (step for state in component for step in graph.steps[state] if step.target in component)
             unserved = graph.unserved(component, {step.group for step in steps if step.group is not None})
             if not unserved:
@@ -76,7 +76,7 @@ def fair_components(graph: FairGraph, inside: Iterable[int]) -> Iterator[set[int
             # Otherwise a weak group is enabled in all states but never taken. The same is true in each part of them.
 
 
-def _strongly_connected(graph: FairGraph, inside: set[int]) -> Iterator[set[int]]:
+def strongly_connected(graph: FairGraph, inside: set[int]) -> Iterator[set[int]]:
     """The strongly connected components of a part of the graph (Tarjan's algorithm, without recursion)."""
     index: dict[int, int] = {}
     low: dict[int, int] = {}

@@ -46,7 +46,7 @@ def fair_run(graph: FairGraph, initial: Collection[int], states: Iterable[int], 
     if not components:
         return None
     path = shortest(graph, initial, wanted, set().union(*components))
-    loop = _loop(rest, path[-1], next(each for each in components if path[-1] in each))
+    loop = fair_loop(rest, path[-1], next(each for each in components if path[-1] in each))
     return Run((*path, *loop), len(path) - 1)
 
 
@@ -76,7 +76,7 @@ def shortest(graph: FairGraph, initial: Collection[int], wanted: Wanted, goals: 
     raise AssertionError("no path leads to the fair run")
 
 
-def _loop(graph: FairGraph, start: int, component: set[int]) -> list[int]:
+def fair_loop(graph: FairGraph, start: int, component: set[int]) -> list[int]:
     """The states after `start` on a short fair path through the component and back to `start`."""
     loop = [start]
     taken: set[int] = set()

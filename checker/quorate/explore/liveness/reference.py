@@ -11,7 +11,7 @@ from quorate.explore.liveness.state_space import SearchBudget, state_space
 from quorate.explore.search import Progress
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluation_errors import Fault
-from quorate.interpret.interpreter import State
+from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 
 
@@ -54,14 +54,9 @@ class ReferenceRuns:
         for world in self._space.worlds:
             if world:
                 binders = () if clause is None else clause.binders
-                yield from ((names, world) for names in self._bind(binders, self._space.states[world[0]], {}))
-
-    def _bind(self, binders: Sequence[ir.Binder], state: State, names: Env) -> Iterator[Env]:
-        if not binders:
-            yield names
-            return
-        for value in self._interpreter.choices(binders[0], state, names):
-            yield from self._bind(binders[1:], state, {**names, binders[0].uid: value})
+                yield from (
+                    (names, world) for names in bindings(self._interpreter, binders, self._space.states[world[0]], {})
+                )
 
     def _violation(self, clause: ir.LeadsTo | None, names: Env) -> tuple[Callable[[int], bool], Callable[[int], bool]]:
         """The conditions for the first state of a violation, and for all states from there on."""
@@ -88,3 +83,12 @@ class ReferenceRuns:
         initial = self._space.initial
         path = shortest(self._space.graph, initial, Wanted(initial.__contains__, lambda _: True), {number})
         return tuple(self._space.states[each] for each in path)
+
+
+def bindings(interpreter: Interpreter, binders: tuple[ir.Binder, ...], state: State, names: Env) -> Iterator[Env]:
+    """The names together with each choice of values for the binders."""
+    if not binders:
+        yield names
+        return
+    for value in interpreter.choices(binders[0], state, names):
+        yield from bindings(interpreter, binders[1:], state, {**names, binders[0].uid: value})

@@ -9,8 +9,10 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise
 
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
-from quorate.interpret.interpreter import State
+from quorate.interpret.closures import Env
+from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import NotARun
+from quorate.language import ir
 from quorate.support.frozen import frozen
 
 
@@ -44,9 +46,26 @@ class Loop:
         }
 
 
-def loop_of(fair_steps: FairSteps, states: Sequence[State], loop_from: int, violation: Violation) -> Loop:
-    """The loop of a run. Raises NotARun unless the run is fair and violates the property. `loop_from` is as in
-    `Trace`."""
+def violation_of(interpreter: Interpreter, property_: ir.Liveness, clause: ir.LeadsTo, names: Env) -> Violation:
+    """The runs that violate a clause for these values of its names."""
+    actions = enumerate(interpreter.spec.actions)
+    return Violation(
+        None if clause.premise is None else interpreter.predicate((clause.premise,), names),
+        interpreter.predicate((clause.goal,), names),
+        interpreter.predicate(property_.assumed),
+        frozenset(number for number, action in actions if action.qualified in property_.excluded),
+    )
+
+
+def loop_of(
+    fair_steps: FairSteps,
+    states: Sequence[State],
+    loop_from: int,
+    violation: Violation,
+    is_due: Callable[[Group], bool] = lambda _: True,
+) -> Loop:
+    """The loop of a run. Raises NotARun unless the run violates the property, and is fair to all groups that are due.
+    `loop_from` is as in `Trace`."""
     since = len(states)
     while since > 0 and not violation.goal(states[since - 1]):
         since -= 1
@@ -56,12 +75,12 @@ def loop_of(fair_steps: FairSteps, states: Sequence[State], loop_from: int, viol
     loop = Loop(states[loop_from:], [fair_steps.enabled(state) for state in states[loop_from:]], violation.excluded)
     if not all(map(violation.assumed, loop.states)):
         raise NotARun("the loop does not satisfy the assumptions")
-    if any(True for _ in _unserved(fair_steps, loop)):
+    if any(map(is_due, unserved(fair_steps, loop))):
         raise NotARun("the loop is not fair")
     return loop
 
 
-def _unserved(fair_steps: FairSteps, loop: Loop) -> Iterator[Group]:
+def unserved(fair_steps: FairSteps, loop: Loop) -> Iterator[Group]:
     """The groups to which the loop is unfair."""
     enabled = fair_steps.with_all_groups([found.groups for found in loop.enabled])
     for group in frozenset[Group]().union(*enabled) - loop.taken:

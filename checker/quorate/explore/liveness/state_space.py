@@ -19,10 +19,11 @@ _EVERY = 256  # states between two checks of the limits
 
 @frozen
 class SearchBudget:
-    """Limits: `end` is a time of `time.monotonic`, `memory` a number of bytes."""
+    """Limits: `end` is a time of `time.monotonic`, `memory` a number of bytes, `states` the most states to explore."""
 
     end: float | None = None
     memory: int | None = None
+    states: int | None = None
 
     def check(self) -> None:
         """Raise OutOfBudget if a limit is reached."""
@@ -61,6 +62,8 @@ def state_space(
     enabled: list[frozenset[Group]] = []
     start = time.monotonic()
     for at, state in enumerate(states):  # grows during the loop
+        if budget.states is not None and len(states) > budget.states:
+            raise OutOfBudget("states")
         if at % _EVERY == 0:
             budget.check()
             if progress is not None:

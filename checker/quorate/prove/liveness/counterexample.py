@@ -5,10 +5,10 @@ This computes the sets and the helpful steps of concrete states, without the for
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 from functools import cached_property
 
+from quorate.explore.liveness.reference import bindings
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Value
@@ -168,15 +168,6 @@ class RankingInState:
         names = {b: self.names[b.uid] for b in self.claim.clause.binders} | dict(zip(binders, values, strict=True))
         shown = tuple((b.name, to_value(domains, b.type, value)) for b, value in names.items())
         return Clause(what, shown, place(at.span))
-
-
-def bindings(interpreter: Interpreter, binders: tuple[ir.Binder, ...], state: State, names: Env) -> Iterator[Env]:
-    """The names together with each choice of values for the binders."""
-    if not binders:
-        yield names
-        return
-    for value in interpreter.choices(binders[0], state, names):
-        yield from bindings(interpreter, binders[1:], state, {**names, binders[0].uid: value})
 
 
 def writes(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:

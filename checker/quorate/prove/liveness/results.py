@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 
+from quorate.explore.liveness.assumptions import assumptions, fair_actions
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.endless import endless_orders
@@ -60,22 +61,16 @@ def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator
     """The assumptions of the proofs: fair steps, and finitely many elements."""
     known = claims(plan.spec)
     proved = [known[p.name] for p in found if p.status is Status.HOLDS]
-    for claim in proved:
-        fair = ", ".join(_groups(plan, claim))
-        yield f"{claim.liveness.name} relies on fairness, for each choice of the parameters: {fair}"
+    yield from assumptions(plan.spec, [(claim.liveness, _used(plan, claim)) for claim in proved])
     sorts = {name: None for claim in proved for name in _counted(plan, claim)}
     if sorts:
         yield f"liveness is proved for any finite number of elements of {', '.join(sorts)}"
 
 
-def _groups(plan: ProofPlan, claim: Claim) -> Iterator[str]:
-    """The fair steps that the proof can use, with their parameters."""
-    for action in plan.spec.actions:
-        strong = claim.ranking.strong
-        used = action.qualified not in claim.liveness.excluded if strong is None else action.qualified == strong.action
-        if action.fairness is not None and used:
-            names = ", ".join(b.name for b in action.parameters)
-            yield f"{action.qualified}({names})" if names else action.qualified
+def _used(plan: ProofPlan, claim: Claim) -> list[ir.ActionDecl]:
+    """The fair steps that the proof can use."""
+    strong = claim.ranking.strong
+    return [a for a in fair_actions(plan.spec, claim.liveness) if strong is None or a.qualified == strong.action]
 
 
 def _counted(plan: ProofPlan, claim: Claim) -> Iterator[str]:

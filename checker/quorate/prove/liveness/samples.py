@@ -7,6 +7,7 @@ from itertools import islice
 from random import Random
 
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
+from quorate.explore.liveness.reference import bindings
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
@@ -14,7 +15,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.prove.liveness.claim import Claim
-from quorate.prove.liveness.counterexample import RankingInState, bindings, writes
+from quorate.prove.liveness.counterexample import RankingInState, writes
 from quorate.support.frozen import frozen
 
 Point = tuple[tuple[Value, ...], State]

@@ -72,7 +72,7 @@ def _traces(result: Result, witnesses: frozenset[str]) -> Iterator[ExportedTrace
     if verdict is None:
         return
     for p in verdict.properties:
-        if p.trace is not None and p.status is Status.VIOLATED:
+        if p.trace is not None and p.status in (Status.VIOLATED, Status.UNKNOWN):
             yield ExportedTrace(result, p.trace, p.name, p.kind, "violation", p.clauses)
         elif p.trace is not None and p.name in witnesses:
             yield ExportedTrace(result, p.trace, p.name, p.kind, "ok", p.clauses)

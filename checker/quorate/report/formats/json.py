@@ -88,6 +88,7 @@ def trace_to_json(trace: Trace) -> JsonObject:
         "states": [dict(zip(names, map(value_to_json, state), strict=True)) for state in trace.states],
         "steps": encode(trace.steps),
         "loop_from": trace.loop_from,
+        **({} if trace.repeats is None else {"repeats": encode(trace.repeats)}),
     }
 
 
@@ -188,7 +189,10 @@ def trace_from_json(data: Any) -> Trace:
         raise NotAVerdict(f"`loop_from` is {loop_from}, but the last state is {len(steps)}")
     if loop_from is not None and found[loop_from] != found[-1]:
         raise NotAVerdict(f"`loop_from` is {loop_from}, but the last state differs from state {loop_from}")
-    return Trace(variables, found, steps, constants, loop_from)
+    repeats = _decode(_hints(Trace)["repeats"], fields.get("repeats"), "repeats")
+    if repeats is not None and (loop_from is not None or not 0 <= repeats.start < len(steps)):
+        raise NotAVerdict(f"`repeats` starts at state {repeats.start}, which is not before a step, or beside a loop")
+    return Trace(variables, found, steps, constants, loop_from, repeats)
 
 
 def _keys(value: ShownValue) -> tuple[ShownValue, ...]:

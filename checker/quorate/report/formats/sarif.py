@@ -146,7 +146,7 @@ def _code_flow(report: Report, finding: Finding, trace: Trace) -> JsonObject:
     """The steps of the run, grouped by node. Of a longer run only the last thousand steps are included."""
     first = max(0, len(trace.steps) - _MOST_STEPS)
     flows: dict[str, list[JsonObject]] = {}
-    last = [] if trace.loop_from is None else [forever(trace)]
+    last = [forever(trace)] if trace.goes_on else []
     for n, step in enumerate(trace.steps[first:], first + 1):
         who = step.node or NOBODY
         text = "; ".join([event(step), *effects(trace, n, PLAIN), *(last if n == len(trace.steps) else [])])

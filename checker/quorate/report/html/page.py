@@ -136,7 +136,7 @@ def page(found: Sequence[Verdict] | Trace) -> str:
     """The page of verdicts, or of a single trace, as HTML text. The same input always gives the same text."""
     if isinstance(found, Trace):
         title = f"A run of {count(len(found.steps), 'step')}"
-        if found.loop_from is not None:
+        if found.goes_on:
             title += f": {forever(found)}"
         runs, summaries = [_Run(title, "", "plain", found)], []
     else:
@@ -214,7 +214,7 @@ def _of_property(result: PropertyResult, trace: Trace, verdict: Verdict, about: 
     reached = result.status is Status.REACHED
     title = exploration.headline(result, verdict) + (", as expected" if expected else "")
     error = result.message + (f" [{result.code}]" if result.code else "")
-    tone = "good" if reached else "expected" if expected else "bad"
+    tone = "good" if reached else "expected" if expected else "warn" if result in verdict.doubts else "bad"
     verb = "reached" if reached else "fails"
     return _Run(
         printable(title),

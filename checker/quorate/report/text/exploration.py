@@ -23,7 +23,8 @@ def report(verdict: Verdict, look: Look, view: View | None = None, witness: froz
     `witness` names the `reachable` properties whose witnesses are shown as traces too.
     """
     view = view or View()
-    traced = [p for p in verdict.properties if p in verdict.violations or (p.name in witness and p.trace)]
+    against = (*verdict.violations, *verdict.doubts)
+    traced = [p for p in verdict.properties if p in against or (p.name in witness and p.trace)]
     blocks = [render_result(p, verdict, look, view) for p in traced] or [_title(verdict, look)]
     blocks.append(sentence(answer(verdict), look))
     if any(p not in traced for p in verdict.properties):
@@ -72,11 +73,20 @@ def answer(verdict: Verdict) -> Cell:
             return f"{expected}{no_other} to depth {verdict.depth_bound}: {_to_bound(verdict)}", "warn"
         case Assurance.EXHAUSTIVE:
             scope = f"all {_states(verdict)}, depth {verdict.census.depth:,}; exhaustive for this instance"
-            return f"{expected or 'holds: '}{scope}", "good"
+            return qualified(f"{expected or 'holds: '}{scope}", verdict)
         case Assurance.INDUCTIVE:
             return "holds: inductive for this instance", "good"
         case Assurance.PROVED:
             return "holds: proved for every size", "good"
+
+
+def qualified(success: str, verdict: Verdict) -> Cell:
+    """The line for a success, with the liveness properties that are vacuous or hold only within the bounds."""
+    alike: dict[str, list[str]] = {}
+    for result in verdict.qualified:
+        alike.setdefault(result.message, []).append(result.name)
+    limits = "".join(f"; {', '.join(names)}: {message}" for message, names in alike.items())
+    return success + printable(limits), "warn" if limits else "good"
 
 
 def _listed(results: tuple[PropertyResult, ...]) -> str:
@@ -116,7 +126,7 @@ def _when(result: PropertyResult) -> str:
     """`after 12 steps`, `in the initial state` or `if steps 3 to 5 repeat forever`. Empty if there is no trace."""
     if result.trace is None:
         return ""
-    if result.trace.loop_from is not None:
+    if result.trace.goes_on:
         return f"if {forever(result.trace)}"
     steps = len(result.trace.steps)
     return f"after {count(steps, 'step')}" if steps else "in the initial state"
@@ -137,7 +147,9 @@ def render_result(result: PropertyResult, verdict: Verdict, look: Look, view: Vi
         parts.append(render_trace(result.trace, look, view, mentioned))
         if not view.full and _needs_last_state(result):
             last = state_lines(result.trace, len(result.trace.steps), look, view, indent=4)
-            which = "state before and after the loop" if result.trace.loop else "last state"
+            which = (
+                "state before and after the loop" if result.trace.loop and not result.trace.repeats else "last state"
+            )
             parts.append("\n".join([f"  The {which}:", *last]))
     if why := "\n".join(_why(result, look)):
         parts.append(why)
@@ -160,6 +172,8 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
             return f"{result.name} is reached {when}"
         case Status.UNREACHED, _:
             return f"{result.name} is unreachable: none of the {_states(verdict)} is a witness"
+        case Status.UNKNOWN, _:
+            return f"{result.name} may be violated: {forever(result.trace)}" if result.trace else result.name
         case _, "deadlock":
             return f"Deadlock {when}: no step is enabled"
         case _, kind if kind in _ERRORS:
@@ -252,6 +266,8 @@ def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
             return f"no witness in all {count(verdict.census.states, 'state')}{tail}", bad
         case Status.REACHED:
             return f"reached {_when(result)}".rstrip(), "good"
+        case Status.UNKNOWN if result.trace is not None:
+            return f"may be violated: {forever(result.trace)}", "warn"
         case Status.UNKNOWN:
             return result.message or "not decided", "warn"
         case Status.HOLDS if result.kind == "liveness" and result.message:

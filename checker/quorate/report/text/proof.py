@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.report.text.exploration import render_result
+from quorate.report.text.exploration import qualified, render_result
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, Look, printable, seconds, sentence, table, wrap
 from quorate.report.text.trace import View, render_trace
@@ -59,7 +59,7 @@ def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
     match verdict.assurance:
         case Assurance.PROVED:
-            return "holds: proved for every size", "good"
+            return qualified("holds: proved for every size", verdict)
         case Assurance.INDUCTIVE:
             return "holds: inductive for this instance", "good"
         case Assurance.VIOLATED:
@@ -237,6 +237,8 @@ def _row(p: PropertyResult, verdict: Verdict) -> list[Cell]:
 
 def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
     match p.status:
+        case Status.HOLDS if p in verdict.qualified:
+            return f"proved, but {p.message}", "warn"
         case Status.HOLDS if verdict.engine == "prover":
             return "proved for every size", "good"
         case Status.HOLDS:

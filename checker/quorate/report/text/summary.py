@@ -31,6 +31,7 @@ def _failure(result: Result, look: Look) -> str:
     if verdict is None or result.outcome in (Outcome.PASSED, Outcome.KNOWN):
         return ""
     blocks = [exploration.render_result(p, verdict, look) for p in verdict.failures if result.is_new(p)]
+    blocks += [exploration.render_result(p, verdict, look) for p in verdict.doubts]
     blocks += [proof.render_failure(o, look) for o in verdict.obligations if o.failure is not None]
     return "\n\n".join(blocks)
 

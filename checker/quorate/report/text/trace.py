@@ -53,7 +53,7 @@ def render_trace(trace: Trace, look: Look, view: View | None = None, mentioned: 
     shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v, mentioned))
     rows = list(_rows(trace, shown, look, view))
     lines = _layout(rows if view.full else list(_collapse(rows)), look)
-    if trace.loop_from is not None:
+    if trace.goes_on:
         lines.append("  " + look.paint(forever(trace), "strong"))
     return "\n".join(lines)
 
@@ -63,7 +63,10 @@ def forever(trace: Trace) -> str:
     steps, first = len(trace.steps), trace.loop.start
     if not trace.loop:
         return f"the run stops after {count(steps, 'step')}" if steps else "the run stops in the initial state"
-    return f"step {first} repeats forever" if first == steps else f"steps {first} to {steps} repeat forever"
+    which = f"step {first} repeats" if first == steps else f"steps {first} to {steps} repeat"
+    if trace.repeats is None:
+        return f"{which} forever"
+    return f"{which} {'forever' if trace.repeats.forever else 'again and again'}, each time with {trace.repeats.uses}"
 
 
 # --- one step ---------------------------------------------------------------------------------------

@@ -1,0 +1,45 @@
+"""What a liveness property that holds relies on, in words."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from quorate.interpret.replay import text
+from quorate.language import ir
+
+
+def fair_actions(spec: ir.Spec, property_: ir.Liveness) -> list[ir.ActionDecl]:
+    """The fair steps that can help to reach the goal."""
+    return [a for a in spec.actions if a.fairness is not None and a.qualified not in property_.excluded]
+
+
+def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.ActionDecl]]]) -> Iterator[str]:
+    """Sentences about some properties, each with the fair steps that it uses."""
+    alike: dict[str, list[str]] = {}
+    for property_, actions in holding:
+        alike.setdefault(", ".join(map(_group, actions)), []).append(property_.name)
+    for fair, names in alike.items():
+        if fair:
+            verb = "relies" if len(names) == 1 else "rely"
+            yield f"{_listed(names)} {verb} on fairness, for each choice of the parameters: {fair}"
+    handlers = [action for _, actions in holding for action in actions if action.kind == "on"]
+    if handlers and spec.network is not None and spec.network.kind == "set":
+        kinds = _listed(dict.fromkeys(str(action.message) for action in handlers), "or")
+        yield (
+            f"fair handlers assume more than the network promises: no {kinds} is lost, and each arrives again and "
+            "again, even if it is sent only once"
+        )
+    for property_, _ in holding:
+        parts = [f"`{' '.join(text(formula.span).split())}`" for formula in property_.assumed]
+        if parts := [*parts, *(f"no {name}" for name in property_.excluded)]:
+            yield f"{property_.name} assumes, from some point on: {_listed(parts)}"
+
+
+def _group(action: ir.ActionDecl) -> str:
+    names = ", ".join(binder.name for binder in action.parameters)
+    return f"{action.qualified}({names})" if names else action.qualified
+
+
+def _listed(items: Iterable[str], word: str = "and") -> str:
+    *others, last = items
+    return f"{', '.join(others)} {word} {last}" if others else last

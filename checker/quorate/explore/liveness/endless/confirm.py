@@ -1,0 +1,148 @@
+"""Confirmation of a candidate by a real run, which the interpreter replays and checks for fairness."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from contextlib import suppress
+from typing import Literal
+
+from quorate.explore.liveness.advice import advice
+from quorate.explore.liveness.endless.forever import Period, period
+from quorate.explore.liveness.endless.larger import retaken
+from quorate.explore.liveness.endless.loops import LoopCandidate
+from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, Node, ShiftEdge
+from quorate.explore.liveness.endless.unrolling import NoRoom, RepeatedRun, Stuck
+from quorate.explore.liveness.fair_steps import Group
+from quorate.explore.liveness.replay import loop_of
+from quorate.explore.liveness.state_space import SearchBudget
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.replay import NotARun
+from quorate.source import SpecError
+from quorate.support.frozen import frozen
+
+ROUNDS, MOST_ROUNDS = 12, 80
+"""The number of times that a loop must repeat to be reported, and the most rounds to show that it does so forever."""
+
+_MOST = 400  # elements of an order
+
+
+@frozen
+class EndlessRun:
+    """A run whose steps from the state `start` on repeat. `uses` has the bounds of which each round needs more.
+
+    `repeats`: whether it comes back to the same state, goes on forever with a shift of orders, or has only been
+    repeated for a number of rounds.
+    """
+
+    target: ClauseChoice
+    interpreter: Interpreter
+    states: Sequence[State]
+    start: int
+    uses: tuple[str, ...]
+    repeats: Literal["exactly", "shifted", "so far"]
+    advice: str
+
+
+def confirmed(view: ClauseView, candidate: LoopCandidate, budget: SearchBudget) -> EndlessRun | None:
+    """The real run for a candidate, if there is a fair one. Raises OutOfBudget."""
+    for stem in candidate.stems:
+        with suppress(Stuck, NotARun, Fault, SpecError):
+            return _Confirmation(view, stem, candidate.loop, budget).result()
+    return None
+
+
+@frozen
+class _Confirmation:
+    source: ClauseView
+    stem: Sequence[Node]
+    loop: Sequence[ShiftEdge]
+    budget: SearchBudget
+
+    def result(self) -> EndlessRun:
+        """Raises Stuck if the loop cannot repeat, and NotARun if the run is not fair."""
+        run = self.unrolled(ROUNDS, self.source.system.sizes)
+        ends = [run.states[number] for number in run.rounds]
+        if not self.loop or ends[-1] in ends[:-1]:
+            start = run.rounds[ends.index(ends[-1])]
+            return self.shown(run, start, len(run.steps), "exactly", self.fair(run, start, None))
+        found = period(run)
+        if found is not None and found.rounds <= MOST_ROUNDS and found.room <= MOST_ROUNDS:
+            with suppress(NotARun, SpecError):
+                if (proved := self.forever(run, found)) is not None:
+                    return proved
+        start, before, after = run.rounds[-4], run.view.outline(ends[-4]), run.view.outline(ends[-1])
+        if after.extent == before.extent:
+            raise Stuck
+        front = [top if top < later else math.inf for top, later in zip(before.tops, after.tops, strict=True)]
+        hint = self.fair(run, start, front)
+        first, last = (run.rounds[0], run.rounds[1]) if found is None else self.first_round(run, found)
+        return self.shown(run, first, last, "so far", hint)
+
+    def forever(self, short: RepeatedRun, guess: Period) -> EndlessRun | None:
+        """The run, if it is periodic and fair for so many rounds that it is forever."""
+        rounds, tops = int(guess.rounds), short.view.outline(short.states[-1]).tops
+        sizes = [top + rounds * by + int(guess.room) + SPARE + 1 for top, by in zip(tops, guess.shift, strict=True)]
+        run = self.unrolled(ROUNDS + rounds, [*map(max, sizes, self.source.system.sizes)])
+        found, tops = period(run), run.view.outline(run.states[-1]).tops
+        if (
+            found is None
+            or found.rounds
+            or any(t + found.room >= n for t, n in zip(tops, run.system.sizes, strict=True))
+        ):
+            return None
+        hint = self.fair(run, len(run.steps) - found.length, found.front)
+        return self.shown(run, *self.first_round(run, found), "shifted", hint)
+
+    def unrolled(self, rounds: int, sizes: Sequence[int]) -> RepeatedRun:
+        """The run with this many rounds, or up to its first loop, in orders with at least these sizes."""
+        known = self.source.system
+        system = known if tuple(sizes) == known.sizes else known.with_sizes(sizes)
+        try:
+            run = RepeatedRun(ClauseView(system, self.source.target), self.stem, self.source)
+            for _ in range(rounds if self.loop else 0):
+                self.budget.check()
+                run.repeat(self.loop)
+                if run.states[-1] in (run.states[number] for number in run.rounds[:-1]):
+                    break
+        except NoRoom as short:
+            if sizes[short.order] >= _MOST:
+                raise Stuck from None
+            return self.unrolled(rounds, [size * (1 + (order == short.order)) for order, size in enumerate(sizes)])
+        return run
+
+    def fair(self, run: RepeatedRun, start: int, front: Sequence[float] | None) -> str:
+        """Checks that the run violates the property, and is fair from a state on. Returns advice.
+
+        Steps about elements from `front` on can still be taken later. Raises NotARun.
+        """
+
+        def is_due(group: Group) -> bool:
+            return front is None or all(at < front[order] for order, at in run.system.parameters(group).elements)
+
+        return advice(run.system.interpreter, loop_of(run.system.steps, run.states, start, run.view.violation, is_due))
+
+    def first_round(self, run: RepeatedRun, found: Period) -> tuple[int, int]:
+        """The first and last state of the first periodic round in which the goal is pending."""
+        start, violation = run.rounds[0], run.view.violation
+        while violation.premise is None and start > found.start and violation.assumed(run.states[start - 1]):
+            start -= 1
+        start = max(start, found.start)
+        return start, start + found.length
+
+    def shown(
+        self, run: RepeatedRun, start: int, end: int, repeats: Literal["exactly", "shifted", "so far"], hint: str
+    ) -> EndlessRun:
+        """The run up to the state `end`, in orders that are no longer than it needs."""
+        system, states, bounds = run.system, run.states[: end + 1], run.system.bounds
+        first, last = (run.view.outline(run.states[run.rounds[at]]) for at in (len(run.rounds) // 2, -1))
+        uses = [name for name, a, b in zip(bounds.orders, first.tops, last.tops, strict=True) if a < b]
+        uses += dict.fromkeys(name for step in run.steps[start:end] if (name := bounds.limit_of(step.action)))
+        uses += ["messages"] if first.extent[-1] < last.extent[-1] else []
+        tops = map(max, zip(*(run.view.outline(state).tops for state in states), strict=True))
+        small = system.with_sizes([max(top + 1, size) for top, size in zip(tops, bounds.orders.values(), strict=True)])
+        again = retaken(system.interpreter, states, small.interpreter)
+        if again is not None and (repeats != "exactly" or again[start] == again[end]):
+            system, states = small, again
+        return EndlessRun(run.view.target, system.interpreter, states, start, tuple(uses), repeats, hint)

@@ -1,0 +1,115 @@
+"""An instance without its limits and with longer orders, which stands for the real system near a run."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import pairwise
+from typing import assert_never
+
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.instance import Instance, World
+from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.endless import parts
+from quorate.support.frozen import frozen
+
+
+def larger(instance: Instance, spec: ir.Spec, sizes: Mapping[str, int]) -> Interpreter:
+    """The interpreter for `spec` with these sizes of orders, and otherwise the values of the instance.
+
+    Constant maps and sets repeat their pattern on the new elements. The result may not satisfy the `assume` lines.
+    """
+    domains: dict[int, Domains] = {}
+    worlds = []
+    for world in instance.worlds:
+        old = world.domains
+        if id(old) not in domains:
+            domains[id(old)] = Domains(spec, {**old.sizes, **sizes}, old.families, old.bounds, old.names)
+        pattern = _Pattern(old, domains[id(old)])
+        constants = {c.name: pattern.extended(c.type, world.constants[c.name]) for c in spec.constants}
+        worlds.append(World(constants, pattern.new))
+    return Interpreter(replace(instance, spec=spec, worlds=tuple(worlds)))
+
+
+def initial_states(interpreter: Interpreter, world: int) -> Iterator[State]:
+    """The initial states of a world. It has none if its constants do not satisfy the `assume` lines."""
+    machine = interpreter.machine((*[None] * len(interpreter.spec.variables), world))
+    assumed = [clause for p in interpreter.spec.properties if p.kind == "assume" for clause in p.clauses]
+    return (state for state in machine.initial(world) if interpreter.holds(assumed, state))
+
+
+def retaken(source: Interpreter, states: Sequence[State], target: Interpreter) -> list[State] | None:
+    """The run with the same choices in an instance of other sizes. None if it has no such run."""
+    free = [number for number, variable in enumerate(target.spec.variables) if variable.initial is None]
+    starts = initial_states(target, source.world(states[0]))
+    state = next((each for each in starts if all(each[number] == states[0][number] for number in free)), None)
+    found = []
+    for before, after in pairwise(states):
+        if state is None:
+            return None
+        found.append(state)
+        wanted = [_label(step) for step in source.steps(before) if isinstance(step, Taken) and step.state == after]
+        state = next((s.state for s in target.steps(state) if isinstance(s, Taken) and _label(s) in wanted), None)
+    return None if state is None else [*found, state]
+
+
+def _label(step: Taken) -> tuple[int, list[Value]]:
+    return step.action, [value for _, value in step.choices]
+
+
+@frozen
+class _Pattern:
+    """Extends the values of constants from the `old` domains to the `new` ones."""
+
+    old: Domains
+    new: Domains
+
+    def extended(self, type_: ty.Type, value: Value) -> Value:
+        span = self.new.spec.span
+        match type_:
+            case _ if value is None or not self.differs(type_):
+                return value
+            case ty.Option(item):
+                return self.extended(item, value)
+            case ty.Record() | ty.Message():
+                return self.by_fields(type_, value, self.extended)
+            case ty.Seq(_, item):
+                return tuple(self.extended(item, each) for each in value)
+            case ty.Map(key, item):
+                old = dict(zip(self.old.values(key, span), value, strict=True))
+                return tuple(self.extended(item, old[self.wrapped(key, k)]) for k in self.new.values(key, span))
+            case ty.Set(item):
+                return frozenset(each for each in self.new.values(item, span) if self.wrapped(item, each) in value)
+            case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+                return value
+            case ty.Bag() | ty.Queue():
+                raise TypeError("only the network has bags and queues")
+            case _:
+                assert_never(type_)
+
+    def wrapped(self, type_: ty.Type, value: Value) -> Value:
+        """The old key or member that a new one is like."""
+        match type_:
+            case ty.Order(name):
+                return value % self.old.sizes[name]
+            case ty.Option(item):
+                return None if value is None else self.wrapped(item, value)
+            case ty.Record() | ty.Message():
+                return self.by_fields(type_, value, self.wrapped)
+            case ty.Set(item):
+                return frozenset(self.wrapped(item, each) for each in value)
+            case ty.Map(_, item) | ty.Seq(_, item):
+                return tuple(self.wrapped(item, each) for each in value)
+            case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Quorum() | ty.Enum() | ty.Bag() | ty.Queue():
+                return value
+            case _:
+                assert_never(type_)
+
+    def by_fields(self, type_: ty.Record | ty.Message, value: Value, f: Callable[[ty.Type, Value], Value]) -> Value:
+        return tuple(f(field, each) for (_, field), each in zip(self.new.fields(type_), value, strict=True))
+
+    def differs(self, type_: ty.Type) -> bool:
+        orders = (part.name for part in parts(self.new.spec, type_) if isinstance(part, ty.Order))
+        return any(self.old.sizes[name] != self.new.sizes[name] for name in orders)

@@ -1,0 +1,128 @@
+"""The system without the bounds of an instance, as far as a search or a run needs it."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable, Mapping
+from functools import cached_property
+
+from quorate.explore.liveness.endless.facts import Element, Facts, StatePart
+from quorate.explore.liveness.endless.larger import larger
+from quorate.explore.liveness.endless.outline import StateOutline, outline
+from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
+from quorate.interpret.closures import Env
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.endless import endless_orders, names_nodes, parts, stepped_orders
+from quorate.language.specialise import LIMITED, message_count
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Bounds:
+    """What a run can use up in an instance. `spec` is the spec without its limits.
+
+    `orders` has the sizes of the orders without an end, and `limits` the limits on steps that the spec has. `messages`
+    is the limit on messages, if there is one.
+    """
+
+    instance: Instance
+    spec: ir.Spec
+    orders: Mapping[str, int]
+    limits: Mapping[str, int]
+    messages: int | None
+
+    @property
+    def names(self) -> list[str]:
+        """The names of all that can be used up. A limit of 0 excludes its steps."""
+        limits = [name for name, most in self.limits.items() if most]
+        return [*self.orders, *limits, *(["messages"] if self.messages is not None and self.in_transit else [])]
+
+    @property
+    def in_transit(self) -> bool:
+        """Whether the limit on messages counts those in transit. The others are finitely many for each element."""
+        return self.spec.network is not None and self.spec.network.kind != "set"
+
+    @cached_property
+    def _message_count(self) -> ir.Expr | None:
+        return None if self.messages is None else message_count(self.spec, self.spec.span)
+
+    def excess(self, interpreter: Interpreter, state: State) -> int:
+        """The number of messages in a state beyond their limit."""
+        if self.messages is None or self._message_count is None:
+            return 0
+        return max(0, int(interpreter.evaluate(self._message_count, state)) - self.messages)
+
+    def limit_of(self, action: int) -> str | None:
+        """The limit that counts the steps of an action."""
+        return next((name for name in self.limits if self.spec.actions[action].kind in LIMITED[name]), None)
+
+
+def bounds_of(instance: Instance, spec: ir.Spec) -> Bounds:
+    """The bounds of an instance. `spec` is its spec without limits."""
+    sizes, given, kinds = instance.worlds[0].domains.sizes, dict(instance.decl.limits), {a.kind for a in spec.actions}
+    orders = {name: sizes[name] for name in sorted(endless_orders(spec)) if not names_nodes(spec, name)}
+    limits = {name: given[name] for name, counted in LIMITED.items() if name in given and kinds.intersection(counted)}
+    return Bounds(instance, spec, orders, limits, given.get("messages"))
+
+
+class System:
+    """The steps of the spec without limits, for orders of the given sizes. It remembers all that it computes, and
+    counts this as `work`."""
+
+    def __init__(self, bounds: Bounds, sizes: Mapping[str, int]) -> None:
+        self.bounds, self.sizes = bounds, tuple(sizes.values())
+        self.interpreter = larger(bounds.instance, bounds.spec, sizes)
+        self.steps = FairSteps(self.interpreter)
+        self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(sizes))
+        self.work = 0
+        self._enabled: dict[State, Enabled] = {}
+        self._outlines: dict[tuple[State, frozenset[Element]], StateOutline] = {}
+        self._groups: dict[Group, StatePart] = {}
+        self._patterns: dict[Hashable, int] = {}
+
+    def with_sizes(self, sizes: Iterable[int]) -> System:
+        """The system for orders of other sizes. Outlines of both can be compared."""
+        other = System(self.bounds, dict(zip(self.bounds.orders, sizes, strict=True)))
+        other._patterns = self._patterns
+        return other
+
+    @cached_property
+    def _stepped(self) -> list[bool]:
+        stepped = stepped_orders(self.bounds.spec)
+        return [name in stepped for name in self.facts.orders]
+
+    def enabled(self, state: State) -> Enabled:
+        """The steps from a state. Raises Fault."""
+        if state not in self._enabled:
+            self._enabled[state] = self.steps.enabled(state)
+            self.work += 1
+        return self._enabled[state]
+
+    def outline(self, state: State, fixed: frozenset[Element]) -> StateOutline:
+        found = self._outlines.get((state, fixed))
+        if found is None:
+            found = outline(self.facts.of_state(state), fixed, self._stepped)
+            found = found._replace(pattern=self._patterns.setdefault(found.pattern, len(self._patterns)))
+            self._outlines[state, fixed] = found
+            self.work += 1
+        return found
+
+    def parameters(self, group: Group) -> StatePart:
+        """The parameters of a fairness group."""
+        if group not in self._groups:
+            self._groups[group] = self.facts.of_values(self.bounds.spec.actions[group[0]].parameters, group[1])
+        return self._groups[group]
+
+    def fixed(self, world: int, binders: Iterable[ir.Binder], names: Env) -> frozenset[Element]:
+        """The elements that constants and the names of a clause denote."""
+        constants, spec = self.interpreter.instance.worlds[world].constants, self.bounds.spec
+        values = [(c.type, constants[c.name]) for c in spec.constants if not self.is_table(c.type)]
+        values += [(binder.type, names[binder.uid]) for binder in binders]
+        return frozenset(e for type_, value in values for f in self.facts.reader(type_)(value) for e in f.elements)
+
+    def is_table(self, type_: ty.Type) -> bool:
+        """Whether a constant of this type says something about each element of an order."""
+        tables = (part for part in parts(self.bounds.spec, type_) if isinstance(part, ty.Map | ty.Set))
+        return any(self.facts.mentions(part.key if isinstance(part, ty.Map) else part.item) for part in tables)

@@ -1,0 +1,60 @@
+"""The result for a liveness property, from the run that violates it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from quorate.explore.liveness.endless.confirm import ROUNDS, EndlessRun
+from quorate.explore.liveness.replay import violation_of
+from quorate.interpret.closures import Env
+from quorate.interpret.display import to_value
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.replay import place, text, trace_from_states
+from quorate.language import ir
+from quorate.language.specialise import LIMITED
+from quorate.verdict import Clause, PropertyResult, Repetition, Status
+
+
+def known(property_: ir.Liveness, status: Status, message: str = "") -> PropertyResult:
+    return PropertyResult(property_.name, property_.kind, status, place(property_.span), message=message)
+
+
+def violated(
+    interpreter: Interpreter,
+    property_: ir.Liveness,
+    clause: ir.LeadsTo,
+    names: Env,
+    states: Sequence[State],
+    loop_from: int | None,
+) -> PropertyResult:
+    """The result with the trace of a run. Raises NotARun if the interpreter does not confirm its steps."""
+    excluded = violation_of(interpreter, property_, clause, names).excluded
+    trace = trace_from_states(interpreter, states, (clause.goal,), loop_from=loop_from, excluded=excluded)
+    domains = interpreter.domains(states[0])
+    witnesses = tuple((b.name, to_value(domains, b.type, names[b.uid])) for b in clause.binders)
+    failed = Clause(text(clause.span), witnesses, place(clause.span))
+    return replace(known(property_, Status.VIOLATED), trace=trace, clauses=(failed,))
+
+
+def beyond_bounds(run: EndlessRun) -> PropertyResult:
+    """The result for a run that the bounds of the instance hide. It is undecided unless the run goes on forever."""
+    target, exactly = run.target, run.repeats == "exactly"
+    loop_from = run.start if exactly else None
+    found = violated(run.interpreter, target.property_, target.clause, target.names, run.states, loop_from)
+    assert found.trace is not None
+    if not run.uses:
+        return replace(found, message=run.advice)
+    uses = " and ".join(f"more {name}" if name in (*LIMITED, "messages") else f"a higher {name}" for name in run.uses)
+    counted = (step for step in found.trace.steps[run.start :] if step.kind in ("crash", "partition", "timeout"))
+    line = next((f"`assuming no {step.action}`" for step in counted), "`assuming`")
+    advice = f"if the real system ends it, say so with {line}"
+    message = f"each round takes {uses}, so only the bounds of the instance end this run; {advice}"
+    if exactly:
+        return replace(found, message=message)
+    forever = run.repeats == "shifted"
+    trace = replace(found.trace, repeats=Repetition(run.start, uses, forever))
+    if forever:
+        return replace(found, trace=trace, message=message)
+    message = f"a fair run misses the goal for {ROUNDS} rounds, and may do so forever: {message}"
+    return replace(found, status=Status.UNKNOWN, trace=trace, message=message)

@@ -1,0 +1,227 @@
+"""Runs that only the bounds of an instance end: they use ever more ballots, timeouts, crashes or messages."""
+
+from __future__ import annotations
+
+import pytest
+from quorate.engines import engine
+from quorate.explore.liveness.endless import find
+from quorate.report.formats.json import verdict_from_json, verdict_to_json
+from quorate.report.results import PLAIN
+from quorate.report.text.verdicts import answer, report
+from quorate.verdict import Outcome, Repetition, Status
+
+from tests.explore.exploring import result, verdict_of
+from tests.prove import proving
+
+DUEL = """
+sort Proposer
+order Ballot from zero
+state highest: Ballot = zero
+state owner: Proposer? = none
+state chosen: Bool = false
+action prepare(p in Proposer)
+    fair
+    require not chosen and owner != p
+    highest := highest.next
+    owner := p
+action accept(p in Proposer)
+    fair
+    require not chosen and owner == p
+    chosen := true
+liveness L
+    eventually chosen
+instance two
+    Proposer = 2
+    Ballot = 4
+    allow deadlock
+"""
+
+NEXT = "highest := highest.next"
+BY_PICK = DUEL.replace(NEXT, "pick b in Ballot where b > highest\n    highest := b")
+BY_PARAMETER = DUEL.replace("prepare(p in Proposer)", "prepare(p in Proposer, b in Ballot)").replace(
+    NEXT, "require b > highest\n    highest := b"
+)
+BY_TIMEOUTS = DUEL.replace("action prepare", "timeout prepare").replace(f"    {NEXT}\n", "") + "    timeouts <= 1\n"
+OWNED = BY_PARAMETER.replace("b > highest", "b > highest and of[b] == p") + "constant of: Map[Ballot, Proposer]\n"
+
+DUELS = {
+    "next": DUEL,
+    "two ballots": DUEL.replace("Ballot = 4", "Ballot = 2"),
+    "one ballot": DUEL.replace("Ballot = 4", "Ballot = 1"),
+    "pick": BY_PICK,
+    "parameter": BY_PARAMETER,
+    "sequence": DUEL.replace(NEXT, "log := append(log, p)") + "state log: Seq[Ballot, Proposer] = []\n",
+    "map": DUEL.replace(NEXT, f"{NEXT}\n    by_whom[highest] := p")
+    + "state by_whom: Map[Ballot, Proposer?] = [b in Ballot -> none]\n",
+    "old ballot": DUEL.replace(NEXT, f"{NEXT}\n    if first == none\n        first := highest")
+    + "state first: Ballot? = none\n",
+}
+
+
+@pytest.mark.parametrize("text", DUELS.values(), ids=DUELS)
+def test_a_duel_repeats_forever(text: str) -> None:
+    verdict = verdict_of(text)
+    trace = result(verdict, "L").trace
+    assert verdict.outcome is Outcome.VIOLATED and trace is not None and trace.repeats is not None
+    assert trace.repeats == Repetition(trace.repeats.start, "a higher Ballot", forever=True)
+    assert [step.action for step in trace.steps[trace.repeats.start :]] == ["prepare", "prepare"]
+    assert verdict_from_json(verdict_to_json(verdict)) == verdict
+
+
+def test_timeouts_without_end_are_a_loop() -> None:
+    found = result(verdict_of(BY_TIMEOUTS), "L")
+    assert found.status is Status.VIOLATED and found.trace is not None and len(found.trace.loop) == 2
+    assert "more timeouts" in found.message and "`assuming no prepare`" in found.message
+
+
+def test_crashes_without_end_must_be_excluded() -> None:
+    text = """
+        sort Node
+        role Node
+            volatile ready: Bool = false
+            durable done: Bool = false
+            action prepare
+                fair
+                ready := true
+            action finish
+                fair
+                require ready
+                done := true
+        liveness L
+            forall n in Node: eventually n.done
+        instance one
+            Node = 1
+            crashes <= 1
+            allow deadlock
+        """
+    assert "`assuming no Node.crash`" in result(verdict_of(text), "L").message
+    excluded = text.replace("liveness L\n", "liveness L\n            assuming no Node.crash\n")
+    assert verdict_of(excluded).outcome is Outcome.PASSED
+
+
+@pytest.mark.parametrize(
+    "text",
+    [OWNED, DUEL.replace(NEXT, f"require size({{b in Ballot | b < highest}}) < 100\n    {NEXT}")],
+    ids=["a constant for each ballot", "a count that ends the duel"],
+)
+def test_a_run_that_is_not_shown_to_be_endless_is_undecided(text: str) -> None:
+    verdict = verdict_of(text)
+    assert verdict.outcome is Outcome.UNKNOWN and [p.name for p in verdict.doubts] == ["L"]
+    assert "L may be violated: steps" in report(verdict, PLAIN)
+
+
+def test_a_flood_of_messages_is_undecided() -> None:
+    text = """
+        sort Node
+        message Noise from Node to Node
+        network reordering
+        role Node
+            durable ready: Bool = false
+            durable done: Bool = false
+            action prepare
+                fair
+                require not ready
+                ready := true
+                send Noise to self
+                send Noise to self
+            on Noise(m)
+                fair
+                require ready
+                ready := false
+            action finish
+                fair
+                require ready
+                done := true
+        liveness L
+            forall n in Node: eventually n.done
+        instance one
+            Node = 1
+            messages <= 3
+            allow deadlock
+        """
+    assert "more messages" in result(verdict_of(text), "L").message
+
+
+ENDING = {
+    "one proposer": DUEL.replace("Proposer = 2", "Proposer = 1"),
+    "strong fairness": DUEL.replace("accept(p in Proposer)\n    fair", "accept(p in Proposer)\n    strongly fair"),
+    "a last ballot": BY_PICK.replace("liveness L\n", "liveness L\n    assuming highest <= last\n")
+    + "constant last: Ballot\n",
+    "a clock beside the goal": DUEL.replace("owner != p", "owner == none") + f"action tick\n    {NEXT}\n",
+    "no ballot to pick": BY_PICK.replace("owner != p", "owner == none") + f"action tick\n    {NEXT}\n",
+}
+
+
+@pytest.mark.parametrize("text", ENDING.values(), ids=ENDING)
+def test_a_property_holds_if_no_fair_run_uses_up_the_bound(text: str) -> None:
+    verdict = verdict_of(text)
+    assert verdict.outcome is Outcome.PASSED and not verdict.qualified
+
+
+def test_a_search_that_is_not_complete_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(find, "WORK", 2)
+    assert "L: only within the bounds" in answer(verdict_of(ENDING["a clock beside the goal"]))[0]
+
+
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("most", [0, 1])
+def test_a_limit_does_not_enable_a_step_that_changes_nothing(name: str, most: int) -> None:
+    text = f"""
+        state asked: Bool = {"false" if most else "true"}
+        timeout retry
+            fair
+            asked := true
+        liveness L
+            eventually false
+        instance one
+            timeouts <= {most}
+            allow deadlock
+        """
+    trace = result(verdict_of(text, engine=engine(name)), "L").trace
+    assert trace is not None and trace.loop_from == len(trace.steps) == most
+
+
+VACUOUS = """
+state lit: Bool = true
+action off
+    fair
+    require lit
+    lit := false
+liveness L
+    assuming lit
+    eventually false
+proof L
+    decreases {b in Bool | lit}
+instance one
+    allow deadlock
+"""
+
+LOSSY = """
+sort Node
+message Note from Node to Node
+network lossy, duplicating, reordering
+role Node
+    durable knows: Bool = false
+    action tell
+        send Note to each n in Node
+    on Note(m)
+        fair
+        knows := true
+liveness L
+    forall a, b in Node: sent Note() from a to b leads to b.knows
+proof L
+    decreases {n in Node | not n.knows}
+instance two
+    Node = 2
+    allow deadlock
+"""
+
+
+def test_the_verdict_line_shows_a_vacuous_property() -> None:
+    for verdict in (verdict_of(VACUOUS), proving.verdict(f"spec Vacuous{VACUOUS}")):
+        assert "L: vacuous: no fair run satisfies the assumptions" in answer(verdict)[0]
+
+
+def test_the_verdict_says_what_a_fair_handler_assumes() -> None:
+    for verdict in (verdict_of(LOSSY), proving.verdict(f"spec Lossy{LOSSY}")):
+        assert any("no Note is lost, and each arrives again and again" in note for note in verdict.notes)
