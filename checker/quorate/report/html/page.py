@@ -263,7 +263,13 @@ def _summary(verdict: Verdict) -> Summary:
         words, tone = proof.status_cell(p, verdict) if is_proof(verdict) else exploration.status_cell(p, verdict)
         rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), tone))
     head = line.partition(":")[0]
-    tones = {"holds": "good", "violated": "bad", "violated as expected": "expected", "not as expected": "bad"}
+    tones = {
+        "holds": "good",
+        "violated": "bad",
+        "violated as expected": "expected",
+        "as expected": "good",
+        "not as expected": "bad",
+    }
     return Summary(_about(verdict), printable(line), tones.get(head, "warn"), tuple(rows))
 
 

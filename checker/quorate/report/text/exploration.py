@@ -59,8 +59,10 @@ def answer(verdict: Verdict) -> Cell:
         return f"not as expected: {'; '.join(map(_expectation, unmet))}", "bad"
     if not verdict.properties:
         return f"nothing to check: the spec has no properties; {_states(verdict)}", "warn"
-    found = f"violated as expected: {_listed(verdict.violations)}"
-    expected, no_other = (f"{found}; ", "no other violation") if verdict.violations else ("", "no violation")
+    violated = any(result.status is Status.VIOLATED for result in verdict.violations)
+    found = f"{'violated ' if violated else ''}as expected: {_listed(verdict.violations)}"
+    expected = f"{found}; " if verdict.violations else ""
+    no_other = "no other violation" if violated else "no violation"
     match verdict.assurance:
         case Assurance.VIOLATED:
             return found, "good"
@@ -111,6 +113,8 @@ def _states(verdict: Verdict, noun: str = "reachable state") -> str:
 def _so_far(verdict: Verdict) -> str:
     census = verdict.census
     waiting = f", {count(census.frontier, 'state')} not yet explored" if census.frontier else ""
+    if not census.states:  # bounded model checking counts none
+        return f"to depth {census.depth:,}"
     return f"among {_states(verdict, 'state')} to depth {census.depth:,}{waiting}"
 
 
