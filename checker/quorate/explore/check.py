@@ -136,18 +136,20 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
     results = (*_results(question, answer, reach), *liveness.properties)
     census = _census(question, answer, reach.assurance is Assurance.EXHAUSTIVE)
     verdict = Verdict(
-        instance.spec.name,
-        instance.decl.name,
-        answer.engine,
-        reach.assurance,
-        results,
-        instance.sizes,
-        replace(census, vacuous=(*census.vacuous, *liveness.vacuous)),
-        expectations(instance.decl, results, answer.states, reach.assurance is Assurance.EXHAUSTIVE, answer.preserves),
-        reach.reason,
-        reach.depth,
-        answer.seconds + liveness.seconds,
-        reach.seed,
+        spec=instance.spec.name,
+        instance=instance.decl.name,
+        engine=answer.engine,
+        assurance=reach.assurance,
+        properties=results,
+        sizes=instance.sizes,
+        census=replace(census, vacuous=(*census.vacuous, *liveness.vacuous)),
+        expectations=expectations(
+            instance.decl, results, answer.states, reach.assurance is Assurance.EXHAUSTIVE, answer.preserves
+        ),
+        reason=reach.reason,
+        depth_bound=reach.depth,
+        seconds=answer.seconds + liveness.seconds,
+        seed=reach.seed,
         cut=reach.cut or liveness.cut,
     )
     open_ = [result for result in liveness.properties if result.status is Status.UNKNOWN]
@@ -166,18 +168,18 @@ def _census(question: Problem, answer: Answer, exhaustive: bool) -> Census:
     counts = zip(actions, answer.taken, answer.discovered, strict=True)
     found = {each.subject for each in answer.found}
     return Census(
-        answer.states,
-        answer.transitions,
-        answer.depth,
-        answer.frontier,
-        tuple(ActionCount(a.qualified, taken, discovered, place(a.span)) for a, taken, discovered in counts),
-        tuple(sorted((str(bound), states) for bound, states in answer.bounds.items())),
-        tuple(
+        states=answer.states,
+        transitions=answer.transitions,
+        depth=answer.depth,
+        frontier=answer.frontier,
+        actions=tuple(ActionCount(a.qualified, taken, discovered, place(a.span)) for a, taken, discovered in counts),
+        bounds=tuple(sorted((str(bound), states) for bound, states in answer.bounds.items())),
+        vacuous=tuple(
             Clause(text(goal.span), (), place(goal.span))
             for i, goal in enumerate(question.goals)
             if goal.kind == "probe" and i not in found and exhaustive
         ),
-        answer.symmetry,
+        symmetry=answer.symmetry,
     )
 
 

@@ -315,16 +315,16 @@ class _Search:
             for action in self.following.values():
                 self.discovered[action] += 1
         return Answer(
-            end,
-            len(self.parents),
-            self.transitions,
-            self.depth,
-            len(self.parents) - self.expanded,
-            tuple(self.taken),
-            tuple(self.discovered),
-            dict(self.bounds),
-            tuple(Found(subject, run) for subject, run in order),
-            time.monotonic() - self.start,
+            end=end,
+            states=len(self.parents),
+            transitions=self.transitions,
+            depth=self.depth,
+            frontier=len(self.parents) - self.expanded,
+            taken=tuple(self.taken),
+            discovered=tuple(self.discovered),
+            bounds=dict(self.bounds),
+            found=tuple(Found(subject, run) for subject, run in order),
+            seconds=time.monotonic() - self.start,
         )
 
 

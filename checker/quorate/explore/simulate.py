@@ -209,16 +209,16 @@ class _Walker:
             end = End.FOUND
         order = sorted(self.found.items(), key=lambda item: (len(item[1]), item[0]))
         return Answer(
-            end,
-            len(self.seen),
-            self.transitions,
-            self.depth,
-            0,
-            tuple(self.counts),
-            tuple(self.news),
-            {bound: len(states) for bound, states in self.bounds.items()},
-            tuple(Found(subject, run) for subject, run in order),
-            time.monotonic() - self.start,
+            end=end,
+            states=len(self.seen),
+            transitions=self.transitions,
+            depth=self.depth,
+            frontier=0,
+            taken=tuple(self.counts),
+            discovered=tuple(self.news),
+            bounds={bound: len(states) for bound, states in self.bounds.items()},
+            found=tuple(Found(subject, run) for subject, run in order),
+            seconds=time.monotonic() - self.start,
             engine="simulation",
             preserves=Preserves.COUNTS | Preserves.DEADLOCKS,
         )

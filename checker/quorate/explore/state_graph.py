@@ -80,15 +80,15 @@ class _Walk:
         shown = tuple(writers[self.interpreter.world(s)].state(s) for s in self.states)
         variables = next(iter(writers.values())).variables
         return StateGraph(
-            self.interpreter.spec.name,
-            self.interpreter.instance.decl.name,
-            variables,
-            shown,
-            tuple(self.depths),
-            initial,
-            tuple(self.edges),
-            tuple(tuple(sorted(names)) for names in self.violated),
-            frozenset(self.unexplored),
+            spec=self.interpreter.spec.name,
+            instance=self.interpreter.instance.decl.name,
+            variables=variables,
+            states=shown,
+            depths=tuple(self.depths),
+            initial=initial,
+            edges=tuple(self.edges),
+            violated=tuple(tuple(sorted(names)) for names in self.violated),
+            unexplored=frozenset(self.unexplored),
         )
 
     def number(self, state: State, depth: int) -> int:

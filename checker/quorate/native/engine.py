@@ -182,7 +182,9 @@ def _stop(problem: Problem, subject: int) -> Stop:
 def nothing(problem: Problem, end: End) -> Answer:
     """The answer if the search was stopped before it started."""
     none = (0,) * len(problem.interpreter.spec.actions)
-    return Answer(end, 0, 0, 0, 0, none, none, {}, ())
+    return Answer(
+        end=end, states=0, transitions=0, depth=0, frontier=0, taken=none, discovered=none, bounds={}, found=()
+    )
 
 
 def answer_of(problem: Problem, program: Program, library: Library, search: SearchResults, end: End) -> Answer:
@@ -192,15 +194,15 @@ def answer_of(problem: Problem, program: Program, library: Library, search: Sear
     actions = len(problem.interpreter.spec.actions)
     named = zip(program.bounds, bounds, strict=True)
     return Answer(
-        end,
-        counts.states,
-        counts.transitions,
-        counts.depth,
-        counts.states - counts.expanded,
-        tuple(taken[:actions]),
-        tuple(discovered[:actions]),
-        {bound: count for bound, count in named if count},
-        _found(problem, program, library, search),
+        end=end,
+        states=counts.states,
+        transitions=counts.transitions,
+        depth=counts.depth,
+        frontier=counts.states - counts.expanded,
+        taken=tuple(taken[:actions]),
+        discovered=tuple(discovered[:actions]),
+        bounds={bound: count for bound, count in named if count},
+        found=_found(problem, program, library, search),
         notes=(_loss(counts.states),) if library.shape.hash_compact and counts.states > 1 else (),
         symmetry=tuple(sort.name for sort in program.sorts),
     )

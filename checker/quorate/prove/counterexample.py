@@ -179,7 +179,17 @@ def failure(
         proposed = suggestions(plan.spec, scope, [fact.general for fact in relevant], budget.suggest)
     facts = tuple(fact.text for fact in relevant)
     excluded = min(_unnamed(plan, o, found), key=o.about.__ne__, default="") if o.named else ""
-    return InductionFailure(trace, sizes, facts, found.clause, reachable, run, proposed, excluded, larger)
+    return InductionFailure(
+        trace=trace,
+        sizes=sizes,
+        relevant=facts,
+        clause=found.clause,
+        reachable=reachable,
+        run=run,
+        suggestions=proposed,
+        excluded_by=excluded,
+        larger=larger,
+    )
 
 
 def _unnamed(plan: ProofPlan, o: Obligation, found: Counterexample) -> Iterator[str]:

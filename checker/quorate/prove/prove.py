@@ -340,19 +340,19 @@ def result(r: Discharged) -> ObligationResult:
     """The result of one obligation, in the form that verdicts use."""
     o = r.obligation
     return ObligationResult(
-        o.name,
-        o.kind,
-        o.about,
-        o.action,
-        _STATUS[r.status],
-        r.how,
-        r.used,
-        r.seconds,
-        place(o.place),
-        _path_place(o),
-        r.reason,
-        r.tried,
-        r.failure,
+        name=o.name,
+        kind=o.kind,
+        property=o.about,
+        action=o.action,
+        status=_STATUS[r.status],
+        how=r.how,
+        used=r.used,
+        seconds=r.seconds,
+        place=place(o.place),
+        action_place=_path_place(o),
+        message=r.reason,
+        tried=r.tried,
+        failure=r.failure,
     )
 
 

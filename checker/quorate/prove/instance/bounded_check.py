@@ -39,16 +39,16 @@ def explore(problem: Problem, options: Options, progress: Callable[[Progress], N
     zeros = (0,) * len(problem.interpreter.spec.actions)
     found = tuple(Found(subject, run) for subject, run in sorted(search.found.items(), key=lambda item: len(item[1])))
     return Answer(
-        reached,
-        0,
-        0,
-        search.depth if reached is End.DEPTH else search.covered,
-        0,
-        zeros,
-        zeros,
-        {},
-        found,
-        time.monotonic() - start,
+        end=reached,
+        states=0,
+        transitions=0,
+        depth=search.depth if reached is End.DEPTH else search.covered,
+        frontier=0,
+        taken=zeros,
+        discovered=zeros,
+        bounds={},
+        found=found,
+        seconds=time.monotonic() - start,
     )
 
 

@@ -203,7 +203,19 @@ def _result(
 ) -> ObligationResult:
     where = None if item.clause is None else place(item.clause.span)
     return ObligationResult(
-        item.name, item.kind, item.property, "", status, how, (), seconds, where, None, message, (), failure
+        name=item.name,
+        kind=item.kind,
+        property=item.property,
+        action="",
+        status=status,
+        how=how,
+        used=(),
+        seconds=seconds,
+        place=where,
+        action_place=None,
+        message=message,
+        tried=(),
+        failure=failure,
     )
 
 
