@@ -17,7 +17,6 @@ OPEN_ON_PURPOSE = {
     "candidates.py: of_value",  # only suggests rankings
     "coercions.py: conversion",  # not recursive: only words a hint
 }
-STILL_OPEN = {"endless.py: parts", "cross_check.py: _bounded"}
 
 
 def open_walks(source):
@@ -36,7 +35,7 @@ def open_walks(source):
 def test_each_walk_over_types_is_exhaustive() -> None:
     sources = ((path.name, path.read_text()) for path in CHECKER.rglob("*.py"))
     found = {f"{file}: {name}" for file, text in sources if ".Option(" in text for name in open_walks(text)}
-    assert found <= OPEN_ON_PURPOSE | STILL_OPEN
+    assert found <= OPEN_ON_PURPOSE
 
 
 def test_a_walk_with_a_silent_default_is_found() -> None:

@@ -7,7 +7,6 @@ other orders are like sorts, which are finite at any size.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -53,22 +52,11 @@ def names_nodes(spec: ir.Spec, order: str) -> bool:
 def parts(spec: ir.Spec, type_: ty.Type, *, members: bool = True) -> Iterator[ty.Type]:
     """The type and all types in its values. Without `members`: except keys of maps, and elements that sets contain."""
     yield type_
-    inner: list[ty.Type] = []
-    match type_:
-        case ty.Record() | ty.Message():
-            inner = [field for _, field in fields(spec, type_)]
-        case ty.Set(ty.Order()) if not members:
-            pass
-        case ty.Option(item) | ty.Set(item) | ty.Bag(item):
-            inner = [item]
-        case ty.Map(key, item) | ty.Seq(key, item):
-            inner = [key, item] if members else [item]
-        case ty.Queue(kinds):
-            inner = [ty.Message(kind) for kind in kinds]
-        case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
-            pass
-        case _:
-            assert_never(type_)
+    inner = ty.component_types(type_, spec)
+    if not members and isinstance(type_, ty.Set) and isinstance(type_.item, ty.Order):
+        inner = ()
+    elif not members and isinstance(type_, ty.Map | ty.Seq):
+        inner = inner[1:]
     for each in inner:
         yield from parts(spec, each, members=members)
 

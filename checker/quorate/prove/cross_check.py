@@ -13,6 +13,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import partial
 from itertools import islice, product
+from typing import assert_never
 
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import Instance, default_instance, instantiate
@@ -118,8 +119,12 @@ def _bounded(type_: ty.Type, low: int, constant: ir.ConstantDecl) -> ty.Type:
             return replace(type_, item=_bounded(item, low, constant))
         case ty.Map(key, value):
             return ty.Map(key, _bounded(value, low, constant))
-        case _:
+        case ty.Bool() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
             return type_
+        case ty.Record() | ty.Message() | ty.Bag() | ty.Queue():
+            return type_  # their fields are declared elsewhere
+        case _:
+            assert_never(type_)
 
 
 # --- time -------------------------------------------------------------------------------------------
@@ -138,9 +143,9 @@ def _time_limit(seconds: float) -> Iterator[None]:
     end, running = thread_time() + seconds, True
 
     def look_at_clock(*_: object) -> None:
-        nonlocal running
+        nonlocal end
         if running and thread_time() > end:
-            running = False
+            end = thread_time() + 0.05  # again later, because a finaliser swallows exceptions
             raise _OutOfTime
 
     look_at_clock()
