@@ -5,8 +5,9 @@ from __future__ import annotations
 import pytest
 from quorate.engines import engine
 from quorate.explore.liveness.endless import find
+from quorate.report.findings import remarks
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
-from quorate.report.results import PLAIN
+from quorate.report.results import PLAIN, of_verdict
 from quorate.report.text.verdicts import answer, report
 from quorate.verdict import Outcome, Repetition, Status
 
@@ -160,7 +161,9 @@ def test_a_property_holds_if_no_fair_run_uses_up_the_bound(text: str) -> None:
 
 def test_a_search_that_is_not_complete_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(find, "WORK", 2)
-    assert "L: only within the bounds" in answer(verdict_of(ENDING["a clock beside the goal"]))[0]
+    verdict = verdict_of(ENDING["a clock beside the goal"])
+    assert "L: only within the bounds" in answer(verdict)[0] and result(verdict, "L").only_within_bounds
+    assert not remarks([of_verdict(verdict, "a.spec")])  # its author cannot mend this, so `deny-warnings` passes
 
 
 @pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])

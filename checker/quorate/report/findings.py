@@ -52,7 +52,7 @@ RULES = {
         Rule("internal-error", "An error inside Quorate."),
         Rule("idle-action", "An action is never taken in any instance that was explored."),
         Rule("untested-implication", "The left side of an implication is never true in any instance."),
-        Rule("qualified-liveness", "A liveness property is vacuous, or holds only within the bounds."),
+        Rule("vacuous-liveness", "A liveness property is vacuous."),
         Rule("unused-lemma", "No proof depends on a lemma."),
         Rule("stale-setting", "The configuration names a file, instance or property that does not exist."),
     )
@@ -231,10 +231,19 @@ def remarks(results: Iterable[Result]) -> tuple[Finding, ...]:
     for result in results:
         if result.verdict is not None:
             by_file.setdefault(result.file, []).append(result.verdict)
-    return tuple(f for file, verdicts in by_file.items() for f in _remarks(file, verdicts))
+    needed = {place for verdicts in by_file.values() for verdict in verdicts for place in _inherited_premises(verdict)}
+    return tuple(f for file, verdicts in by_file.items() for f in _remarks(file, verdicts, needed))
 
 
-def _remarks(file: str, verdicts: list[Verdict]) -> Iterator[Finding]:
+def _inherited_premises(verdict: Verdict) -> Iterator[Place]:
+    """The places of the properties of a base that the proof of an extension depends on."""
+    places = {p.name: p.place for p in verdict.properties}
+    for name, premises in verdict.graph.needs if verdict.graph is not None else ():
+        own = places.get(name)
+        yield from (p for p in map(places.get, premises) if p is not None and own is not None and p.file != own.file)
+
+
+def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator[Finding]:
     whole = [v for v in verdicts if v.assurance is Assurance.EXHAUSTIVE]
     idle = _in_all([{a.name for a in v.census.actions if a.taken == 0} for v in whole])
     for action in whole[0].census.actions if whole else ():
@@ -246,14 +255,15 @@ def _remarks(file: str, verdicts: list[Verdict]) -> Iterator[Finding]:
         if (clause.text, clause.place) in untested:
             title = f"vacuous: the left side of `{clause.text}` is never true in any instance"
             yield Finding("untested-implication", "warning", file, title, title, clause.text, clause.place)
-    for p in {p.name: p for verdict in verdicts for p in verdict.qualified}.values():
+    for p in {p.name: p for verdict in verdicts for p in verdict.qualified if not p.only_within_bounds}.values():
         title = f"{p.name}: {p.message}"
-        yield Finding("qualified-liveness", "warning", file, title, title, p.name, p.place)
+        yield Finding("vacuous-liveness", "warning", file, title, title, p.name, p.place)
     for verdict in verdicts:
         places = {p.name: p.place for p in verdict.properties}
         for name in verdict.graph.unused if verdict.graph is not None else ():
-            title = f"no proof depends on the lemma {name}"
-            yield Finding("unused-lemma", "warning", file, title, title, name, places.get(name))
+            if places.get(name) not in needed:
+                title = f"no proof depends on the lemma {name}"
+                yield Finding("unused-lemma", "warning", file, title, title, name, places.get(name))
 
 
 def _in_all(sets: list[set[_T]]) -> set[_T]:

@@ -16,7 +16,7 @@ class PropertyResult:
 
     `kind` is the kind of declaration, or `deadlock`, or `undefined` for an undefined operation, or `range` for a value
     outside its declared range. `message` is one sentence, and `code` names the page that explains it, if there is
-    one.
+    one. `only_within_bounds`: a liveness property holds, but the search beyond the bounds was not complete.
     """
 
     name: str
@@ -27,6 +27,7 @@ class PropertyResult:
     clauses: tuple[Clause, ...] = ()
     message: str = ""
     code: str = ""
+    only_within_bounds: bool = False
 
 
 @frozen

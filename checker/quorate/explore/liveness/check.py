@@ -169,8 +169,10 @@ class _Checker:
         if limited and self.violation(within_bounds=True) is not None:
             return unknown(property_, "each fair run goes beyond the bounds of the instance")
         names = ", ".join(self.endless.bounds.names)
-        partly = "" if searched else f"only within the bounds: the search for runs that use up {names} was not complete"
-        return known(property_, Status.HOLDS, vacuity(self.runs, property_) or partly)
+        if (vacuous := vacuity(self.runs, property_)) or searched:
+            return known(property_, Status.HOLDS, vacuous)
+        partly = f"only within the bounds: the search for runs that use up {names} was not complete"
+        return replace(known(property_, Status.HOLDS, partly), only_within_bounds=True)
 
 
 def _undefined(interpreter: Interpreter, found: Undefined) -> PropertyResult:
