@@ -147,7 +147,11 @@ class Recomputation:
         )
 
     def _samples_agree(self) -> bool:
-        """Whether some expanded states of each later level have only stored successors, and no other findings."""
+        """Whether some expanded states of each later level have only stored successors, and no other findings.
+
+        Bounds must not disable steps in more of them than they did in the whole search.
+        """
+        cut = sum(self._stored.totals.bounds)
         shards, found = self._shards, [each.finding for each in self._stored.totals.sightings]
         for file in self._stored.files:
             if not self.search.state.depth <= file.depths[-1] < self._stored.depth:
@@ -156,7 +160,8 @@ class Recomputation:
             work = sum(shards.run((shards.owners[file.part], task) for task in tasks), NOT_BEGUN)
             if shards.stopped is not None:
                 raise Suspended(shards.stopped)
-            if work.totals.sightings or not self._are_stored(work.spills):
+            cut -= sum(work.totals.bounds)
+            if cut < 0 or work.totals.sightings or not self._are_stored(work.spills):
                 return False
             shards.tidy(())
         return True
