@@ -391,3 +391,8 @@ def test_a_process_starves_in_the_filter_lock_if_another_stops_climbing(
 ) -> None:
     lazy = PETERSON.replace("fair climb(p) where level[p] > 0\n", "")
     assert loop(extended("peterson", lazy, engine_name)) == (5, 0)
+
+
+def test_a_step_that_changes_nothing_is_not_called_disabled() -> None:
+    text = "state done: Bool = false\naction wait\n    fair\n    skip\nliveness Ends\n    eventually done\ninstance i\n"
+    assert result(verdict_of(text), "Ends").message == "no step changes the last state"

@@ -27,6 +27,8 @@ def advice(interpreter: Interpreter, loop: Loop) -> str:
         where = "in the last state" if stops else "in the loop"
         fix = _fix(interpreter.spec.actions[useful[0].action], alone=it == "it")
         return f"{names} {verb} enabled {where}, but not fair; if {it} must happen, {fix}"
+    if stops and not unfair and interpreter.expand(loop.states[0]).steps:
+        return "no step changes the last state"
     if stops:
         return f"{'only faults are' if unfair else 'no step is'} enabled in the last state"
     return ""
