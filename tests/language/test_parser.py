@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import os
 import subprocess
 import sys
@@ -17,6 +16,7 @@ from quorate.language.syntax import tree as s
 from quorate.language.syntax.logical_lines import MAX_NESTING
 from quorate.language.syntax.parser import MAX_BYTES, MAX_DEPTH, parse, read_source
 from quorate.source import Source, SpecError
+from quorate.support.store import Store
 
 HERE = Path(__file__).parent
 ROOT = HERE.parent.parent
@@ -604,8 +604,7 @@ def test_tables_are_cached_and_a_damaged_cache_is_replaced(tmp_path: Path) -> No
     for damaged in (b"", good[:1000], good[:-1], good[:5000] + b"?" + good[5001:], b"\x80" * 100):
         cached.write_bytes(damaged)
         assert run_with_cache(tmp_path)
-        content = cached.read_bytes()
-        assert content != damaged and hashlib.sha256(content[32:]).digest() == content[:32]
+        assert cached.read_bytes() != damaged and Store(tmp_path).get(cached.name)
     assert list(tmp_path.iterdir()) == [cached]
 
 
