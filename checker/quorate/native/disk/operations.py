@@ -109,7 +109,8 @@ class DiskOperations:
         """Add successors until the table is full or the time is over. Returns the first row that is not expanded."""
         for finding in found:
             self._call("ignore", table.handle, finding)
-        return self._call("expand", table.handle, _files(rows.file), rows.start, rows.end, int(1000 * seconds))
+        milliseconds = int(1000 * seconds) + 1  # with 0, each state would get a file of its own
+        return self._call("expand", table.handle, _files(rows.file), rows.start, rows.end, milliseconds)
 
     def spill(self, table: Search, depth: int, parts: int) -> tuple[StateFile, ...]:
         made = _new_files(parts)
