@@ -8,7 +8,7 @@ import pytest
 from catalogue import by_spec
 from mutants import MUTANTS, is_proved, load_mutant
 from proving import changed, refutations
-from quorate.language.load import load_source
+from quorate.language.load import load, load_source
 from quorate.prove.obligations import plan
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
@@ -29,6 +29,19 @@ def test_mutant_is_not_proved(path: Path) -> None:
     options = ProofOptions(timeout=10.0, jobs=1, budget=Budget(shrink=0.0, explore=0.0))
     results = refutations(obligations, changed(obligations, mutant.base), options)
     assert next(results, None) is not None, "it should have a counterexample to induction"
+
+
+def test_two_plans_of_a_spec_have_equal_obligations(tmp_path: Path) -> None:
+    """Also with a set in a message, which gets a sort of its own."""
+    path = tmp_path / "groups.spec"
+    path.write_text(
+        "spec Groups\nnetwork duplicating, reordering\nsort Node\nmessage Group(members: Set[Node])\n"
+        "action tell(n in Node)\n    send Group({n})\n"
+        "invariant NotEmpty\n    forall g in Set[Node]: sent Group(g) => g != {}\n"
+    )
+    obligations = plan(load(path, "set").spec)
+    assert obligations.evaluator.signature.reified
+    assert changed(obligations, path) == []
 
 
 @pytest.mark.parametrize("name", sorted(UNSUPPORTED))

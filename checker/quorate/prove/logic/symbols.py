@@ -12,17 +12,20 @@ from typing import Literal, NamedTuple, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.support.frozen import frozen, frozen_by_identity
+from quorate.support.frozen import frozen
 
 # --- sorts ------------------------------------------------------------------------------------------
 
 
-@frozen_by_identity
+@frozen
 class Objects:
     """A sort whose elements represent the values of a set, map or sequence type. A `Signature` numbers these sorts."""
 
     type: ty.Set | ty.Map | ty.Seq
     number: int
+
+    def __hash__(self) -> int:
+        return self.number
 
 
 Sort: TypeAlias = ty.Bool | ty.Int | ty.Sort | ty.Order | ty.Quorum | ty.Enum | Objects
