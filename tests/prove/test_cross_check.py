@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 from proving import spec, verdict
 from quorate.prove import prove as prover
-from quorate.prove.cross_check import FalseProof, cross_check
+from quorate.prove.cross_check import FalseProof, _time_limit, cross_check
 from quorate.verdict import Assurance
 
 
@@ -79,3 +79,19 @@ def test_slow_formula_is_interrupted_and_the_next_instance_is_tested():
     with pytest.raises(FalseProof, match="`default`"):
         cross_check(loaded, loaded.properties, 0.2, complete=True)
     assert time.thread_time() - begin < 5
+
+
+def test_time_limit_does_not_end_a_finaliser():
+    """Python would print the exception, and go on without a limit."""
+    finished = []
+
+    class Slow:
+        def __del__(self):
+            end = time.thread_time() + 0.05
+            while time.thread_time() < end:
+                pass
+            finished.append(True)
+
+    with _time_limit(0.01):
+        Slow()
+    assert finished

@@ -13,6 +13,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import partial
 from itertools import islice, product
+from types import FrameType
 from typing import assert_never
 
 from quorate.interpret.evaluation_errors import Fault
@@ -138,17 +139,19 @@ class _OutOfTime(Exception):
 def _time_limit(seconds: float) -> Iterator[None]:
     """Raise _OutOfTime in the body after some seconds of CPU time, because one formula can take minutes to evaluate.
 
-    Only the main thread can be interrupted. Elsewhere, the body must limit itself.
+    Only the main thread can be interrupted. Elsewhere, the body must limit itself. Code of libraries is left alone,
+    because the garbage collector may have called it, and would print the exception.
     """
     end, running = thread_time() + seconds, True
 
-    def look_at_clock(*_: object) -> None:
-        nonlocal end
-        if running and thread_time() > end:
-            end = thread_time() + 0.05  # again later, because a finaliser swallows exceptions
+    def look_at_clock(_: int, frame: FrameType | None) -> None:
+        nonlocal running
+        if running and thread_time() > end and frame and frame.f_globals.get("__name__", "").startswith("quorate."):
+            running = False
             raise _OutOfTime
 
-    look_at_clock()
+    if seconds <= 0:
+        raise _OutOfTime
     if IN_BROWSER or threading.current_thread() is not threading.main_thread():
         yield
         return
