@@ -343,30 +343,55 @@ def test_errors_have_the_right_place(text: str, bases: dict[str, str], expected:
     assert [f[: len(e)] for f, e in zip(found, expected, strict=True)] == expected
 
 
-# `replace reachable Bounded` used to remove the invariant `Bounded` silently.
-def test_a_property_is_replaced_only_by_one_of_its_kind() -> None:
-    for kind in ("reachable", "step"):
-        (found,) = problems(f"spec Main extends base\nreplace {kind} Bounded\n    true\n")
-        assert found.endswith(f"Q0216 `Bounded` replaces nothing: there is no such {kind} in `base`")
+def warned(result: Loaded) -> list[str]:
+    return [f"{d.span.place} {d.message}" for d in result.warnings if d.code == "Q0218" and d.span]
 
 
-# `replace assume` used to replace the first of two, and `replace terminal` did the same.
-def test_one_of_several_unnamed_assumptions_cannot_be_replaced() -> None:
-    two = BASE + "assume top > 0\nassume top < 3\n"
-    (found,) = problems("spec Main extends base\nreplace assume top == 1\n", base=two)
-    assert found.endswith("Q0216 `replace assume` is ambiguous: there are 2 without a name")
-    (other,) = problems(
-        "spec Main extends base\nreplace terminal\n    true\n",
-        base=BASE + "terminal\n    top == 0\nterminal\n    top == 1\n",
-    )
-    assert other.endswith("Q0216 `replace terminal` is ambiguous: there are 2 without a name")
-    assert problems("spec Main extends base\nreplace assume top == 1\n", base=BASE + "assume top > 0\n") == []
+KINDS = ("invariant", "lemma", "step", "reachable", "terminal", "assume")
 
 
-# `replace` used to replace a declaration of the same file, which disappeared silently.
-def test_a_declaration_of_the_same_file_is_not_replaced() -> None:
-    (found,) = problems("spec Main extends base\ndefine a = true\nreplace define a = false\n")
-    assert found.endswith("Q0216 `a` replaces nothing: there is no such define in `base`")
+@pytest.mark.parametrize("old", KINDS)
+def test_a_property_replaces_one_of_another_kind_with_a_warning(old: str) -> None:
+    base = f"{BASE}{old} Some\n    top > 0\n"
+    for new in KINDS:
+        found = warned(loaded(f"spec Main extends base\nreplace {new} Some\n    top > 1\n", base=base))
+        assert found == [f"specs/main.spec:2:1 the {new} `Some` replaces the {old} of this name"] * (new != old)
+
+
+def test_a_replaced_invariant_is_no_longer_checked() -> None:
+    spec = loaded("spec Main extends base without proof\nreplace reachable Bounded\n    true\n").spec
+    assert [p.kind for p in spec.properties if p.name == "Bounded"] == ["reachable"]
+
+
+def test_the_first_of_several_unnamed_declarations_is_replaced_with_a_warning() -> None:
+    main = "spec Main extends base\nreplace assume top == 2\n"
+    result = loaded(main + INSTANCE, base=BASE + "assume top > 2\nassume top < 3\n")
+    assert warned(result) == ["specs/main.spec:2:1 `replace assume` replaces the first of 2 without a name"]
+    assert states(result.spec) == 3
+    terminals = BASE + "terminal\n    top == 0\nterminal\n    top == 1\n"
+    (found,) = warned(loaded("spec Main extends base\nreplace terminal\n    true\n", base=terminals))
+    assert found.endswith("`replace terminal` replaces the first of 2 without a name")
+    assert warned(loaded(main, base=BASE + "assume top > 0\n")) == []
+
+
+def test_a_declaration_of_the_same_file_is_replaced_with_a_warning() -> None:
+    own = "spec Main extends base\ndefine a = false\nreplace define a = true\nassume a\n"
+    result = loaded(own + INSTANCE)
+    assert warned(result) == ["specs/main.spec:3:1 `a` replaces a declaration of the same file"]
+    assert states(result.spec) == 3
+    member = "spec Main extends base\nrole Node\n    define a = false\n    replace define a = true\n"
+    assert warned(loaded(member)) == ["specs/main.spec:4:5 `a` replaces a declaration of the same file"]
+
+
+def test_two_declarations_of_a_new_role_are_joined_with_a_warning() -> None:
+    roles = "sort Other\nrole Other\n    action one\n        skip\nrole Other\n    action two\n        skip\n"
+    result = loaded("spec Main extends base\n" + roles)
+    assert warned(result) == ["specs/main.spec:6:1 this file declares the role `Other` twice"]
+    assert {"Other.one", "Other.two"} <= set(names(result.spec))
+    assert any("Q0202" in found for found in problems("spec Main\n" + roles))
+
+
+def test_an_inherited_after_block_is_replaced_instead_of_one_of_the_same_file() -> None:
     spec = loaded(
         """spec Main extends base
 ghost more: Bool = false
@@ -394,9 +419,10 @@ def test_a_base_does_not_replace_additions_of_another() -> None:
         "spec Bare extends base without proof\nreplace role Node\n    durable count: 0..top = 0\n"
         "    define full = count == top\n    action up\n        require not full\n        count := top\n"
     )
-    (found,) = problems("spec Main extends reset, bare\n", reset=RESET, bare=bare)
-    assert found.endswith("Q0217 `bare` replaces the role `Node`, which `reset` changes")
-    assert problems("spec Main extends bare, reset\n", reset=RESET, bare=bare) == []
+    (found,) = warned(loaded("spec Main extends reset, bare\n", reset=RESET, bare=bare))
+    assert found.startswith("specs/main.spec:1:")
+    assert found.endswith("`bare` replaces the role `Node`, so the changes of `reset` are lost")
+    assert warned(loaded("spec Main extends bare, reset\n", reset=RESET, bare=bare)) == []
 
 
 def test_an_error_that_a_replacement_causes_in_the_base_names_both_files() -> None:

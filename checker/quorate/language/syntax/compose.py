@@ -105,9 +105,9 @@ def combine(parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]]) -> tuple[s.
         raise SpecError(problems)
     files = _as_taken_over([file for file, _ in parsed])
     lines = _lines(files)
-    whole = s.File(texts[-1], ())
+    whole, last = s.File(texts[-1], ()), _extends(files[-1])
     for file in files:
-        whole = _extended(whole, file, lines[_path(file.source)], problems)
+        whole = _extended(whole, file, _Extension(_extends(file), lines[_path(file.source)], last), problems)
     problems += _conflicts(files, lines)
     return replace(whole, bases=texts[1:]), tuple(problems)
 
@@ -117,13 +117,13 @@ def _as_taken_over(files: Sequence[s.File]) -> list[s.File]:
 
     They are removed before merging, because a later file may declare a replacement for one of them.
     """
-    bare = max((i for i, file in enumerate(files) if not _with_proof(file)), default=0)
+    bare = max((i for i, file in enumerate(files) if (head := _extends(file)) and not head.with_proof), default=0)
     taken = [replace(file, items=tuple(item for item in file.items if not _is_proof(item))) for file in files[:bare]]
     return [*taken, *files[bare:]]
 
 
-def _with_proof(file: s.File) -> bool:
-    return file.head is None or file.head.extends is None or file.head.extends.with_proof
+def _extends(file: s.File) -> s.Extends | None:
+    return file.head.extends if file.head is not None else None
 
 
 def _is_proof(item: s.Declaration) -> bool:
@@ -146,7 +146,7 @@ def _lines(files: Sequence[s.File]) -> dict[str, frozenset[str]]:
     """A map from the path of each file to the paths of the file itself and all its bases."""
     found: dict[str, frozenset[str]] = {}
     for file in files:
-        bases = file.head.extends.bases if file.head is not None and file.head.extends is not None else ()
+        bases = head.bases if (head := _extends(file)) else ()
         name = _path(file.source)
         found[name] = frozenset({name}).union(*(_line_of(word, file.source, found) for word in bases))
     return found
@@ -173,12 +173,12 @@ def _conflicts(files: Sequence[s.File], lines: Mapping[str, frozenset[str]]) -> 
                 open_.pop(wanted, None)
             last[wanted] = here
     for wanted, (one, other) in open_.items():
-        head = files[-1].head
-        assert head is not None and head.extends is not None
+        head = _extends(files[-1])
+        assert head is not None
         message = f"`{Path(one[0]).stem}` and `{Path(other[0]).stem}` both replace `{_shown(wanted)}`"
         hint = f"decide which declaration is used: write `replace {_shown(wanted)}` in this file"
         notes = tuple((f"`{Path(name).stem}` replaces it here", span) for name, span in (one, other))
-        yield Diagnostic("Q0217", message, head.extends.span, hint, notes)
+        yield Diagnostic("Q0217", message, head.span, hint, notes)
 
 
 def _replaced(file: s.File) -> dict[Key, Span]:
@@ -193,10 +193,9 @@ def _replaced(file: s.File) -> dict[Key, Span]:
     return found
 
 
-def _extended(base: s.File, file: s.File, line: frozenset[str], problems: list[Diagnostic]) -> s.File:
-    extends = file.head.extends if file.head is not None else None
+def _extended(base: s.File, file: s.File, extension: _Extension, problems: list[Diagnostic]) -> s.File:
     kept = tuple(item for item in base.items if not isinstance(item, s.SpecHead | s.InstanceItem))
-    items = _merged(kept, file.items, _Extension(extends, line), problems)
+    items = _merged(kept, file.items, extension, problems)
     return s.File(file.source, cast(tuple[s.Declaration, ...], items), base.broken | file.broken)
 
 
@@ -210,6 +209,7 @@ class _Extension:
 
     head: s.Extends | None
     line: frozenset[str]
+    last: s.Extends | None  # the clause of the file that is being loaded
 
     def knows(self, item: AnyDeclaration) -> bool:
         """Whether the declaration comes from this file or one of its bases, not from an unrelated base."""
@@ -223,17 +223,19 @@ def _merged(
     merging = _Merging(list(base), extension, problems)
     for item in new:
         merging.add(item)
-    return (*merging.items, *merging.added)
+    return tuple(merging.items)
 
 
 @dataclass
 class _Merging:
-    """The state of a merge: the declarations of a base (or the members of a role), and the new ones."""
+    """The state of a merge: the declarations of a base (or the members of a role), followed by the new ones.
+
+    A `replace` that is probably a mistake is only a warning (Q0218), because released versions accepted it.
+    """
 
     items: list[AnyDeclaration]
     extension: _Extension
     problems: list[Diagnostic]
-    added: list[AnyDeclaration] = field(default_factory=list)
     taken: dict[Key, Span] = field(default_factory=dict)  # declarations replaced and roles extended so far
 
     def add(self, item: AnyDeclaration) -> None:
@@ -243,50 +245,51 @@ class _Merging:
             case s.RoleItem():
                 self._role(item)
             case _:
-                self.added.append(item)
+                self.items.append(item)
 
     def _role(self, role: s.RoleItem) -> None:
         """Adds the members to those that the role has in the base."""
-        position = next(iter(self._positions(key(role))), None) if key(role) not in self.taken else None
+        position = next(iter(self._positions(role)), None) if key(role) not in self.taken else None
         known = self.items[position] if position is not None else None
         base = known if isinstance(known, s.RoleItem) else replace(role, members=())
         members = _merged(base.members, role.members, self.extension, self.problems)
         whole = replace(base, members=cast(tuple[s.RoleDeclaration, ...], members))
         if position is None:
-            self.added.append(whole)
-        else:
-            self.items[position] = whole
-            self.taken[key(role)] = role.span
+            self.items.append(whole)
+            return
+        if _in_one_file(base, role):
+            message = f"this file declares the role `{role.name.text}` twice"
+            self._say("Q0218", message, role.span, "join the two declarations", ("the first is here", base.span))
+        self.items[position] = whole
+        self.taken[key(role)] = role.span
 
-    def _positions(self, wanted: Key) -> list[int]:
-        return [i for i, item in enumerate(self.items) if key(item) == wanted]
+    def _positions(self, new: AnyDeclaration) -> list[int]:
+        """The inherited declarations with the key of a new one, or else those of its own file if it extends another."""
+        found = [i for i, item in enumerate(self.items) if key(item) == key(new)]
+        inherited = [i for i in found if not _in_one_file(self.items[i], new)]
+        return inherited if inherited or self.extension.head is None else found
 
     def _replace(self, new: AnyDeclaration, span: Span) -> None:
         wanted = key(new)
         shown = _shown(wanted)
-        positions = self._positions(wanted)
+        positions = self._positions(new)
         if self.extension.head is None:
             message = f"`{shown}` replaces nothing: this spec does not extend another"
             self._say("Q0216", message, span, "delete `replace`, or start the file with `spec Name extends base`")
         elif not positions:
             bases = " or ".join(f"`{word.text}`" for word in self.extension.head.bases)
             message = f"`{shown}` replaces nothing: there is no such {_kind(new)} in {bases}"
-            self._say("Q0216", message, span, self._other_kind(new) or "delete `replace`, or correct the name")
+            self._say("Q0216", message, span, "delete `replace`, or correct the name")
         elif wanted in self.taken:
             note = ("it is first replaced here", self.taken[wanted])
             self._say("Q0202", f"`{shown}` is replaced twice", span, "delete one of them", note)
-        elif isinstance(new, s.AfterItem):
-            self.taken[wanted] = span
-            self._replace_all(new, positions)
-        elif len(positions) > 1 and len(wanted) == 1:
-            notes = (("this is one of them", self.items[i].span) for i in positions)
-            message = f"`replace {shown}` is ambiguous: there are {len(positions)} without a name"
-            self._say("Q0216", message, span, f"give them names: `{shown} Name`", *notes)
         else:
             self.taken[wanted] = span
-            self._must_know(new, self.items[positions[0]], span)
-            self._warn_of_other_kind(new, self.items[positions[0]])
-            self.items[positions[0]] = new
+            self._warn_of_loss(new, [self.items[i] for i in positions], span)
+            if isinstance(new, s.AfterItem):
+                self._replace_all(new, positions)
+            else:
+                self.items[positions[0]] = new
 
     def _replace_all(self, new: s.AfterItem, positions: list[int]) -> None:
         """Replaces all ghost updates of the action that this file inherits; those of unrelated bases are kept."""
@@ -294,32 +297,35 @@ class _Merging:
         self.items[old[0]] = new
         self.items = [item for i, item in enumerate(self.items) if i not in old[1:]]
 
-    def _must_know(self, new: AnyDeclaration, old: AnyDeclaration, span: Span) -> None:
-        """Reports the replacement of a role to which an unrelated base has added members."""
-        strangers = [m for m in old.members if not self.extension.knows(m)] if isinstance(old, s.RoleItem) else []
-        if strangers:
-            here, there = _stem(span.source), _stem(strangers[0].span.source)
-            message = f"`{here}` replaces the role `{_shown(key(new))}`, which `{there}` changes"
-            note = (f"`{there}` changes it here", strangers[0].span)
-            self._say("Q0217", message, span, f"name `{here}` before `{there}` after `extends`", note)
-
-    def _warn_of_other_kind(self, new: AnyDeclaration, old: AnyDeclaration) -> None:
-        if isinstance(new, s.PropertyItem) and new.name is not None and new.kind != _kind(old):
-            message = f"the {new.kind} `{new.name.text}` replaces the {_kind(old)} of this name"
-            hint = f"write `replace {_kind(old)} {new.name.text}`"
-            self.problems.append(Diagnostic("Q0218", message, new.name.span, hint, severity=Severity.WARNING))
-
-    def _other_kind(self, new: AnyDeclaration) -> str:
-        """A hint if there is a property of this name, but of another kind."""
-        if not isinstance(new, s.PropertyItem | s.LivenessItem) or new.name is None:
-            return ""
-        old = (item for item in self.items if isinstance(item, s.PropertyItem | s.LivenessItem))
-        kinds = [_kind(item) for item in old if item.name is not None and item.name.text == new.name.text]
-        return f"it is declared as `{kinds[0]}`: write `replace {kinds[0]} {new.name.text}`" if kinds else ""
+    def _warn_of_loss(self, new: AnyDeclaration, candidates: list[AnyDeclaration], span: Span) -> None:
+        """Warns if a replacement removes something that its author may want to keep."""
+        old, shown = candidates[0], _shown(key(new))
+        note = ("this is replaced", old.span)
+        if _in_one_file(old, new):
+            message = f"`{shown}` replaces a declaration of the same file"
+            self._say("Q0218", message, span, "delete the first declaration and `replace`", note)
+        elif _kind(new) != _kind(old):
+            message = f"the {_kind(new)} `{shown}` replaces the {_kind(old)} of this name"
+            self._say("Q0218", message, span, f"write `replace {_kind(old)} {shown}`, or choose a new name", note)
+        elif len(candidates) > 1 and len(key(new)) == 1:
+            message = f"`replace {shown}` replaces the first of {len(candidates)} without a name"
+            self._say("Q0218", message, span, f"give them names: `{shown} Name`", note)
+        elif isinstance(old, s.RoleItem) and (lost := [m for m in old.members if not self.extension.knows(m)]):
+            here, there = _stem(span.source), _stem(lost[0].span.source)
+            message = f"`{here}` replaces the role `{shown}`, so the changes of `{there}` are lost"
+            note = (f"`{there}` changes it here", lost[0].span)
+            where = self.extension.last.span if self.extension.last else span  # warnings about bases are not shown
+            self._say("Q0218", message, where, f"name `{here}` before `{there}` after `extends`", note)
 
     def _say(self, code: str, message: str, span: Span, hint: str, *notes: tuple[str, Span]) -> None:
-        line = Span(span.source, span.line, span.column, span.line, len(span.source.line(span.line)) + 1)
-        self.problems.append(Diagnostic(code, message, line if span.end_line > span.line else span, hint, notes))
+        if span.end_line > span.line:
+            span = Span(span.source, span.line, span.column, span.line, len(span.source.line(span.line)) + 1)
+        severity = Severity.WARNING if code == "Q0218" else Severity.ERROR
+        self.problems.append(Diagnostic(code, message, span, hint, notes, severity=severity))
+
+
+def _in_one_file(one: AnyDeclaration, other: AnyDeclaration) -> bool:
+    return _path(one.span.source) == _path(other.span.source)
 
 
 def _shown(wanted: Key) -> str:
@@ -327,6 +333,8 @@ def _shown(wanted: Key) -> str:
 
 
 def _kind(item: AnyDeclaration) -> str:
+    if isinstance(item, s.LivenessItem):
+        return "liveness"
     return item.kind if isinstance(item, s.PropertyItem) else key(item)[0]
 
 
@@ -347,10 +355,10 @@ def key(item: AnyDeclaration) -> Key:
             return "fair", *(word.text for word in target)
         case s.ProofItem(_, name, step):
             return "proof", name.text, *(word.text for word in step)
-        case s.PropertyItem(_, "lemma", s.Word() as lemma):  # it is checked as an invariant, and can replace one
-            return "invariant", lemma.text
-        case s.PropertyItem(_, kind, name):
-            return (kind,) if name is None else (kind, name.text)
+        case s.PropertyItem(name=s.Word() as name) | s.LivenessItem(name=name):
+            return "property", name.text
+        case s.PropertyItem(_, kind):
+            return (kind,)
         case s.NetworkItem():
             return ("network",)
         case s.ReplaceItem(_, new):
