@@ -6,7 +6,10 @@ import gzip
 import json
 import os
 import random
+import resource
 import shlex
+import signal
+import sys
 from collections.abc import Callable
 from pathlib import Path
 from unittest.mock import Mock
@@ -377,6 +380,31 @@ def test_running_out_of_memory_is_inconclusive(history: Command, monkeypatch: py
     monkeypatch.setattr(f"quorate.history.check.{place}", Mock(side_effect=MemoryError))
     code, output = history("register", in_turn("write 1"))
     assert code == 4 and "inconclusive: out of memory" in output and "Q0722" in output
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="other systems do not limit allocations")
+def test_an_allocation_beyond_the_memory_of_the_machine_is_inconclusive(
+    history: Command, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    before = resource.getrlimit(resource.RLIMIT_DATA)
+    monkeypatch.setattr("quorate.support.machine.memory", lambda: 4 << 30)
+    monkeypatch.setattr("quorate.history.check.find_fault", lambda *_: bytes(4 << 30) and None)
+    code, output = history("register", in_turn("write 1"))
+    assert code == 4 and "inconclusive: out of memory" in output
+    assert resource.getrlimit(resource.RLIMIT_DATA) == before
+
+
+def test_a_long_check_shows_progress_and_stops_before_the_memory_is_full(
+    history: Command, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("quorate.cli.output.progress.FIRST_PLAIN", 0.0)
+    monkeypatch.setattr("quorate.support.machine.memory", lambda: 100 << 30)
+    monkeypatch.setattr("quorate.history.check.find_fault", lambda *_: signal.raise_signal(signal.SIGALRM))
+    monkeypatch.setattr("quorate.explore.resource_limits._EVERY", 600)
+    monkeypatch.setattr("quorate.explore.resource_limits.memory_used", lambda: 81 << 30)
+    code, output = history("register", in_turn("write 1", "read 1"))
+    assert code == 4 and "inconclusive: out of memory" in output
+    assert "history: checking linearizable on 2 operations of h0," in output
 
 
 def test_a_fault_is_reported_if_there_is_no_time_to_shrink_it(

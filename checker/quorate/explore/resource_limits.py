@@ -9,6 +9,7 @@ import errno
 import signal
 import threading
 import time
+from collections.abc import Callable
 from dataclasses import replace
 from types import FrameType, TracebackType
 from typing import Any, Literal, Self, TypeVar
@@ -50,11 +51,19 @@ class ResourceGuard:
     An engine answers an interrupt with a partial result, in which `corrected` changes the reason. Anything else ends
     with Exceeded. Only the main thread can be interrupted, so the limits do not apply in other threads.
 
-    The limits are `strict` for work that needs no extra time or memory to end with a result.
+    The limits are `strict` for work that needs no extra time or memory to end with a result. `tick` is called at each
+    check of the limits, so it can show the progress of work that does not report any.
     """
 
-    def __init__(self, seconds: float | None = None, memory: int | None = None, *, strict: bool = False) -> None:
-        self.strict = strict
+    def __init__(
+        self,
+        seconds: float | None = None,
+        memory: int | None = None,
+        *,
+        strict: bool = False,
+        tick: Callable[[], None] = lambda: None,
+    ) -> None:
+        self.strict, self.tick = strict, tick
         self.limit: Literal["", "time", "memory"] = ""
         self.seconds = seconds
         self.end: float | None = None
@@ -97,6 +106,7 @@ class ResourceGuard:
         return replace(answer, **changes)
 
     def _look(self, _: int, __: FrameType | None) -> None:
+        self.tick()
         now = time.monotonic()
         if self.end is not None and now > self.end:
             self._interrupt("time", now)

@@ -17,7 +17,7 @@ from quorate.history.objects.register import REGISTER
 from quorate.history.operations import Operation
 from quorate.history.orders.describe import described
 from quorate.history.orders.faults import find_fault
-from quorate.history.read.events import Log
+from quorate.history.read.events import Log, Stage
 from quorate.history.read.notations import Notation, value_of
 from quorate.history.undecided import CUTS, NotDecidable, cut_of
 from quorate.history.values import literal, shown
@@ -46,7 +46,12 @@ def check_history(path: str, model: str, level: str, timeout: float | None = Non
 
 
 def check_files(
-    paths: Sequence[str], workload: Workload, levels: Sequence[str], timeout: float | None = None, merge: bool = False
+    paths: Sequence[str],
+    workload: Workload,
+    levels: Sequence[str],
+    timeout: float | None = None,
+    merge: bool = False,
+    stage: Stage = lambda _: None,
 ) -> Iterator[Consistency]:
     """The answer for each level about one history. Raises SpecError.
 
@@ -57,13 +62,14 @@ def check_files(
     began, about = time.monotonic(), _unknown(" + ".join(paths), workload.model)
     cut: Cut = ""
     try:
-        about, decide = _read(Log(paths, merge, None if timeout is None else began + timeout), workload, about)
+        about, decide = _read(Log(paths, merge, None if timeout is None else began + timeout, stage), workload, about)
     except CUTS as error:
         cut = cut_of(error)
     if cut:
         yield replace(about, level=levels[0], seconds=time.monotonic() - began).cut_by(cut)
         return
     for level in levels:
+        stage(f"checking {level} on {about.operations:,} operations of {about.file}")
         yield _timed(decide, replace(about, level=level), began, timeout)
         began = time.monotonic()
 

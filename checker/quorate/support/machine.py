@@ -6,7 +6,7 @@ import math
 import os
 import re
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 PROCESS = Path("/proc/self")
@@ -24,6 +24,20 @@ def memory() -> int:
     physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     limits = [*_limits("memory", "memory.max"), *_limits("memory", "memory.limit_in_bytes")]
     return min([physical if physical > 0 else 1 << 30, *(numbers[0] for numbers in limits)])
+
+
+@contextmanager
+def allocation_limit(size: int) -> Iterator[None]:
+    """Makes allocations beyond `size` bytes raise MemoryError. Otherwise Linux grants them, and kills the process."""
+    import resource  # a browser does not have it
+
+    soft, hard = resource.getrlimit(resource.RLIMIT_DATA)
+    with suppress(OSError, ValueError):  # macOS refuses some values
+        resource.setrlimit(resource.RLIMIT_DATA, (size if soft == resource.RLIM_INFINITY else min(size, soft), hard))
+    try:
+        yield
+    finally:
+        resource.setrlimit(resource.RLIMIT_DATA, (soft, hard))
 
 
 def _limits(controller: str, *files: str) -> Iterator[list[int]]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterator
 from itertools import chain
 from typing import TYPE_CHECKING
@@ -12,12 +13,16 @@ from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, worst
 from quorate.cli.options import console_options, duration, memory
 from quorate.cli.output.console import Console
+from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import STDOUT, JsonCommand, json_option
 from quorate.explore.resource_limits import ResourceGuard
+from quorate.explore.search import memory_used
 from quorate.history.check import Workload, check_files
 from quorate.history.models import LEVELS, MODELS, TRANSACTIONAL, levels_of
 from quorate.history.transactions.levels import ISOLATION
+from quorate.report.text.style import seconds
 from quorate.source import Diagnostic
+from quorate.support import machine
 
 if TYPE_CHECKING:
     from quorate.verdict import Consistency
@@ -46,7 +51,7 @@ if TYPE_CHECKING:
 @click.option("--merge", is_flag=True, help="Check the files as one history, ordered by the times of their events.")
 @click.option("--concatenate", is_flag=True, help="Check the files as one history, one file after the other.")
 @click.option("--timeout", callback=duration, metavar="SECONDS", help="Time limit for each check: 90, 5m.")
-@click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G.")
+@click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G; default: 80% of all.")
 @json_option
 @console_options
 def command(
@@ -73,8 +78,12 @@ def command(
         raise usage("Q1040", "`--merge` and `--concatenate` exclude each other", "remove one of them")
     histories = [files] if merge or concatenate else [(file,) for file in files]
     workload, levels = Workload(model, initial, negative_balances), levels or levels_of(model)[:1]
-    checks = (check_files(paths, workload, levels, timeout, merge) for paths in histories)
-    answers = list(_within_limits(chain.from_iterable(checks), timeout, memory))
+    usable = machine.memory()
+    most = memory or usable // 10 * 8
+    # The guard looks only a few times a second, and one allocation can take all the rest.
+    with _Progress(console, "history") as progress, machine.allocation_limit(max(most, usable // 10 * 9)):
+        checks = (check_files(paths, workload, levels, timeout, merge, progress) for paths in histories)
+        answers = list(_within_limits(chain.from_iterable(checks), timeout, most, progress))
     if json_target != STDOUT:
         console.out("\n\n".join(report(answer, console.look) for answer in answers))
     if json_target is not None:
@@ -87,10 +96,28 @@ def command(
     return worst(map(_code, answers))
 
 
-def _within_limits(answers: Iterator[Consistency], timeout: float | None, memory: int | None) -> Iterator[Consistency]:
+class _Progress(ProgressLine):
+    """The progress of a task that names its stage, and is asked by a timer to show it."""
+
+    def __init__(self, console: Console, label: str) -> None:
+        super().__init__(console, label)
+        self.began, self.stage = time.monotonic(), "reading"
+
+    def __call__(self, stage: str) -> None:
+        self.stage = stage
+
+    def tick(self) -> None:
+        elapsed = time.monotonic() - self.began
+        if self.due(elapsed):
+            self.show(f"{self.stage}, {seconds(elapsed)}, {memory_used() >> 20:,} MiB", elapsed)
+
+
+def _within_limits(
+    answers: Iterator[Consistency], timeout: float | None, memory: int, progress: _Progress
+) -> Iterator[Consistency]:
     """The answers, each computed within the limits, until one is interrupted."""
     while True:
-        with ResourceGuard(timeout, memory, strict=True) as guard:
+        with ResourceGuard(timeout, memory, strict=True, tick=progress.tick) as guard:
             answer = next(answers, None)
         if answer is None:
             return

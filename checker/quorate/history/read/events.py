@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import heapq
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from decimal import Decimal
 from typing import Any, NamedTuple
 
@@ -19,6 +19,9 @@ from quorate.history.values import content, immutable, shown
 from quorate.source import Source, SpecError
 
 ClientName = int | str
+
+Stage = Callable[[str], None]
+"""Receives a few words about what the check is doing."""
 
 NO_KEY = object()
 """The `key` of an event without that member."""
@@ -53,11 +56,14 @@ class Log:
     After the events were read, `notes` say what was skipped or assumed, and `types` has the types that occurred.
     """
 
-    def __init__(self, paths: Sequence[str], merge: bool = False, deadline: float | None = None) -> None:
+    def __init__(
+        self, paths: Sequence[str], merge: bool = False, deadline: float | None = None, stage: Stage = lambda _: None
+    ) -> None:
         self.sources = [_source(path) for path in paths]
         self.notations = [notation_of(source) for source in self.sources]
         self.merge = merge
         self.deadline = deadline
+        self.stage = stage
         self.notes: list[str] = []
         self.types: set[str] = set()
         if Notation.JSON in self.notations and len(set(self.notations)) > 1:
@@ -74,6 +80,7 @@ class Log:
         for members, line in records(source, notation):
             if (found + skipped) % 1024 == 1023:
                 check_time(self.deadline)
+                self.stage(f"reading line {line:,} of {source.name}")
             if type(members) is not dict:
                 raise error_in(source, line, "an event must be an object")
             get = members.get
