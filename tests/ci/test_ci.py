@@ -189,6 +189,15 @@ def test_proofs_can_be_required_for_specs_without_lemmas(project: Project) -> No
     assert ran.code == 0 and "1 proof" in ran.out
 
 
+def test_a_failed_proof_shows_one_counterexample_and_names_the_others(project: Project) -> None:
+    actions = "".join(f"action to{n}\n    require x == 1\n    x := {n}\n" for n in (2, 3, 4))
+    project.write("a.spec", f"spec A\nstate x: 0..4 = 0\n{actions}lemma Small\n    x < 2\n")
+    ran = project.quorate("ci", "--gitlab", "all.json")
+    assert ran.code == 4 and ran.out.count("fails:") == 1 and ran.out.count("also:") == 2
+    assert "`quorate prove --full a.spec` shows each of them" in ran.out
+    assert (project.root / "all.json").read_text().count('"not-inductive"') == 3
+
+
 def test_a_failed_proof_is_not_a_success(project: Project) -> None:
     more = "\nstate seen: Set[Node] = {}\naction see(n in Node)\n    require n in seen\n    token := n\n"
     project.write("a.spec", PROVED + more + "lemma Unseen\n    forall n in Node: n in seen => n != token\n")

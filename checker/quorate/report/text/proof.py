@@ -36,14 +36,8 @@ def report(verdict: Verdict, look: Look, view: View | None = None) -> str:
     Without `view.full`, the report of a failed proof is short: one counterexample, and no dependencies.
     """
     view = view or View()
-    broken = [o for o in verdict.obligations if o.failure is not None]
-    if view.full:
-        blocks = [render_failure(o, look, view) for o in broken]
-    else:
-        broken.sort(key=_clearest_first)
-        blocks = [render_failure(o, look, view) for o in broken[:1]]
-        blocks.append("\n".join(_others("also:", [headline(o) for o in broken[1:]], look)))
-    if not broken and not verdict.violations:
+    blocks = counterexamples(verdict, look, view)
+    if not blocks and not verdict.violations:
         blocks.append(look.paint(printable(f"{verdict.spec}, {verdict.instance}"), "strong"))
     blocks += [render_result(p, verdict, look, view) for p in verdict.violations if not verdict.obligations]
     blocks.append("\n".join(_undecided(verdict, look, view)))
@@ -72,19 +66,28 @@ def answer(verdict: Verdict) -> Cell:
 # --- obligations that fail or are undecided ---------------------------------------------------------
 
 
+def counterexamples(verdict: Verdict, look: Look, view: View, option: str = "--full") -> list[str]:
+    """All counterexamples to induction, or the clearest one with the names of the others and the `option` for them."""
+    broken = [o for o in verdict.obligations if o.failure is not None]
+    if view.full or len(broken) < 2:
+        return [render_failure(o, look, view) for o in broken]
+    first, *rest = sorted(broken, key=_clearest_first)
+    return [render_failure(first, look, view), "\n".join(_others("also:", [headline(o) for o in rest], look, option))]
+
+
 def _clearest_first(o: ObligationResult) -> tuple[bool, int, bool]:
     """The shortest run from an initial state explains most, and an undefined operation least."""
     run = None if o.failure is None else o.failure.run
     return run is None, len(run.steps) if run else 0, o.kind in ("defined", "range")
 
 
-def _others(label: str, texts: list[str], look: Look) -> Iterator[str]:
+def _others(label: str, texts: list[str], look: Look, option: str = "--full") -> Iterator[str]:
     """Failures that a short report only names or counts."""
     for text in texts[:_MOST_NAMED]:
         yield from _labelled(label, text, None, look)
     if texts:
         more = f"and {len(texts) - _MOST_NAMED} more; " if len(texts) > _MOST_NAMED else ""
-        yield " " * 11 + look.paint(f"{more}--full shows each of them", "soft")
+        yield " " * 11 + look.paint(f"{more}{option} shows each of them", "soft")
 
 
 def _sizes(sizes: tuple[tuple[str, str], ...]) -> str:

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from quorate.report.results import Report, Result
 from quorate.report.text import exploration, proof
 from quorate.report.text.style import Cell, Look, Tone, printable, seconds, table
+from quorate.report.text.trace import View
 from quorate.report.text.verdicts import answer
 from quorate.verdict import Outcome
 
@@ -32,7 +33,7 @@ def _failure(result: Result, look: Look) -> str:
         return ""
     blocks = [exploration.render_result(p, verdict, look) for p in verdict.failures if result.is_new(p)]
     blocks += [exploration.render_result(p, verdict, look) for p in verdict.doubts]
-    blocks += [proof.render_failure(o, look) for o in verdict.obligations if o.failure is not None]
+    blocks += proof.counterexamples(verdict, look, View(), printable(f"`quorate prove --full {result.file}`"))
     return "\n\n".join(blocks)
 
 
