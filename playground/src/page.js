@@ -9,7 +9,7 @@ import { element, reportWidth, showAdvice, showResult, showStatus, showView } fr
 const LABEL_LENGTH = 90; // characters of an entry in the menu of examples
 const PAUSE = 400; // milliseconds after the last key, before the link and the errors are updated
 const ELSEWHERE = "Download the spec and run:";
-const TOO_LARGE = `This is too large for the playground (Q0735). ${ELSEWHERE}`;
+const TOO_LARGE = `This is too large for the playground (Q0738). ${ELSEWHERE}`;
 
 const editor = createEditor(element("editor"), () => changed({ text: editor.text() }));
 let checker = new Checker();
