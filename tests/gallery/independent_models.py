@@ -1,4 +1,4 @@
-"""Models of some specs, written by hand: the initial states, and a function from a state to its successors.
+"""Independent models of some specs: the initial states, and a function from a state to its successors.
 
 They share no code with the checker, so an equal number of states confirms the checker's count. States are tuples of
 integers, frozensets and tuples; -1 represents none.
