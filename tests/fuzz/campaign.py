@@ -11,7 +11,7 @@ from quorate.language import ir
 from quorate.source import SpecError
 
 from tests.fuzz.case import CLAIMS, Case, Finding
-from tests.fuzz.checks import export, interruption, liveness, renaming, safety
+from tests.fuzz.checks import export, interruption, liveness, renaming, safety, variants
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
 from tests.fuzz.liveness_specs import liveness_text
@@ -21,6 +21,7 @@ Check = Callable[[Case], Finding | None]
 SAFETY: Mapping[Check, int] = {
     safety.constants_exist: 1,
     safety.files_are_one: 1,
+    variants.added_lines_agree: 1,
     safety.history_changes_nothing: 1,
     safety.bounded_runs_agree: 1,
     safety.induction_agrees: 1,

@@ -228,3 +228,7 @@ instance empty
 replace sort Value
 replace role Server
     replace durable term: Term = zero
+role Client
+    require not busy except finish, on Reset
+    extend on Reset(m)
+        inherited

@@ -320,7 +320,7 @@ HEAD = "specs/main.spec:1:19"
         (
             "spec Main extends base\nreplace reachable Full\n    true\nreplace reachable Full\n    false\n",
             {},
-            ["specs/main.spec:4:1 Q0202 `Full` is replaced twice"],
+            ["specs/main.spec:4:1 Q0202 `Full` is changed twice"],
         ),
         (
             "spec Main extends base\nrole Node\n    define a = true\nrole Node\n    define b = true\n",

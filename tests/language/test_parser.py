@@ -444,7 +444,11 @@ def kinds_of_tree() -> set[str]:
 
 def test_the_example_has_every_kind_of_tree() -> None:
     file = parsed((HERE / "everything.spec").read_text(encoding="utf-8"))
-    assert kinds_of_tree() - {type(node).__name__ for node in nodes(file)} == {"SpecHead", "Extends"}
+    assert kinds_of_tree() - {type(node).__name__ for node in nodes(file)} == {
+        "SpecHead",
+        "Extends",
+        "ExtensionStatement",
+    }
 
 
 @pytest.mark.parametrize("path", by_spec(SPECS, quick={"everything", *QUICK}))

@@ -35,13 +35,13 @@ def rules() -> tuple[TokenRule, ...]:
     starts = {start: keywords(start) for start in ("item", "member", "statement", "premise_line", "instance_line")}
     operators = BINARY | PREFIX | CONDITIONAL | words("elif where")
     after_operands = BINARY | words("then else where")
-    declarations = (starts["item"] | starts["member"]) - words("assume fair strongly replace")
+    declarations = (starts["item"] | starts["member"]) - words("assume fair strongly replace extend require")
     lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
     inside = all_keywords() - operators - VALUES - TYPES
     return (
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(
-            rf"^( *)((?:replace +)?(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
+            rf"^( *)((?:(?:replace|extend) +)?(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
             ("blank", "declaration", "blank", "declared"),
         ),
         TokenRule(rf"^( *)({_any(lines)})(?= *(?:#|$)| +[\w({{-])", ("blank", "keyword")),

@@ -20,7 +20,7 @@ _UNKNOWN = "name_at_the_cursor"
 _LETTERS = string.ascii_letters + string.digits + "_"
 _CLOSING = {"(": ")", "[": "]", "{": "}"}
 _OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying")
-_OPERATORS = BINARY | CONDITIONAL - {"if"} | words("not where by for from to of each leads extends meets any")
+_OPERATORS = BINARY | CONDITIONAL - {"if"} | words("not where by for from to of each leads extends meets any except")
 
 # Texts that can complete an unfinished line. A line break starts a block.
 _ENDINGS = ("", " := 0", ": true", " = any", " = 1", "\nskip", " then 0 else 0", " else 0", " leads to true", " from A")
@@ -41,8 +41,10 @@ def completions(workspace: Workspace, source: Source, line: int, column: int) ->
     if "#" in before or line > len(source.lines):
         return []
     part, role = _context(source, line, before)
-    first = before.strip() in ("", "replace") and part is not None
+    first = before.strip() in ("", "replace", "extend") and part is not None
     starters = [Completion(word) for word in sorted(_starters(part))] if first and part is not None else []
+    if before.strip() == "extend":
+        starters = [word for word in starters if word.text in ("action", "timeout", "procedure", "on")]
     if first and part in ("item", "member"):
         return starters
     probe = _probe(source, line, before)

@@ -97,11 +97,13 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _unnamed(keyword, item, name.span, _entries(item.members, name.text))
         case s.HandlerItem():
             return _unnamed("on", item, item.message.span)
+        case s.ExtendItem():
+            return _unnamed(keyword, item, item.name.span)
         case s.AfterItem():
             return _unnamed(keyword, item, item.target[0].span.to(item.target[-1].span))
         case s.ProofItem(_, name, step):
             return _unnamed(keyword, item, name.span.to((name, *step)[-1].span))
-        case s.NetworkItem() | s.FaultItem() | s.FairItem():
+        case s.NetworkItem() | s.FaultItem() | s.FairItem() | s.GuardItem():
             return None
         case _:
             assert_never(item)

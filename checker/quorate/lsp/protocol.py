@@ -32,7 +32,7 @@ _ICONS = {
         "Variable": "state ghost local",
         "Field": "field durable volatile",
         "Function": "define procedure",
-        "Method": "action timeout on after",
+        "Method": "action timeout on extend after",
         "Property": "invariant lemma step reachable terminal assume liveness proof",
         "Keyword": "keyword",
     }.items()

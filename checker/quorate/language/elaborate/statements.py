@@ -22,7 +22,14 @@ from quorate.language.elaborate.context import (
     Scope,
     Symbols,
 )
-from quorate.language.elaborate.formulas.binders import bind_all, poisoned, self_binder, unshadowed, value_parameters
+from quorate.language.elaborate.formulas.binders import (
+    bind_all,
+    local,
+    poisoned,
+    self_binder,
+    unshadowed,
+    value_parameters,
+)
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system import messages
 from quorate.language.syntax import tree as s
@@ -40,9 +47,15 @@ class BodyProgress:
 
 @frozen
 class BodyKind:
-    """The kind of a body, ghost updates (`after`) or a step, and the progress on the current path."""
+    """The kind of a body, ghost updates (`after`) or a step, and the progress on the current path.
+
+    `parameters` are those of the step without its node. In the lines of an `extend`, `inherited` has the statements of
+    the base with their scope.
+    """
 
     after: bool = False
+    parameters: tuple[ir.Binder, ...] = ()
+    inherited: tuple[tuple[s.StatementTree, ...], Scope] | None = None
     progress: BodyProgress = field(default_factory=BodyProgress)
 
 
@@ -96,8 +109,33 @@ class Bodies:
                 return [self._invoke(tree, scope, kind)], scope
             case s.SkipStatement():
                 return [], scope
+            case s.ExtensionStatement():
+                return [*self._extension(tree, scope, kind)], scope
+            case s.InheritedStatement(span):
+                if kind.inherited is None:
+                    hint = "to add lines to a step of the base, start its declaration with `extend`"
+                    self.report.error("Q0219", "`inherited` is allowed only below `extend`", span, hint)
+                return [*self.body(*kind.inherited, replace(kind, inherited=None))], scope
             case _:
                 assert_never(tree)
+
+    def _extension(self, tree: s.ExtensionStatement, scope: Scope, kind: BodyKind) -> tuple[ir.Statement, ...]:
+        """The statements of an extended step. The base and the extension do not see the names that the other binds."""
+        owner = scope.role.name if scope.role is not None else ""
+        if tree.kind != "on":
+            self.symbols.uses.record(tree.name, "name" if tree.kind == "procedure" else "step", owner)
+        else:
+            self.symbols.uses.record(tree.name)
+        own = scope
+        if tree.names:
+            own = replace(scope, names={name: bound for name, bound in scope.names.items() if name == "self"})
+            if len(tree.names) != len(kind.parameters):  # this, or the error in a parameter, is already reported
+                raise Failed
+            for word, binder in zip(tree.names, kind.parameters, strict=True):
+                with self.report.recovering():
+                    unshadowed(self.expressions, word, own)
+                own = self.symbols.bind(word, local(binder, word.span), own, binder.type)
+        return self.body(tree.body, own, replace(kind, inherited=(tree.inherited, scope)))
 
     # --- guards and choices -------------------------------------------------------------------------
 
@@ -116,8 +154,8 @@ class Bodies:
             lambda: unshadowed(self.expressions, name, scope), lambda: self.expressions.value(tree, scope)
         )
         binder = self.symbols.fresh(name.text, value.type, name.span)
-        local = ir.Local(type=value.type, span=name.span, name=name.text, uid=binder.uid)
-        return [ir.Let(binder, value, span)], self.symbols.bind(name, local, scope)
+        use = ir.Local(type=value.type, span=name.span, name=name.text, uid=binder.uid)
+        return [ir.Let(binder, value, span)], self.symbols.bind(name, use, scope)
 
     def _pick(self, tree: s.PickStatement, scope: Scope, kind: BodyKind) -> tuple[list[ir.Statement], Scope]:
         self._guard(tree.span, kind, "pick")
@@ -209,10 +247,10 @@ class Bodies:
             self.report.error("Q0406", message, use, "procedures cannot be recursive", note)
         self.expressions.reach(use, 1)
         with self.expressions.measured(procedure):
-            kind = BodyKind()
             scope = Scope(role=procedure.role, reads=procedure.reads)
             node, scope = self_binder(self.expressions, procedure.role, scope)
             parameters, scope = value_parameters(self.expressions, procedure.item.parameters, scope)
+            kind = BodyKind(parameters=parameters)
             body = self.body(procedure.item.body, scope, kind)
             self.protocol_reads(procedure.reads, procedure.role is not None)
             procedure.guard, procedure.effects = kind.progress.guard, kind.progress.effect is not None

@@ -89,6 +89,7 @@ class Steps:
             case s.HandlerItem() if role is not None:
                 self._handler(tree, role)
             case _ if role is not None:
+                self._exceptions(role)
                 self._failures(role)
 
     def _taken(self, role: Role | None, tree: s.ActionItem | s.HandlerItem | s.RoleItem, name: str) -> bool:
@@ -122,7 +123,8 @@ class Steps:
         guards = self.failures.working(role, scope)
         first, moved = Rounds(self.symbols).turn(role, scope.node if role is not None else None)
         fairness, statements = self.fairness.first_line(item.body, inner)
-        body = (*guards, *first, *self.bodies.body(statements, inner, BodyKind()), *moved)
+        own = self.bodies.body(statements, inner, BodyKind(parameters=parameters))
+        body = (*guards, *first, *self._role_guards(item.name.text, scope), *own, *moved)
         self.bodies.protocol_reads(scope.reads, role is not None)
         if len(parameters) < sum(len(binding.names) for binding in item.parameters):
             raise Failed
@@ -155,11 +157,30 @@ class Steps:
         guards = (*self.failures.working(role, scope), *_addressed(decl, message, myself, networking, span))
         guards += (*Rounds(self.symbols).arrival(), *Links(self.symbols).arrival(decl, message, myself, span))
         fairness, statements = self.fairness.first_line(item.body, inner)
-        body = self.bodies.body(statements, inner, BodyKind())
+        body = self._role_guards(f"on {decl.name}", scope)
+        body += self.bodies.body(statements, inner, BodyKind(parameters=(binder,)))
         self.bodies.protocol_reads(scope.reads, in_role=True)
         whole = (*guards, *taken, *body)
         binders = (node[0], binder)
         self._add(ir.ActionDecl("on", span, "on", role.name, binders, whole, decl.name, fairness=fairness))
+
+    def _role_guards(self, step: str, scope: Scope) -> tuple[ir.Statement, ...]:
+        """The guards that the role of the scope has for this step."""
+        guards = (guard for guard in _guards(scope.role) if step not in map(_own_name, guard.exceptions))
+        return self.bodies.body(tuple(s.RequireStatement(g.span, g.condition) for g in guards), scope, BodyKind())
+
+    def _exceptions(self, role: Role) -> None:
+        """Resolve the names after `except` in the guards of a role."""
+        own = (tree for owner, tree in self._trees() if owner is role and not isinstance(tree, s.RoleItem))
+        steps = [_qualified(None, tree) for tree in own]
+        for words in (words for guard in _guards(role) for words in guard.exceptions):
+            name = s.Word(words[0].span.to(words[-1].span), _own_name(words))
+            if name.text in steps:
+                self.symbols.uses.step((role.item.name, *words))
+            elif words[-1].text not in self.symbols.broken:
+                with self.symbols.report.recovering():
+                    hint = f"name an action, a timeout or a handler of `{role.name}`; faults have no guard"
+                    self.symbols.unknown(name, "step", steps, "Q0201", hint)
 
     def _failures(self, role: Role) -> None:
         for step in self.failures.steps(role):
@@ -195,6 +216,15 @@ class Steps:
             hint = f"it is in a role: write `{keyword} {owners[0]}.{name}`"
         near = () if hint else known
         self.symbols.unknown(s.Word(span, name), "action", near, "Q0201", hint)
+
+
+def _guards(role: Role | None) -> list[s.GuardItem]:
+    return [member for member in role.item.members if isinstance(member, s.GuardItem)] if role is not None else []
+
+
+def _own_name(words: tuple[s.Word, ...]) -> str:
+    """The name of a step within its role: `prepare`, `on Vote`."""
+    return " ".join(word.text for word in words)
 
 
 def full_name(target: tuple[s.Word, ...]) -> str:

@@ -1,8 +1,9 @@
 """Composition of specs: merges a file that `extends` others with them into one syntax tree.
 
 Later stages see a single file. A spec inherits all declarations of its bases except instances. Its own declarations are
-added, or take the place of inherited ones if they are marked `replace`. If there are two bases, the second is applied
-as if it extended the first. If both replace the same declaration, the spec must replace it again.
+added, or take the place of inherited ones if they are marked `replace`, or add lines to inherited steps with `extend`.
+If there are two bases, the second is applied as if it extended the first. If both replace the same declaration, the
+spec must replace it again.
 """
 
 from __future__ import annotations
@@ -16,8 +17,9 @@ from pathlib import Path
 from typing import TypeAlias, cast
 
 from quorate.language.syntax import tree as s
+from quorate.language.syntax.extended_steps import extended, misfits
 from quorate.language.syntax.parser import parse, parse_head, read_source
-from quorate.source import SUFFIXES, Diagnostic, Severity, Source, Span, SpecError, has_spec_suffix
+from quorate.source import SUFFIXES, Diagnostic, Severity, Source, Span, SpecError, has_spec_suffix, most_similar
 from quorate.support.frozen import frozen
 
 Reader: TypeAlias = Callable[[str], Source]
@@ -211,7 +213,7 @@ class _Extension:
     line: frozenset[str]
     last: s.Extends | None  # the clause of the file that is being loaded
 
-    def knows(self, item: AnyDeclaration) -> bool:
+    def knows(self, item: s.Tree) -> bool:
         """Whether the declaration comes from this file or one of its bases, not from an unrelated base."""
         return _path(item.span.source) in self.line
 
@@ -236,7 +238,7 @@ class _Merging:
     items: list[AnyDeclaration]
     extension: _Extension
     problems: list[Diagnostic]
-    taken: dict[Key, Span] = field(default_factory=dict)  # declarations replaced and roles extended so far
+    taken: dict[Key, Span] = field(default_factory=dict)  # declarations replaced or extended so far
 
     def add(self, item: AnyDeclaration) -> None:
         match item:
@@ -244,6 +246,8 @@ class _Merging:
                 self._replace(new, item.span)
             case s.RoleItem():
                 self._role(item)
+            case s.ExtendItem():
+                self._extend(item)
             case _:
                 self.items.append(item)
 
@@ -263,6 +267,40 @@ class _Merging:
         self.items[position] = whole
         self.taken[key(role)] = role.span
 
+    def _extend(self, item: s.ExtendItem) -> None:
+        wanted = key(item)
+        shown, position = _shown(wanted), next(iter(self._positions(item)), None)
+        if wanted in self.taken:
+            self._changed_twice(wanted, item.span)
+        elif position is None or _in_one_file(self.items[position], item):
+            self._say("Q0219", f"`{shown}` cannot be extended: it is not inherited", item.span, self._meant(item))
+        else:
+            self.taken[wanted] = item.span
+            base = self.items[position]
+            assert isinstance(base, s.ActionItem | s.HandlerItem)
+            self.problems += misfits(base, item)
+            self.items[position] = extended(base, item)
+
+    def _meant(self, item: s.ExtendItem) -> str:
+        """A hint for the extension of a step that the base does not have here."""
+        if self.extension.head is None:
+            return "write the lines into the step itself, or start the file with `spec Name extends base`"
+        if self._positions(item):
+            return "this file declares it: write the lines into the step itself"
+        for role in self.items:
+            if isinstance(role, s.RoleItem) and key(item) in map(key, role.members):
+                return f"move it below a line `role {role.name.text}`"
+        steps = {key(old)[-1]: old for old in self.items if isinstance(old, s.ActionItem | s.HandlerItem)}
+        near = most_similar(item.name.text, steps) if item.name.text not in steps else item.name.text
+        if near is None:
+            return "correct the name, or delete `extend` to declare a new step"
+        step = steps[near]
+        return f"write `extend {step.kind if isinstance(step, s.ActionItem) else 'on'} {near}`"
+
+    def _changed_twice(self, wanted: Key, span: Span) -> None:
+        note = ("it is first changed here", self.taken[wanted])
+        self._say("Q0202", f"`{_shown(wanted)}` is changed twice", span, "combine both in one declaration", note)
+
     def _positions(self, new: AnyDeclaration) -> list[int]:
         """The inherited declarations with the key of a new one, or else those of its own file if it extends another."""
         found = [i for i, item in enumerate(self.items) if key(item) == key(new)]
@@ -281,18 +319,20 @@ class _Merging:
             message = f"`{shown}` replaces nothing: there is no such {_kind(new)} in {bases}"
             self._say("Q0216", message, span, "delete `replace`, or correct the name")
         elif wanted in self.taken:
-            note = ("it is first replaced here", self.taken[wanted])
-            self._say("Q0202", f"`{shown}` is replaced twice", span, "delete one of them", note)
+            self._changed_twice(wanted, span)
         else:
             self.taken[wanted] = span
             self._warn_of_loss(new, [self.items[i] for i in positions], span)
-            if isinstance(new, s.AfterItem):
+            for lost in (part for part in s.walk(new) if isinstance(part, s.ExtendItem)):
+                message = f"`{_shown(key(lost))}` cannot be extended: a role that is replaced inherits nothing"
+                self._say("Q0219", message, lost.span, "delete `replace` before `role`")
+            if isinstance(new, s.AfterItem | s.GuardItem):
                 self._replace_all(new, positions)
             else:
                 self.items[positions[0]] = new
 
-    def _replace_all(self, new: s.AfterItem, positions: list[int]) -> None:
-        """Replaces all ghost updates of the action that this file inherits; those of unrelated bases are kept."""
+    def _replace_all(self, new: s.AfterItem | s.GuardItem, positions: list[int]) -> None:
+        """Replaces all inherited ghost updates of an action, or guards of a role; those of unrelated bases are kept."""
         old = [i for i in positions if self.extension.knows(self.items[i])] or positions
         self.items[old[0]] = new
         self.items = [item for i, item in enumerate(self.items) if i not in old[1:]]
@@ -310,9 +350,9 @@ class _Merging:
         elif len(candidates) > 1 and len(key(new)) == 1:
             message = f"`replace {shown}` replaces the first of {len(candidates)} without a name"
             self._say("Q0218", message, span, f"give them names: `{shown} Name`", note)
-        elif isinstance(old, s.RoleItem) and (lost := [m for m in old.members if not self.extension.knows(m)]):
+        elif lost := [part for part in _additions(old) if not self.extension.knows(part)]:
             here, there = _stem(span.source), _stem(lost[0].span.source)
-            message = f"`{here}` replaces the role `{shown}`, so the changes of `{there}` are lost"
+            message = f"`{here}` replaces the {_kind(new)} `{shown}`, so the changes of `{there}` are lost"
             note = (f"`{there}` changes it here", lost[0].span)
             where = self.extension.last.span if self.extension.last else span  # warnings about bases are not shown
             self._say("Q0218", message, where, f"name `{here}` before `{there}` after `extends`", note)
@@ -322,6 +362,12 @@ class _Merging:
             span = Span(span.source, span.line, span.column, span.line, len(span.source.line(span.line)) + 1)
         severity = Severity.WARNING if code == "Q0218" else Severity.ERROR
         self.problems.append(Diagnostic(code, message, span, hint, notes, severity=severity))
+
+
+def _additions(item: AnyDeclaration) -> Iterator[s.Tree]:
+    """The parts of a declaration that other files can have added: members of a role, and lines of steps."""
+    yield from item.members if isinstance(item, s.RoleItem) else ()
+    yield from (part for part in s.walk(item) if isinstance(part, s.ExtensionStatement))
 
 
 def _in_one_file(one: AnyDeclaration, other: AnyDeclaration) -> bool:
@@ -341,12 +387,14 @@ def _kind(item: AnyDeclaration) -> str:
 def key(item: AnyDeclaration) -> Key:
     """The kind and name of a declaration. A replacement has the same key as the declaration that it replaces."""
     match item:
-        case s.ActionItem(_, "procedure", name):
+        case s.ActionItem(_, "procedure", name) | s.ExtendItem(_, "procedure", name):
             return "procedure", name.text
-        case s.ActionItem(_, _, name):
-            return "action", name.text
-        case s.HandlerItem(_, message):
+        case s.HandlerItem(_, message) | s.ExtendItem(_, "on", message):
             return "handler", "on", message.text
+        case s.ActionItem() | s.ExtendItem():
+            return "action", item.name.text
+        case s.GuardItem():
+            return "guard", "require"
         case s.FaultItem(_, kind):
             return "fault", kind.text
         case s.AfterItem(_, target):

@@ -67,9 +67,9 @@ def explain(failure: Failure) -> Diagnostic:
 _KEYWORDS = {
     "item": words(
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
-        define after fair strongly invariant lemma step reachable terminal liveness proof instance replace"""
+        define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend"""
     ),
-    "member": words("durable volatile ghost on action timeout procedure define fault replace"),
+    "member": words("durable volatile ghost on action timeout procedure define fault replace extend"),
     "statement": words("fair strongly require let pick send if elif else skip"),
     "instance_line": words("check allow expect"),
     "premise_line": words("from decreases while least by"),
@@ -318,6 +318,8 @@ _CLOSING = (":", "then", "else", "|", "->", ")", "]", "}", "=", ":=", "_NL")
 _SHAPES = {
     "spec": "`spec Name`, or `spec Name extends base`, or `spec Name extends base, another`",
     "replace": "`replace` and a new declaration of something that the extended spec declares",
+    "extend": "`extend action propose(b, v)` or `extend on Prepare(m)`, without types, and with statements below",
+    "except": "`require not busy except finish, on Reset`",
     "sort": "`sort Value`",
     "order": "`order Ballot` or `order Term from zero`",
     "quorum": "`quorum Quorum of Acceptor`",
@@ -425,6 +427,7 @@ def _shape(failure: Failure) -> str | None:
         text = failure.line[position].text
         is_display = text == "{" or (text == "[" and (position == 0 or failure.line[position - 1].kind != "word"))
         is_keyword = text.isalpha() and text in _SHAPES and not (text == "if" and failure.start == "statement")
+        is_keyword &= not (position == 1 and failure.first == "extend")
         if text in (")", "]", "}"):
             closed += 1
         elif text in ("(", "[", "{") and closed:

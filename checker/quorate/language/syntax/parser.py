@@ -146,10 +146,10 @@ def _words(terminals: Iterable[str]) -> frozenset[str]:
 Unit: TypeAlias = list[LogicalLine]  # one line with its block; or an `if` with its `elif`s and `else`
 
 _INNER = {
-    "item": dict.fromkeys(("action", "timeout", "procedure", "after"), "statement")
+    "item": dict.fromkeys(("action", "timeout", "procedure", "after", "extend"), "statement")
     | dict.fromkeys(("invariant", "lemma", "step", "reachable", "terminal", "assume"), "clause")
     | {"role": "member", "liveness": "liveness_line", "proof": "premise_line", "instance": "instance_line"},
-    "member": dict.fromkeys(("on", "action", "timeout", "procedure"), "statement"),
+    "member": dict.fromkeys(("on", "action", "timeout", "procedure", "extend"), "statement"),
     "statement": dict.fromkeys(("if", "elif", "else"), "statement"),
 }
 _STUBS = {
@@ -385,6 +385,8 @@ def _is_name(word: str, rest: Sequence[_Symbol]) -> bool:
         return not operand
     if word in _SOFT_BEFORE_FORMULA:
         return not operand and following.type != "number" and following.text not in ("not", "(", "{")
+    if word == "inherited":
+        return following.type != "_NL"
     return word == "fair" and (following.text or following.type) not in _AFTER_FAIR
 
 

@@ -332,9 +332,25 @@ class SkipStatement(Tree):
     """`skip`"""
 
 
+@frozen
+class InheritedStatement(Tree):
+    """`inherited`, which runs the statements that the base has for an extended step."""
+
+
+@frozen
+class ExtensionStatement(Tree):
+    """The lines of an `ExtendItem` in the step that it extends. `inherited` has the statements of the base."""
+
+    kind: str
+    name: Word
+    names: tuple[Word, ...]
+    body: tuple[StatementTree, ...]
+    inherited: tuple[StatementTree, ...]
+
+
 StatementTree: TypeAlias = (
     FairStatement | RequireStatement | LetStatement | PickStatement | AssignStatement | SendStatement | IfStatement
-    | CallStatement | SkipStatement
+    | CallStatement | SkipStatement | InheritedStatement | ExtensionStatement
 )  # fmt: skip
 
 # --- declarations -----------------------------------------------------------------------------------
@@ -462,10 +478,28 @@ class FaultItem(Tree):
 
 
 @frozen
+class GuardItem(Tree):
+    """`require e except a, on M`, a guard of the steps of a role. Each exception has the words of a step's name."""
+
+    condition: ExprTree
+    exceptions: tuple[tuple[Word, ...], ...]
+
+
+@frozen
+class ExtendItem(Tree):
+    """`extend action a(x)` or `extend on M(m)`. `names` renames the parameters by position, if it is not empty."""
+
+    kind: Literal["action", "timeout", "procedure", "on"]
+    name: Word
+    names: tuple[Word, ...]
+    body: tuple[StatementTree, ...]
+
+
+@frozen
 class RoleItem(Tree):
     """The declaration of a role.
 
-    `members` contains replacements only until the spec is merged with its bases.
+    `members` contains replacements and extensions only until the spec is merged with its bases.
     """
 
     name: Word
@@ -676,11 +710,11 @@ class ReplaceItem(Tree):
     item: Declaration | RoleDeclaration
 
 
-RoleDeclaration: TypeAlias = VariableItem | HandlerItem | ActionItem | DefineItem | FaultItem
+RoleDeclaration: TypeAlias = VariableItem | HandlerItem | ActionItem | DefineItem | FaultItem | GuardItem | ExtendItem
 Declaration: TypeAlias = (
     SpecHead | SortItem | OrderItem | QuorumItem | EnumItem | RecordItem | MessageItem | NetworkItem | ConstantItem
     | VariableItem | ActionItem | DefineItem | RoleItem | AfterItem | FairItem | PropertyItem | LivenessItem | ProofItem
-    | InstanceItem | ReplaceItem
+    | InstanceItem | ReplaceItem | ExtendItem
 )  # fmt: skip
 
 

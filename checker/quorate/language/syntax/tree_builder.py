@@ -160,8 +160,21 @@ class Builder(Transformer[Any, Any]):
         return s.AfterItem(span, target, names or (), body)
 
     @all_symbols
+    def extension(self, span: Span, _extend: Leaf, kind: Any, *rest: ParsedSymbol) -> s.ExtendItem:
+        name, names, body = _parts(rest)
+        if isinstance(body[0], s.FairStatement):
+            hint = "declare it outside of the step and of its role, as in `fair enter` or `fair Server.on Vote`"
+            raise SpecError([Diagnostic("Q0423", "`extend` cannot change the fairness of a step", body[0].span, hint)])
+        return s.ExtendItem(span, kind.text, name, names or (), body)
+
+    def role_guard(self, span: Span, condition: s.ExprTree, *exceptions: Words) -> s.GuardItem:
+        return s.GuardItem(span, condition, exceptions)
+
+    @all_symbols
     def after_target(self, _span: Span, *symbols: Leaf) -> Words:
         return tuple(s.Word(leaf.span, leaf.text) for leaf in symbols if leaf.text != ".")
+
+    excepted = after_target
 
     @first_word
     def fair_step(
@@ -255,6 +268,7 @@ class Builder(Transformer[Any, Any]):
     let = s.LetStatement
     pick = s.PickStatement
     skip = s.SkipStatement
+    inherited = s.InheritedStatement
 
     @first_word
     def fair(self, span: Span, word: str, where: s.ExprTree | None) -> s.FairStatement:
