@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
-from math import prod
+from math import inf, prod
 from typing import TYPE_CHECKING, Literal
 
 from quorate.explore.capabilities import Accepts, Preserves
@@ -52,8 +52,8 @@ def with_storage(chosen: Engine, storage: Storage) -> Engine:
 def first_of(name: str, engines: Sequence[Engine]) -> Engine:
     """An engine that tries others in order, first those that suit the problem.
 
-    It goes on to the next one if an engine is not available or stops at a number of states. Neither depends on time, so
-    the choice is reproducible.
+    It goes on to the next one if an engine is not available or stops at its own limit of states. Neither depends on
+    time, so the choice is reproducible.
     """
 
     def explore(problem: Problem, options: Options, progress: OnProgress) -> Answer:
@@ -65,7 +65,7 @@ def first_of(name: str, engines: Sequence[Engine]) -> Engine:
                 obstacle = str(reason)
                 continue
             spent += answer.seconds
-            if answer.end is not End.STATES:
+            if answer.end is not End.STATES or answer.states > (options.states or inf):
                 slow = f"explored by the interpreter, which is about 100 times slower than compiled code: {obstacle}"
                 return replace(answer, seconds=spent, notes=(slow, *answer.notes) if obstacle else answer.notes)
         hint = "use `--engine auto`, which falls back to the interpreter"

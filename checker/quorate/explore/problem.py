@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Literal
 
@@ -17,14 +17,14 @@ from quorate.support.frozen import frozen
 
 @frozen
 class Goal:
-    """Something to find: a violation of an invariant, lemma or step property, a witness of a `reachable`, or a state in
-    which the premise of an implication is true (`probe`).
+    """Something to find: a violation of an invariant, lemma or step property, a witness of a `reachable`, a state in
+    which the premise of an implication is true (`probe`), or one that a steered search must pass (`waypoint`).
 
-    In a violation some of the `clauses` are false; in a witness or probe all are true.
+    In a violation some of the `clauses` are false; in the others all are true.
     """
 
     name: str
-    kind: Literal["invariant", "lemma", "step", "reachable", "probe"]
+    kind: Literal["invariant", "lemma", "step", "reachable", "probe", "waypoint"]
     clauses: tuple[ir.Expr, ...]
     span: Span
 
@@ -41,6 +41,9 @@ class Problem:
     The search ends when it finds any subject in `stop_on`. It also ends when it has found all subjects in `enough`,
     unless that set is empty. `exact`: states must be counted without symmetry reduction. `whole`: liveness is checked
     after the search.
+
+    `starts` replace the initial states, if there are any. `target` is the only waypoint that is looked for. It is in
+    `stop_on`, and the answer can have several runs to it.
     """
 
     interpreter: Interpreter
@@ -50,6 +53,16 @@ class Problem:
     enough: frozenset[int]
     exact: bool
     whole: bool = False
+    starts: tuple[State, ...] = ()
+    target: int | None = None
+
+    def initial(self) -> Iterator[State]:
+        """The states in which the search begins."""
+        return iter(self.starts) if self.starts else self.interpreter.initial()
+
+    def ignores(self, subject: int) -> bool:
+        """Whether the subject is a waypoint of another search. All searches have the same goals, to compile once."""
+        return subject >= 0 and subject != self.target and self.goals[subject].kind == "waypoint"
 
     @property
     def needs(self) -> Preserves:
@@ -78,6 +91,7 @@ class Options:
     `stop_at_first`: end after the level of the first violation that is neither expected by the instance nor in `known`;
     otherwise continue and find a violation of each property. `deadlock`: look for deadlocks. `symmetry`: use symmetry
     reduction or say why not; with None, an engine uses it if it can. `hash_compact`: store hashes instead of states.
+    `states`: stop after about this number of states.
     """
 
     depth: int | None = None
@@ -89,6 +103,7 @@ class Options:
     threads: int | None = None
     symmetry: bool | None = None
     hash_compact: bool = False
+    states: int | None = None
 
     def after(self, seconds: float) -> Options:
         """The options for the rest of the work, after a part that took this long."""

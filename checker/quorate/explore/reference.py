@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial
 
@@ -14,17 +15,29 @@ from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.explore.problem import Goal, Options, Problem
 from quorate.explore.search import Answer, Limits, OnProgress, Watch, search
-from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.expansion import Expansion
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.support.frozen import frozen
 
 
 def explore(problem: Problem, options: Options, progress: OnProgress = None, states: int | None = None) -> Answer:
     """Solve a problem, or stop after a number of `states`."""
     interpreter = problem.interpreter
-    limits = Limits(
-        options.depth, options.memory, options.timeout, problem.stop_on, problem.deadlock, states, enough=problem.enough
-    )
-    watches = [watch(interpreter, goal) for goal in problem.goals]
-    return search(interpreter, len(interpreter.spec.actions), watches, limits, progress)
+    most = min((limit for limit in (states, options.states) if limit is not None), default=None)
+    limits = Limits(options.depth, options.memory, options.timeout, problem.stop_on, problem.deadlock, most)
+    limits = replace(limits, enough=problem.enough, target=problem.target)
+    watches = [Watch() if problem.ignores(i) else watch(interpreter, goal) for i, goal in enumerate(problem.goals)]
+    model = _Model(problem.initial, interpreter.expand, interpreter.may_stop)
+    return search(model, len(interpreter.spec.actions), watches, limits, progress)
+
+
+@frozen
+class _Model:
+    """The steps of an instance, from the start states of a problem."""
+
+    initial: Callable[[], Iterable[State]]
+    expand: Callable[[State], Expansion]
+    may_stop: Callable[[State], bool]
 
 
 def watch(interpreter: Interpreter, goal: Goal) -> Watch:

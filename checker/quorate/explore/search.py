@@ -47,7 +47,8 @@ class Limits:
     seconds of CPU time of this thread, and an approximate number of `states`. None means no limit.
 
     `stop_on`: the search ends after the level in which one of these subjects (see `Found`) is found. `enough`: it ends
-    when all of these are found, unless there are none.
+    when all of these are found, unless there are none. `target`: a watch on states for which the answer has a run to
+    each state of that level in which it is true, up to `MOST_WITNESSES`.
     """
 
     depth: int | None = None
@@ -58,6 +59,11 @@ class Limits:
     states: int | None = None
     work: float | None = None
     enough: frozenset[int] = frozenset()
+    target: int | None = None
+
+
+MOST_WITNESSES = 64
+"""The most runs to a target, as in runtime.h."""
 
 
 class End(Enum):
@@ -157,7 +163,10 @@ class Ended(Exception):
 
 @dataclass
 class _Search:
-    """The state of a running search. `parents` maps each state to the one from which it was first reached."""
+    """The state of a running search. `parents` maps each state to the one from which it was first reached.
+
+    `witnesses` has the runs to the target after the first one.
+    """
 
     model: Model
     watches: Sequence[Watch]
@@ -170,6 +179,7 @@ class _Search:
     reported: float = 0.0
     parents: dict[Any, Any] = field(default_factory=dict)
     found: dict[int, tuple[Any, ...]] = field(default_factory=dict)
+    witnesses: list[Found] = field(default_factory=list)
     bounds: dict[Bound, int] = field(default_factory=dict)
     level: list[Any] = field(default_factory=list)
     following: dict[Any, int] = field(default_factory=dict)
@@ -243,8 +253,8 @@ class _Search:
     # --- watches ------------------------------------------------------------------------------------
 
     def choose_watches(self) -> None:
-        """Stop evaluating the predicates that have already been true once."""
-        wanted = [(i, watch) for i, watch in enumerate(self.watches) if i not in self.found]
+        """Stop evaluating the predicates that have already been true once, except for the target."""
+        wanted = [(i, w) for i, w in enumerate(self.watches) if i not in self.found or i == self.limits.target]
         self.on_states = [(i, watch.on_state) for i, watch in wanted if watch.on_state is not None]
         self.on_steps = [(i, watch.on_step) for i, watch in wanted if watch.on_step is not None]
 
@@ -277,17 +287,23 @@ class _Search:
         A shorter run is found later only for a fault in a state, after one in a step of the same level.
         """
         known = self.found.get(subject)
+        if known is not None and subject == self.limits.target and len(self.witnesses) + 1 < MOST_WITNESSES:
+            self.witnesses.append(Found(subject, self.run_to(state)))
         if known is not None and (subject != FAULT or len(known) <= self.depth + 1):
             return
-        run = [state]
-        while (parent := self.parents[run[-1]]) is not None:
-            run.append(parent)
+        run = self.run_to(state)
         if known is not None and len(known) <= len(run) + len(successor):
             return
-        self.found[subject] = (*reversed(run), *successor)
+        self.found[subject] = (*run, *successor)
         enough = bool(self.limits.enough) and self.limits.enough <= self.found.keys()
         self.stopping = self.stopping or enough or subject in self.limits.stop_on
         self.choose_watches()
+
+    def run_to(self, state: Any) -> tuple[Any, ...]:
+        run = [state]
+        while (parent := self.parents[run[-1]]) is not None:
+            run.append(parent)
+        return tuple(reversed(run))
 
     # --- limits -------------------------------------------------------------------------------------
 
@@ -323,7 +339,7 @@ class _Search:
             taken=tuple(self.taken),
             discovered=tuple(self.discovered),
             bounds=dict(self.bounds),
-            found=tuple(Found(subject, run) for subject, run in order),
+            found=(*(Found(subject, run) for subject, run in order), *self.witnesses),
             seconds=time.monotonic() - self.start,
         )
 

@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import cache, partial
 from typing import Protocol
 
 from quorate.explore.engine import Unavailable
@@ -48,6 +49,7 @@ ENDS = {
     SearchEnd.COMPLETE: End.COMPLETE,
     SearchEnd.FOUND: End.FOUND,
     SearchEnd.DEPTH: End.DEPTH,
+    SearchEnd.STATES: End.STATES,
     SearchEnd.TIME: End.TIME,
     SearchEnd.MEMORY: End.MEMORY,
     SearchEnd.INTERRUPTED: End.INTERRUPTED,
@@ -155,7 +157,11 @@ def _search(
 ) -> Answer | None:
     """The `Searcher` that keeps all states in memory."""
     try:
-        search = library.search(settings(problem, options, watch.start))
+        starts = [packed_form(program, state) for state in problem.starts]
+    except ValueError:
+        return None
+    try:
+        search = library.search(replace(settings(problem, options, watch.start), starts=starts))
     except OutOfMemory:
         return nothing(problem, End.MEMORY)
     try:
@@ -170,10 +176,14 @@ def settings(problem: Problem, options: Options, start: float) -> Settings:
     stop_on = [_stop(problem, subject) for subject in (DEADLOCK, FAULT, *range(len(problem.goals)))]
     memory = None if options.memory is None else max(1, options.memory - memory_used())
     seconds = None if options.timeout is None else max(1e-3, options.timeout - (time.monotonic() - start))
-    return Settings(options.threads or machine.cores(), stop_on, options.depth, memory, seconds)
+    return Settings(options.threads or machine.cores(), stop_on, options.depth, memory, seconds, states=options.states)
 
 
 def _stop(problem: Problem, subject: int) -> Stop:
+    if subject == problem.target:
+        return Stop.TARGET
+    if problem.ignores(subject):
+        return Stop.IGNORED
     if subject in problem.stop_on:
         return Stop.ALONE
     return Stop.TOGETHER if subject in problem.enough else Stop.NEVER
@@ -218,22 +228,28 @@ def _found(problem: Problem, program: Program, library: Library, search: SearchR
     """All findings, with their runs as Python values. Probes have no run."""
     subjects = [DEADLOCK, FAULT, *range(len(problem.goals))]
     found = []
+    canonical = cache(partial(_canonical, program, library))  # runs to a target share states
     for number, subject in enumerate(subjects):
         finding = search.finding(number)
-        if finding is None or (subject == DEADLOCK and not problem.deadlock):
+        if finding is None or problem.ignores(subject) or (subject == DEADLOCK and not problem.deadlock):
             continue
         if subject >= 0 and problem.goals[subject].kind == "probe":
             found.append(Found(subject, ()))
             continue
         depth, is_step = finding
-        packed = search.run_to(number, depth + 1 + is_step)
-        if program.sorts:
-            # If a step violates a step property, the state after it is not canonical yet.
-            forms = [library.canonical(state) for state in packed]
-            run = unfold(problem, subject, is_step, forms, lambda state: _canonical(program, library, state))
+        room = depth + 1 + is_step
+        if subject == problem.target and isinstance(search, Search):
+            runs = list(search.runs_to_target(number, room))
         else:
-            run = tuple(state_of(program, state) for state in packed)
-        found.append(Found(subject, run))
+            runs = [search.run_to(number, room)]
+        for packed in runs:
+            if program.sorts:
+                # If a step violates a step property, the state after it is not canonical yet.
+                forms = [library.canonical(state) for state in packed]
+                run = unfold(problem, subject, is_step, forms, canonical)
+            else:
+                run = tuple(state_of(program, state) for state in packed)
+            found.append(Found(subject, run))
     return tuple(sorted(found, key=lambda each: (len(each.run), each.subject)))
 
 
@@ -243,9 +259,14 @@ def state_of(program: Program, packed: bytes) -> State:
     return values if program.has_world else (*values, 0)
 
 
+def packed_form(program: Program, state: State) -> bytes:
+    """The inverse of `state_of`. Raises ValueError if a list of the program is too short for the state."""
+    return program.layout.encode(state if program.has_world else state[:-1])
+
+
 def _canonical(program: Program, library: Library, state: State) -> bytes | None:
     try:
-        packed = program.layout.encode(state if program.has_world else state[:-1])
+        packed = packed_form(program, state)
     except ValueError:  # a list is too short for it, so the search did not reach this state
         return None
     return library.canonical(packed)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import ctypes
 import threading
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from enum import IntEnum
 from typing import TypeVar
 
@@ -27,6 +27,7 @@ class SearchEnd(IntEnum):
     MEMORY = 4
     INTERRUPTED = 5
     CAPACITY = 6
+    STATES = 7
 
 
 class Stop(IntEnum):
@@ -38,6 +39,8 @@ class Stop(IntEnum):
     NEVER = 0
     ALONE = 1
     TOGETHER = 2
+    TARGET = 3
+    IGNORED = 4
 
 
 class _Options(ctypes.Structure):
@@ -48,6 +51,9 @@ class _Options(ctypes.Structure):
         ("max_seconds", ctypes.c_double),
         ("initial_slots", ctypes.c_uint32),
         ("stop_on", ctypes.POINTER(ctypes.c_uint8)),
+        ("max_states", ctypes.c_uint64),
+        ("starts", ctypes.c_char_p),
+        ("start_count", ctypes.c_uint32),
     )
 
 
@@ -87,6 +93,8 @@ class Settings:
     memory: int | None = None
     seconds: float | None = None
     slots: int = 0
+    states: int | None = None
+    starts: Sequence[bytes] = ()
 
 
 @frozen
@@ -136,7 +144,7 @@ class Library:
     def __init__(self, library: ctypes.CDLL) -> None:
         self._c = library
         library.search_new.restype = ctypes.c_void_p
-        library.search_adopt.restype = ctypes.c_bool
+        library.search_adopt.restype = library.search_choose_witness.restype = ctypes.c_bool
         self.shape = _Shape.in_dll(library, "kernel")
         self.code = ctypes.c_void_p(ctypes.addressof(self.shape))  # the whole descriptor
 
@@ -162,6 +170,7 @@ class Search:
     def __init__(self, library: ctypes.CDLL, shape: _Shape, settings: Settings) -> None:
         self._c, self._shape = library, shape
         stop_on = (ctypes.c_uint8 * shape.findings)(*map(int, settings.stop_on))
+        self._starts = b"".join(settings.starts)  # the search reads them
         options = _Options(
             threads=settings.threads,
             max_depth=0xFFFFFFFF if settings.depth is None else min(settings.depth, 0xFFFFFFFF),
@@ -169,6 +178,9 @@ class Search:
             max_seconds=settings.seconds or 0.0,
             initial_slots=settings.slots,
             stop_on=ctypes.cast(stop_on, ctypes.POINTER(ctypes.c_uint8)),
+            max_states=min(settings.states or 0, 1 << 63),
+            starts=self._starts,
+            start_count=len(settings.starts),
         )
         self._search = ctypes.c_void_p(library.search_new(ctypes.byref(shape), ctypes.byref(options)))
         if not self._search:
@@ -218,6 +230,13 @@ class Search:
         count = self._c.search_trace(self._search, number, buffer, room)
         packed = bytes(buffer)
         return [packed[i * size : (i + 1) * size] for i in range(count)]
+
+    def runs_to_target(self, number: int, room: int) -> Iterator[list[bytes]]:
+        """Like `run_to`, for each witness that was kept of the finding with `Stop.TARGET`."""
+        witness = 0
+        while self._c.search_choose_witness(self._search, number, witness):
+            yield self.run_to(number, room)
+            witness += 1
 
     def fair_graph(self, observed: bytes, strong: Sequence[bool]) -> NativeFairGraph:
         """The steps of all stored states with their fairness; see fair_runs.c. `observed` are the bits of a state whose

@@ -24,8 +24,7 @@ def unfold(
 
     `is_step`: the finding is about the last step. Raises NotARun if there is no such run.
     """
-    interpreter = problem.interpreter
-    states = [_first(interpreter.initial(), run[0], canonical)]
+    states = [_first(problem.initial(), run[0], canonical)]
     for n, form in enumerate(run[1:], start=1):
         before = states[-1]
         found = _after(problem, before, form, canonical)

@@ -26,6 +26,7 @@ keep_finding(Worker *w, uint32_t finding, uint32_t where, const State *s, uint32
     memcpy(other.bytes + sizeof(Record), s, sizeof *s);
     if (next) memcpy(other.bytes + sizeof(Record) + sizeof *s, next, sizeof *s);
     keep_least(record_at(w->records, finding, STATE_WORDS), &other.record, STATE_WORDS);
+    if (w->search->stop_on[finding] == STOP_TARGET) keep_witness(w->search, s->w);
 }
 
 static inline void found(Worker *w, uint32_t finding, const State *s)
@@ -99,8 +100,14 @@ static inline void emit_initial(Worker *w, const State *state)
 
 static void begin(Worker *w)
 {
+    const Options *options = &w->search->options;
     w->state = NULL;
-    initial_states(w);
+    if (!options->start_count) initial_states(w);
+    for (uint32_t i = 0; i < options->start_count; i++) {
+        State s = {{0}};
+        memcpy(&s, options->starts + (size_t)i * STATE_BYTES, STATE_BYTES);
+        emit_initial(w, &s);
+    }
 }
 
 static inline void expand_state(Worker *w, const State *s)

@@ -33,9 +33,21 @@ static bool merge_findings(Search *search)
         if (before || !best->found) continue;
         stop_seeking(search, f);
         best->depth = best->where == IN_EXPANDED ? search->depth : search->depth + 1;
-        stop |= search->stop_on[f] == STOP_ALONE;
+        stop |= search->stop_on[f] == STOP_ALONE || search->stop_on[f] == STOP_TARGET;
     }
     return stop || (together && !missing);
+}
+
+void keep_witness(Search *search, const uint64_t *state)
+{
+    uint32_t words = search->kernel.state_words;
+    size_t bytes = words * sizeof *state;
+    pthread_mutex_lock(&search->mutex);
+    uint64_t *at = search->witnesses + (size_t)search->witness_count * words; /* there is room for one more */
+    for (; at > search->witnesses && compare_words(state, at - words, words) < 0; at -= words) memcpy(at, at - words, bytes);
+    memcpy(at, state, bytes);
+    search->witness_count += search->witness_count < MOST_WITNESSES;
+    pthread_mutex_unlock(&search->mutex);
 }
 
 /* --- levels and threads -------------------------------------------------------------------------------------------- */
@@ -230,8 +242,14 @@ static bool new_search(Search *search, const Kernel *kernel, const Options *opti
     search->levels = calloc(2, sizeof *search->levels);
     search->stop_on = calloc(kernel->shape.findings, 1);
     search->records = calloc(kernel->shape.findings, record_bytes(kernel->state_words));
-    if (!search->workers || !search->levels || !search->stop_on || !search->records) return false;
+    search->witnesses = calloc(MOST_WITNESSES + 1, kernel->state_words * sizeof *search->witnesses);
+    if (!search->workers || !search->levels || !search->stop_on || !search->records || !search->witnesses) return false;
     if (options->stop_on) memcpy(search->stop_on, options->stop_on, kernel->shape.findings);
+    for (uint32_t f = 0; f < kernel->shape.findings; f++) {
+        if (search->stop_on[f] != STOP_IGNORED) continue;
+        record_at(search->records, f, kernel->state_words)->found = 1;
+        stop_seeking(search, f);
+    }
     for (uint32_t i = 0; i < search->options.threads; i++)
         if (!new_worker(&search->workers[i], search)) return false;
     return reserve_arena(search) && reserve_segments(search) && reserve_frontiers(search)
@@ -262,6 +280,7 @@ void search_free(Search *search)
     free(search->levels);
     free(search->stop_on);
     free(search->records);
+    free(search->witnesses);
     pthread_cond_destroy(&search->changed);
     pthread_mutex_destroy(&search->mutex);
     free(search);
@@ -315,6 +334,14 @@ void search_finding(const Search *search, uint32_t finding, Finding *out)
 {
     const Record *record = record_at(search->records, finding, search->kernel.state_words);
     *out = (Finding){record->found, record->depth, record->action, record->is_step};
+}
+
+bool search_choose_witness(Search *search, uint32_t finding, uint32_t number)
+{
+    size_t words = search->kernel.state_words;
+    if (number >= search->witness_count) return false;
+    memcpy(record_at(search->records, finding, words)->words, search->witnesses + number * words, words * sizeof(uint64_t));
+    return true;
 }
 
 uint32_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t room)

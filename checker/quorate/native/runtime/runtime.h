@@ -25,7 +25,10 @@ typedef enum {
     STOPPED_MEMORY,      /* `max_bytes` are not enough, or the system has no more memory */
     STOPPED_INTERRUPTED, /* `search_stop` was called */
     STOPPED_CAPACITY,    /* a list of a state was full: generate the model with longer lists */
+    STOPPED_STATES,      /* more than `max_states` states are stored */
 } Outcome;
+
+#define MOST_WITNESSES 64 /* of STOP_TARGET */
 
 typedef struct {
     uint32_t threads;       /* at least 1 */
@@ -34,12 +37,17 @@ typedef struct {
     double max_seconds;     /* wall time; 0: no limit */
     uint32_t initial_slots; /* of the visited set, rounded up to a power of two; 0: chosen by the runtime */
     const uint8_t *stop_on; /* for each finding a `Stop`: whether it ends the search after its level */
+    uint64_t max_states;    /* approximate; 0: no limit */
+    const uint8_t *starts;  /* packed states that replace the initial states; they must outlive the search */
+    uint32_t start_count;   /* 0: the search begins in the initial states */
 } Options;
 
 typedef enum {
     STOP_NEVER,
     STOP_ALONE,    /* as soon as it is found */
     STOP_TOGETHER, /* when all findings of this kind are found */
+    STOP_TARGET,   /* as STOP_ALONE, and several states of its level that show it are kept; for at most one finding */
+    STOP_IGNORED,  /* it is not looked for, and `search_finding` has no meaning for it */
 } Stop;
 
 /* May be read at any time while a search runs. */
@@ -78,6 +86,9 @@ void search_finding(const Search *search, uint32_t finding, Finding *out);
  * each. Returns their number, or 0 if there is no run or it has more than `room` states. With symmetry, all states are
  * canonical, except for the state after the step of a finding. The result does not depend on the number of threads. */
 uint32_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t room);
+/* Let `search_trace` lead to another witness of the finding with STOP_TARGET: the least MOST_WITNESSES states that show
+ * it are numbered from 0. Returns false if there is no witness with this number. */
+bool search_choose_witness(Search *search, uint32_t finding, uint32_t number);
 /* Continue with other code for the same model, also while the search runs. So a search can start with code that was
  * compiled quickly. `other` belongs to a library that was compiled from the same text and macros with more
  * optimisation. This library must stay loaded until the search is freed. Returns false, and does nothing, if it is

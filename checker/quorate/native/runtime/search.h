@@ -144,6 +144,8 @@ struct Search {
     uint64_t *levels;      /* first entry of each level, and of the one after the last */
     uint32_t level_count;
     uint8_t *stop_on;
+    uint64_t *witnesses;   /* the least states that show the finding with STOP_TARGET, in order; needs `mutex` */
+    uint32_t witness_count;
     void (*before_level)(void); /* NULL, or called before each level is expanded; for disk/ */
     Range arena_range, table_range, frontier_ranges[2], segment_range, segment_table_range;
     double start;
@@ -209,6 +211,7 @@ static inline uint64_t hash_of_segment(const Segment *s)
 bool take_block(Worker *w);        /* allocates a block of entries; false: the search must end */
 bool share_segment(Search *search, const Segment *segment, uint32_t *number); /* false: the search must end */
 void halt(Search *search, Outcome outcome);
+void keep_witness(Search *search, const uint64_t *state);
 void meet_to_grow(Worker *w);      /* waits for all workers, and grows the table with them */
 void look_at_clock(Search *search);
 

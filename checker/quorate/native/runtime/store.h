@@ -296,6 +296,8 @@ void look_at_clock(Search *search)
 {
     double most = search->options.max_seconds;
     if (most > 0 && now() - search->start > most) halt(search, STOPPED_TIME);
+    uint64_t states = search->options.max_states;
+    if (states && __atomic_load_n(&search->used, __ATOMIC_RELAXED) > states) halt(search, STOPPED_STATES);
 }
 
 /* The slot of an entry that is in the table. */
