@@ -6,7 +6,7 @@ The package `quorate` exports the public names. All others may change.
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal
@@ -17,10 +17,11 @@ from quorate.language.load import load as load_file
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.frozen import frozen
 from quorate.support.machine import cores
-from quorate.verdict import Verdict
+from quorate.verdict import Trace, Verdict
 
 if TYPE_CHECKING:
     from quorate.explore.search import Progress
+    from quorate.steering.route import Route
 
 EngineName = Literal["auto", "interpreter", "native"]
 
@@ -81,14 +82,19 @@ class Spec:
         symmetry: bool | None = None,
         hash_compact: bool = False,
         progress: Callable[[Progress], None] | None = None,
+        start: Trace | Verdict | str | os.PathLike[str] | None = None,
+        via: Sequence[str] = (),
     ) -> Verdict:
         """Explores every reachable state of an instance. The name is optional if there is only one.
 
         `sizes` replaces sizes, constants and limits, like `--set`. `depth` is in steps, `timeout` in seconds, `memory`
         in bytes. `symmetry` and `hash_compact` are like the options of these names. If a limit ends the search, the
         verdict is inconclusive or bounded. Raises SpecError if there is no such instance, or if it cannot be explored.
+
+        `start` and `via` steer the search, like `--from` and `--via`: it then covers only some of the states.
         """
         from quorate.engines import engine as by_name
+        from quorate.engines import in_series
         from quorate.explore.check import check
         from quorate.explore.problem import Options
 
@@ -102,7 +108,12 @@ class Spec:
             symmetry=symmetry,
             hash_compact=hash_compact,
         )
-        return check(self.typed, self._instance(instance, sizes), options, progress, engine=by_name(engine))
+        decl = self._instance(instance, sizes)
+        if start is None and not via:
+            return check(self.typed, decl, options, progress, engine=by_name(engine))
+        from quorate.steering.route import follow
+
+        return follow(self.typed, decl, _route(decl, start, via), in_series(by_name(engine)).answer, options, progress)
 
     def simulate(
         self,
@@ -149,6 +160,19 @@ class Spec:
         else:
             decl = decls[0] if decls else default_instance(self.typed)
         return with_overrides(self.typed, decl, {key: _text(value) for key, value in (sizes or {}).items()})
+
+
+def _route(decl: ir.InstanceDecl, start: Trace | Verdict | str | os.PathLike[str] | None, via: Sequence[str]) -> Route:
+    from quorate.steering.route import Route
+    from quorate.steering.saved_runs import chosen_run, read_run, runs_in
+    from quorate.steering.waypoints import of_texts
+
+    run = None
+    if isinstance(start, Trace | Verdict):
+        run = chosen_run(runs_in(start if isinstance(start, Trace) else [start]), "the verdict", None, ())
+    elif start is not None:
+        run = read_run(os.fspath(start), None, [decl.name])
+    return Route(run, of_texts([via] if isinstance(via, str) else via))
 
 
 def _text(value: object) -> str:

@@ -49,6 +49,26 @@ def with_storage(chosen: Engine, storage: Storage) -> Engine:
     return replace(_NATIVE, explore=partial(_on_disk, storage, trial=chosen.name == "auto"))
 
 
+def in_series(chosen: Engine) -> Engine:
+    """An engine for one series of searches with the same program. Once that is compiled, `auto` always uses it."""
+    compiled = False
+
+    def explore(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+        nonlocal compiled
+        answer = (first_of("auto", (_NATIVE, INTERPRETER)) if compiled else chosen).answer(problem, options, progress)
+        compiled = chosen.name == "auto" and answer.engine == _NATIVE.name
+        return answer
+
+    return replace(chosen, explore=explore)
+
+
+def has_compiler() -> bool:
+    """Whether native code is available."""
+    from quorate.native.build import find_compiler
+
+    return find_compiler() is not None
+
+
 def first_of(name: str, engines: Sequence[Engine]) -> Engine:
     """An engine that tries others in order, first those that suit the problem.
 

@@ -11,6 +11,7 @@ from quorate.explore.search import End
 from quorate.interpret.instance import default_instance
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError
+from quorate.steering.saved_runs import run_of
 from quorate.verdict import PropertyResult, Status
 
 LOCK = """
@@ -384,14 +385,14 @@ def test_until_ignores_ghost_state_that_the_condition_does_not_read() -> None:
 
 def test_a_trace_is_repeated() -> None:
     old, new = walked("grant(c: c1)", "c1 on Grant", "tick"), session()
-    assert new.repeat(old.trace) == 3
+    assert new.repeat(run_of(old.trace)) == 3
     assert new.trace == old.trace
 
 
 def test_a_trace_is_repeated_up_to_the_first_step_that_a_change_disables() -> None:
     old = walked("grant(c: c1)", "c1 on Grant", "tick")
     new = session(LOCK.replace("has_lock := true", "require false\n            has_lock := true"))
-    assert new.repeat(old.trace) == 1
+    assert new.repeat(run_of(old.trace)) == 1
     assert new.named("tick")
 
 
@@ -401,5 +402,24 @@ def test_a_trace_begins_in_its_own_initial_state() -> None:
     old.restart(6)
     values = old.value("x")[0], old.value("limit")[0]
     new = session(text)
-    new.repeat(old.trace)
+    new.repeat(run_of(old.trace))
     assert (new.value("x")[0], new.value("limit")[0]) == values
+
+
+@pytest.mark.slow
+def test_until_uses_compiled_code_for_a_large_search() -> None:
+    found = session("""
+        spec Levels
+        sort Node
+        state level: Map[Node, 0..40] = [n in Node -> 0]
+        action raise(n in Node)
+            require level[n] < 40
+            level[n] := level[n] + 1
+        instance three
+            Node = 3
+    """)
+    assert found.until("level[n0] == 1", None).engine == "interpreter"
+    stopped = found.until("level[n2] == 40", 3000)
+    assert (stopped.engine, stopped.end, found.position) == ("native", End.STATES, 1)
+    assert found.until("level[n2] == 40", None).engine == "native"
+    assert found.position == 41 and found.value("level[n2] == 40 and level[n0] == 1")[0] is True

@@ -107,7 +107,7 @@ def everything() -> Verdict:
     )
     return Verdict(
         "S", "i", "native", Assurance.INCONCLUSIVE, (result,), (("n", "3"),), census, (expectation,), "time", 9, 0.5,
-        77,         (obligation,), ProofGraph((("P", ("Q",)),), ("R",)), ("a note",), "time",
+        77,         (obligation,), ProofGraph((("P", ("Q",)),), ("R",)), ("a note",), "time", steered=True,
     )  # fmt: skip
 
 

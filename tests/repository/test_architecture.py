@@ -35,19 +35,20 @@ MAY_IMPORT = {
     "conform": SEMANTICS | {"explore"},
     "scenarios": SEMANTICS | {"explore", "conform", "prove"},
     "export": SEMANTICS,
-    "debugger": SEMANTICS | {"explore", "conform", "report"},
+    "steering": SEMANTICS | {"explore", "report"},
+    "debugger": SEMANTICS | {"explore", "engines", "steering", "conform", "report"},
     "formatting": {"source", "language"},
     "highlighting": {"source", "language"},
     "lsp": {"source", "verdict", "language", "formatting", "report"},
     "history": {"source", "verdict"},
     "report": {"source", "verdict", "explain"},
     "playground": CHECKING,
-    "api": CHECKING,
+    "api": CHECKING | {"steering"},
     "ci": CHECKING,
     "pytest_plugin": CHECKING | {"api", "ci"},
     "cli": CHECKING
     | {"native", "conform", "scenarios", "debugger", "history", "explain", "ci", "formatting", "export", "lsp"}
-    | {"bundle", "installation"},
+    | {"bundle", "installation", "steering"},
 }
 EVERYWHERE = ("__version__", "support", "bounds", "files")
 OUTSIDE = {

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from quorate.explore.search import Progress
     from quorate.language.ir import InstanceDecl, Spec
     from quorate.report.results import Result
+    from quorate.steering.route import Route
     from quorate.verdict import Verdict
 
 Explore: TypeAlias = "Callable[[Spec, InstanceDecl, Callable[[Progress], None]], Verdict]"
@@ -31,7 +32,7 @@ _RULE = "-" * 72
 
 @frozen
 class Exploration:
-    """The arguments of a command that explores: files, instances, overrides, and output options."""
+    """The arguments of a command that explores: files, instances, overrides, output options, and steering."""
 
     console: Console
     files: tuple[str, ...]
@@ -41,6 +42,7 @@ class Exploration:
     formats: Formats
     full: bool
     witness: tuple[str, ...]
+    route: Route | None = None
 
     def each(
         self, explore: Explore, *, single: str = "", timeout: float | None = None, memory: int | None = None
@@ -111,10 +113,14 @@ class Exploration:
         return invalid(error.diagnostics, path, name)
 
     def _chosen(self, found: LoadedSpecs) -> Iterator[tuple[str, Spec, InstanceDecl]]:
-        """The selected instances of all files. Raises SpecError."""
+        """The selected instances of all files; by default that of a saved run, or else all. Raises SpecError."""
         from quorate.interpret.instance import selected_instances
 
+        start = self.route.start if self.route is not None and not self.instances else None
         for path, loaded in found.loaded:
+            if start is not None:
+                yield path, loaded.spec, start.instance_in(loaded.spec, None, self.overrides)
+                continue
             for decl in selected_instances(loaded.spec, self.instances, self.overrides):
                 yield path, loaded.spec, decl
 

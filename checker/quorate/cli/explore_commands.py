@@ -13,7 +13,6 @@ from quorate.debugger.session import NamedStep, Session
 from quorate.explore.search import FAULT, Answer, End
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import selected_instances
-from quorate.language.elaborate.instances import LIMITS
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import load
 from quorate.report.formats.json import trace_to_json
@@ -23,42 +22,39 @@ from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, count, printable, table, wrap
 from quorate.report.text.trace import View, effects, event, render_trace, state_lines
 from quorate.source import SpecError, did_you_mean
+from quorate.steering.saved_runs import SavedRun, run_of
 from quorate.support.frozen import frozen
-from quorate.verdict import PropertyResult, Status, Trace, Verdict
+from quorate.verdict import PropertyResult, Status, Trace
 
 
 @frozen
 class Setup:
     """The subject of a session: a file, and an instance (None: the first) with overrides. `states` limits `until`.
 
-    `recorded` is the verdict with the run to begin with, which may be about another version of the file.
+    `recorded` is the run to begin with, which may be about another version of the file.
     """
 
     path: str
     instance: str | None
     overrides: dict[str, str]
-    states: int
-    recorded: Verdict | None = None
+    states: int | None
+    recorded: SavedRun | None = None
 
     def selected(self, spec: Spec) -> InstanceDecl:
         """The instance. If there is a recorded one, it has the same name and sizes, as far as the spec has them."""
-        name, sizes = self.instance, dict[str, str]()
         if self.recorded is not None:
-            known = {each.name for each in (*spec.sorts, *spec.orders, *spec.constants)} | set(LIMITS)
-            sizes = {each: size for each, size in self.recorded.sizes if each in known and size.isdecimal()}
-            if name is None and self.recorded.instance in [decl.name for decl in spec.instances]:
-                name = self.recorded.instance
-        return selected_instances(spec, [] if name is None else [name], sizes | self.overrides)[0]
+            return self.recorded.instance_in(spec, self.instance, self.overrides)
+        return selected_instances(spec, [] if self.instance is None else [self.instance], self.overrides)[0]
 
 
 class Commands:
-    """The commands for one session, which begins with the steps of `trace`."""
+    """The commands for one session, which begins with the recorded steps."""
 
-    def __init__(self, console: Console, setup: Setup, trace: Trace | None) -> None:
+    def __init__(self, console: Console, setup: Setup) -> None:
         self.console, self.setup = console, setup
         self.session = self._opened()
-        if trace is not None:
-            self._repeat(trace)
+        if setup.recorded is not None:
+            self._repeat(setup.recorded)
 
     def _opened(self) -> Session:
         """A new session, for the file as it is now."""
@@ -213,9 +209,9 @@ class Commands:
 
     def reload(self, _: str) -> None:
         old = self.session
-        trace, watched = old.trace, old.watched
+        run, watched = run_of(old.trace), old.watched
         self.session = self._opened()
-        self._repeat(trace)
+        self._repeat(run)
         for text in watched:
             try:
                 self.session.watch(text)
@@ -223,13 +219,13 @@ class Commands:
                 self.console.diagnose(error.diagnostics)
         self._show_watched()
 
-    def _repeat(self, trace: Trace) -> None:
-        """Repeat the steps of a trace, and print where that ends."""
-        done, steps = self.session.repeat(trace), len(trace.steps)
+    def _repeat(self, run: SavedRun) -> None:
+        """Repeat the steps of a run, and print where that ends."""
+        done, steps = self.session.repeat(run), len(run.steps)
         if done == steps:
             self._say(f"state {done}: all steps were repeated")
         else:
-            name = event(trace.steps[done])
+            name = run.steps[done]
             self._say(f"state {done}: the next step, `{name}`, is not enabled; `why {name}` shows the reason")
 
     def save(self, text: str) -> None:
@@ -356,7 +352,8 @@ def _not_found(answer: Answer) -> str:
     subjects = {found.subject for found in answer.found}
     if 0 in subjects:
         return "the condition is already true in the current state"
-    states = f"{count(answer.states, 'state')} to depth {answer.depth:,} from here"
+    reduced = " up to symmetry" if answer.symmetry else ""
+    states = f"{count(answer.states, 'state')}{reduced} to depth {answer.depth:,} from here"
     if answer.end is End.COMPLETE:
         gap = "; the states after undefined operations are missing" if FAULT in subjects else ""
         bounds = f"; bounds of the instance disable steps: {', '.join(sorted(map(str, answer.bounds)))}"

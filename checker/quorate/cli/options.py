@@ -81,7 +81,7 @@ def run_options(name: str) -> Callable[[Callable[..., Exit]], click.Command]:
         def command(**given: Any) -> Exit:
             from quorate.cli.exploration import Exploration
 
-            shared = {field.name: given.pop(field.name) for field in fields(Exploration)}
+            shared = {field.name: given.pop(field.name) for field in fields(Exploration) if field.name in given}
             return body(run=Exploration(**shared), **given)
 
         optional = console_options(format_options(command))

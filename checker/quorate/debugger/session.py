@@ -5,20 +5,19 @@ A `Session` does not read commands or print. So tests and editors can use it in 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Iterable
 from functools import cached_property
 from itertools import islice
 
 from quorate.bounds import Bound
 from quorate.conform.stepping.single_step import Driver
 from quorate.debugger.step_names import actions_named, matching
+from quorate.debugger.until import nearest
 from quorate.debugger.why import Reasons, why
 from quorate.explore.problem import first_state
-from quorate.explore.search import Answer, Limits, Progress, Watch, search
+from quorate.explore.search import Answer, Progress
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import Fault
-from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import TraceWriter, place, trace_of_steps
@@ -27,10 +26,11 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.liveness import without_liveness
 from quorate.language.load import expressions_about
-from quorate.language.specialise import with_limits, without_history
-from quorate.language.traverse import subterms
+from quorate.language.specialise import with_limits
 from quorate.report.text.trace import event
 from quorate.source import Diagnostic, SpecError
+from quorate.steering.saved_runs import SavedRun, repeat
+from quorate.steering.waypoints import unrecorded
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, PropertyResult, ShownValue, Status, Trace
 
@@ -206,20 +206,16 @@ class Session:
         status = Status.VIOLATED if clauses else Status.HOLDS
         return PropertyResult(declared.name, declared.kind, status, at, clauses=clauses)
 
-    def until(self, text: str, most: int, progress: Callable[[Progress], None] | None = None) -> Answer:
+    def until(self, text: str, most: int | None, progress: Callable[[Progress], None] | None = None) -> Answer:
         """Search breadth-first for the nearest state in which a condition is true, and go there if it is found.
 
         The search ends after about `most` states, or with a keyboard interrupt.
         """
         condition = self._expression(text, ty.Bool())
-        model = _Reachable(self._interpreter, self._state, condition)
-        goal = Watch(model.interpreter.predicate([condition]))
-        limits = Limits(stop_on=frozenset({0}), deadlock=False, states=most)
-        answer = search(model, len(model.interpreter.spec.actions), [goal], limits, progress)
-        for found in answer.found:
-            if found.subject == 0 and len(found.run) > 1:
-                self._taken = (*self._taken[: self.position], *model.steps(found.run))
-                self.position = self.length
+        answer, steps = nearest(self.spec, self._interpreter, self._state, condition, most, progress)
+        if steps:
+            self._taken = (*self._taken[: self.position], *steps)
+            self.position = self.length
         return answer
 
     # --- expressions --------------------------------------------------------------------------------
@@ -240,81 +236,18 @@ class Session:
         return expressions_about(self.spec, self._interpreter.domains(self._start).sizes)
 
     def _expression(self, text: str, wanted: ty.Type | None = None) -> ir.Expr:
-        expr, spec = self._read_expression(text, wanted), self._interpreter.spec
-        known = {each.name for each in (*spec.variables, *spec.constants)}
-        for part in subterms(expr):
-            if isinstance(part, ir.Read) and part.name not in known:
-                hint = f"to record these messages, write `{part.name}` in a property of the spec"
-                raise _wrong(f"`{part.name}` is unknown, because the spec does not mention it", hint)
+        expr = self._read_expression(text, wanted)
+        if errors := list(unrecorded(self.spec, expr, "Q0741")):
+            raise SpecError(errors)
         return expr
 
     # --- saved runs ---------------------------------------------------------------------------------
 
-    def repeat(self, trace: Trace) -> int:
-        """Repeat the steps of a trace as far as possible, and return their number.
-
-        The spec may have changed since the trace was saved, so steps are matched by name. Among steps with the same
-        name, one that leads to the saved state is preferred.
-        """
-        names = [variable.full_name for variable in trace.variables]
-        wanted = [dict(zip(names, state, strict=True)) for state in trace.states]
-        constants = dict(trace.constants)
-        initial = (s for s in self._interpreter.initial() if self._agrees(s, {**wanted[0], **constants}))
-        self._begin(next(initial, self._start))
-        for step, state in zip(trace.steps, wanted[1:], strict=True):
-            name = event(step)
-            fitting = [each for each in self.steps() if each.name == name]
-            if not fitting:
-                break
-            self.take(next((each for each in fitting if self._agrees(each.taken.state, state)), fitting[0]))
+    def repeat(self, run: SavedRun) -> int:
+        """Repeat the steps of a saved run as far as possible, and return their number."""
+        done = repeat(self._interpreter, run)
+        self._start, self._taken, self.position = done.start, done.taken, len(done.taken)
         return self.position
-
-    def _agrees(self, state: State, values: dict[str, ShownValue]) -> bool:
-        """Whether the variables and constants have these values. Other names are ignored."""
-        writer, instance = TraceWriter(self._interpreter, state), self._interpreter.instance
-        names = (variable.full_name for variable in writer.variables)
-        constants = instance.constants(self._interpreter.world(state))
-        shown = dict(zip(names, writer.state(state), strict=True))
-        shown |= {name: writer.constant(name, value) for name, value in constants}
-        return all(values.get(name, value) == value for name, value in shown.items())
-
-
-class _Reachable:
-    """The states that can be reached from one state, as a model for `search`.
-
-    They have only the variables on which the steps and the condition depend, so there are fewer of them.
-    """
-
-    def __init__(self, full: Interpreter, start: State, condition: ir.Expr) -> None:
-        spec, decl = full.spec, full.instance.decl
-        goal = ir.Property("until", condition.span, "reachable", (condition,))
-        assumed = (p for p in spec.properties if p.kind == "assume")
-        reduced = without_history(replace(spec, properties=(*assumed, goal)))
-        self.interpreter = Interpreter(instantiate(reduced, decl))
-        self._full, self._start = full, start
-        names = {variable.name for variable in reduced.variables}
-        self._kept = [i for i, variable in enumerate(spec.variables) if variable.name in names]
-
-    def _reduced(self, state: State) -> State:
-        return (*(state[i] for i in self._kept), state[-1])
-
-    def initial(self) -> Iterable[State]:
-        return (self._reduced(self._start),)
-
-    def expand(self, state: State) -> Expansion:
-        return self.interpreter.expand(state)
-
-    def may_stop(self, _: State) -> bool:
-        return True
-
-    def steps(self, run: Sequence[State]) -> Iterator[Taken]:
-        """The steps of a run, with all variables."""
-        state = self._start
-        for after in run[1:]:
-            steps = (each for each in self._full.steps(state) if isinstance(each, Taken))
-            step = next(each for each in steps if self._reduced(each.state) == after)
-            yield step
-            state = step.state
 
 
 def _valid_results(function: Callable[[int], Reasons], arguments: Iterable[int]) -> tuple[Reasons, ...]:

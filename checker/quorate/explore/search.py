@@ -94,7 +94,7 @@ class DiskProgress:
 
 @frozen
 class Progress:
-    """The progress of a running search."""
+    """The progress of a running search. `stage` says where a steered search is."""
 
     states: int
     transitions: int
@@ -102,6 +102,7 @@ class Progress:
     frontier: int
     seconds: float
     disk: DiskProgress | None = None
+    stage: str = ""
 
 
 OnProgress: TypeAlias = Callable[[Progress], None] | None

@@ -66,7 +66,7 @@ def reload(spec: Spec, network: Literal["declared", "set"], text: str | None = N
     return load_source(source, network, texts.__getitem__).spec
 
 
-def expressions_about(spec: Spec, sizes: Mapping[str, int]) -> Callable[[str, Type | None], Expr]:
+def expressions_about(spec: Spec, sizes: Mapping[str, int]) -> Callable[[str | Source, Type | None], Expr]:
     """A function that reads expressions about an instance with these sizes, such as `a0.promised < 1`.
 
     It takes the text and the wanted type, or None for any type. It raises SpecError with all errors in the text.
@@ -74,7 +74,11 @@ def expressions_about(spec: Spec, sizes: Mapping[str, int]) -> Callable[[str, Ty
     texts = {source.name: source for source in spec.bases}
     file, _ = compose(spec.source, texts.__getitem__)
     elaborated = elaborate_expressions(file, sizes)
-    return lambda text, wanted: elaborated(parse_expression(Source("expression", text)), wanted)
+
+    def read(text: str | Source, wanted: Type | None) -> Expr:
+        return elaborated(parse_expression(Source("expression", text) if isinstance(text, str) else text), wanted)
+
+    return read
 
 
 def _is_in(diagnostic: Diagnostic, source: Source) -> bool:

@@ -81,7 +81,7 @@ class Verdict:
     `assurance` is the scope. `reason` explains an inconclusive verdict, and `depth_bound` is the depth of a bounded
     one. `sizes` are the sizes and limits of the instance, as pairs of texts in order of declaration. Proofs have
     `obligations` and a `graph`. `notes` are additional sentences. `cut` is the reason if the engine was stopped
-    early.
+    early. A `steered` search started from a saved run or passed through waypoints, so its runs may not be shortest.
     """
 
     spec: str
@@ -100,6 +100,7 @@ class Verdict:
     graph: ProofGraph | None = None
     notes: tuple[str, ...] = ()
     cut: Cut = ""
+    steered: bool = False
 
     @property
     def violations(self) -> tuple[PropertyResult, ...]:

@@ -12,6 +12,7 @@ from quorate.cli.exit_codes import Exit
 from quorate.cli.options import duration, memory, run_options
 from quorate.cli.output.graphs import Graphs
 from quorate.cli.output.report_files import output_file
+from quorate.cli.steering import steering_options
 
 if TYPE_CHECKING:
     from quorate.cli.exploration import Exploration
@@ -52,6 +53,7 @@ def _threads(_: click.Context, __: click.Parameter, value: str) -> int | None:
     help="Store hashes instead of states. The report shows how many may be missed.",
 )
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation, to find one for each property.")
+@steering_options
 @disk_options
 @click.option("--dot", callback=output_file, metavar="FILE", help="Write the state graph for Graphviz.")
 @click.option("--graph", callback=output_file, metavar="FILE", help="Write the state graph as an HTML page.")
@@ -68,16 +70,20 @@ def command(
 ) -> Exit:
     """Explore every reachable state of the instances of each FILE, by default of the specs in this directory.
 
-    Prints a verdict for each instance, with a shortest counterexample if a property is violated.
+    Prints a verdict for each instance, with a shortest counterexample if a property is violated. A search that is
+    steered by --from, --via or --waypoints covers only some states, and its counterexample can be longer.
     """
     from quorate.engines import engine as by_name
-    from quorate.engines import with_storage
+    from quorate.engines import in_series, with_storage
     from quorate.explore.check import check
     from quorate.explore.problem import Options
 
     if by is not None and not (dot or graph):
         raise usage("Q0713", "`--by` needs `--dot` or `--graph`", "add one of them, to write a state graph")
     wanted = Graphs(dot, graph, by)
+    unsteered = wanted.option or ("--disk" if storage else "--engine bmc" if engine == "bmc" else "")
+    if run.route is not None and unsteered:
+        raise usage("Q0713", f"`{unsteered}` does not work with `--from` or waypoints", f"remove `{unsteered}`")
     if engine == "bmc":
         from quorate.prove.instance.bounded_check import ENGINE as chosen
     else:
@@ -87,6 +93,10 @@ def command(
     limits = Options(stop_at_first=not go_on, deadlock=run.deadlock, **options)
 
     def explore(spec: Spec, decl: InstanceDecl, progress: Any) -> Verdict:
+        if run.route is not None:
+            from quorate.steering.route import follow
+
+            return follow(spec, decl, run.route, in_series(chosen).answer, limits, progress)
         verdict = check(spec, decl, limits, progress, engine=chosen)
         explored.append((spec, decl, verdict))
         return verdict

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING
 
 import click
 
-from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import console_options, set_option
 from quorate.cli.output.console import Console
@@ -18,7 +17,6 @@ from quorate.source import SpecError, printable
 
 if TYPE_CHECKING:
     from quorate.cli.explore_commands import Commands
-    from quorate.verdict import Trace, Verdict
 
 
 @click.command("explore")
@@ -31,14 +29,12 @@ if TYPE_CHECKING:
 @click.option(
     "--states",
     type=click.IntRange(1),
-    default=100_000,
-    show_default=True,
     metavar="N",
-    help="The number of states after which `until` gives up.",
+    help="The number of states after which `until` gives up; default: 10 million, or 100,000 without a C compiler.",
 )
 @console_options
 def command(
-    console: Console, spec: str, instance: str | None, overrides: dict[str, str], saved: str | None, states: int
+    console: Console, spec: str, instance: str | None, overrides: dict[str, str], saved: str | None, states: int | None
 ) -> Exit:
     """Take steps of an instance by hand, and see why other steps are disabled.
 
@@ -46,28 +42,14 @@ def command(
     exit code 2.
     """
     from quorate.cli.explore_commands import Commands, Setup
+    from quorate.steering.saved_runs import read_run
 
-    trace, verdict = _counterexample(saved) if saved is not None else (None, None)
-    commands = Commands(console, Setup(spec, instance, overrides, states, verdict), trace)
+    run = None if saved is None else read_run(saved, None, [instance] if instance else [])
+    commands = Commands(console, Setup(spec, instance, overrides, states, run))
     if not sys.stdin.isatty():
         return _script(commands)
     console.out(commands.greeting())
     return _dialogue(commands)
-
-
-def _counterexample(file: str) -> tuple[Trace, Verdict | None]:
-    """The first counterexample in a file, or else the first witness, and the verdict that contains it."""
-    from quorate.cli.commands.show import saved_results
-    from quorate.verdict import Trace
-
-    found = saved_results(file)
-    if isinstance(found, Trace):
-        return found, None
-    violated = [(p.trace, verdict) for verdict in found for p in verdict.violations if p.trace is not None]
-    reached = [(p.trace, verdict) for verdict in found for p in verdict.properties if p.trace is not None]
-    for first in violated + reached:
-        return first
-    raise usage("Q0717", f"`{file}` does not contain a counterexample", "save one with `quorate check --json=FILE`")
 
 
 def _script(commands: Commands) -> Exit:

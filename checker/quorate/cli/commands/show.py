@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Literal
 
@@ -13,10 +12,8 @@ from quorate.cli.exit_codes import Exit
 from quorate.cli.options import color_option, witness_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
-from quorate.files import read_text
 
 if TYPE_CHECKING:
-    from quorate.source import SpecError
     from quorate.verdict import Trace, Verdict
 
 
@@ -39,13 +36,14 @@ def command(
 ) -> Exit:
     """Print a verdict or trace that `quorate check --json=FILE.json` has saved."""
     from quorate.report.formats.json import read_results
+    from quorate.report.formats.saved import read_json, saved_results
     from quorate.report.text.trace import View, render_trace
     from quorate.report.text.verdicts import report
     from quorate.verdict import Trace
 
     console = Console(color)
-    data = _json(file)
-    found = _read(file, data)
+    data = read_json(file)
+    found = saved_results(file, data)
     _check_names((*only, *hide), found)
     view = View(full, frozenset(only), frozenset(hide))
     if isinstance(found, Trace):
@@ -56,36 +54,6 @@ def command(
     for verdict in () if formats.fill_stdout else found:
         console.out(report(verdict, console.look, view, frozenset(witness)) + "\n")
     return Exit.OK
-
-
-def saved_results(file: str) -> tuple[Verdict, ...] | Trace:
-    """The verdicts or the trace in a file. Raises SpecError (Q0701, Q0702, Q0705, Q0717) if there are none."""
-    return _read(file, _json(file))
-
-
-def _json(file: str) -> object:
-    """The JSON in a file. Raises SpecError (Q0701, Q0702, Q0705, Q0717) if it cannot be read."""
-    try:
-        return json.loads(read_text(file))
-    except RecursionError:
-        raise _unsuitable(f"`{file}` is nested too deeply") from None
-    except ValueError:
-        raise _unsuitable(f"`{file}` is not JSON") from None
-
-
-def _read(file: str, data: object) -> tuple[Verdict, ...] | Trace:
-    from quorate.report.formats.json import NotAVerdict, read_document
-
-    try:
-        return read_document(data)
-    except NotAVerdict as error:
-        raise _unsuitable(f"`{file}` does not contain a verdict or trace: {error}") from None
-    except RecursionError:
-        raise _unsuitable(f"`{file}` is nested too deeply") from None
-
-
-def _unsuitable(message: str) -> SpecError:
-    return usage("Q0717", message, "name a file written by `quorate check --json=FILE`")
 
 
 def _traces(found: tuple[Verdict, ...] | Trace) -> list[Trace]:

@@ -27,6 +27,7 @@ def sentence(progress: Progress, memory: int) -> str:
     new = progress.states - (progress.disk.inherited if progress.disk else 0)
     rate = new / progress.seconds if progress.seconds > 0 else 0.0
     parts = [
+        *filter(None, [progress.stage]),
         seconds(progress.seconds),
         f"{progress.states:,} states",
         f"{progress.frontier:,} in the frontier",

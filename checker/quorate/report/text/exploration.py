@@ -53,8 +53,9 @@ def instance(verdict: Verdict) -> str:
 
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
+    steered = "; the search is steered, so a shorter run may exist" if verdict.steered else ""
     if verdict.failures:
-        return f"violated: {_listed(verdict.failures)}", "bad"
+        return f"violated: {_listed(verdict.failures)}{steered}", "bad"
     if unmet := [e for e in verdict.expectations if e.met is False]:
         return f"not as expected: {'; '.join(map(_expectation, unmet))}", "bad"
     if not verdict.properties:
@@ -65,7 +66,7 @@ def answer(verdict: Verdict) -> Cell:
     no_other = "no other violation" if violated else "no violation"
     match verdict.assurance:
         case Assurance.VIOLATED:
-            return found, "good"
+            return found + steered, "good"
         case Assurance.INCONCLUSIVE:
             return f"inconclusive: {verdict.reason or 'no reason given'}; {no_other} {_so_far(verdict)}", "warn"
         case Assurance.SAMPLED:

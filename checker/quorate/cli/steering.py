@@ -1,0 +1,47 @@
+"""The options that steer a search: `--from`, `--run`, `--via` and `--waypoints`."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Callable
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from quorate.cli.errors import usage
+
+if TYPE_CHECKING:
+    from quorate.cli.exit_codes import Exit
+    from quorate.cli.exploration import Exploration
+
+
+def steering_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
+    """Adds the options that steer a search. They become the `route` of the argument `run`."""
+
+    @click.option("--from", "saved", type=click.Path(), metavar="FILE.json", help="Start at the end of a saved run.")
+    @click.option("--run", "about", metavar="NAME", help="With --from, take the run for this property.")
+    @click.option("--via", multiple=True, metavar="EXPR", help="Pass through a state where EXPR is true; repeatable.")
+    @click.option("--waypoints", type=click.Path(), metavar="FILE", help="Like --via, with one EXPR on each line.")
+    @functools.wraps(body)
+    def command(
+        run: Exploration,
+        saved: str | None,
+        about: str | None,
+        via: tuple[str, ...],
+        waypoints: str | None,
+        **given: Any,
+    ) -> Exit:
+        if about is not None and saved is None:
+            raise usage("Q0713", "`--run` needs `--from`", "add `--from FILE.json`, the file with the run")
+        if saved is not None or via or waypoints is not None:
+            from quorate.steering.route import Route
+            from quorate.steering.saved_runs import read_run
+            from quorate.steering.waypoints import of_texts, read_waypoints
+
+            start = None if saved is None else read_run(saved, about, run.instances)
+            listed = () if waypoints is None else read_waypoints(waypoints)
+            run = replace(run, route=Route(start, (*listed, *of_texts(via))))
+        return body(run=run, **given)
+
+    return command

@@ -1,0 +1,42 @@
+"""The search of `until`: from one state of a run to the nearest state in which a condition is true."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.engines import engine, has_compiler
+from quorate.explore.problem import Goal, Options, Problem
+from quorate.explore.search import Answer, OnProgress
+from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.language import ir
+from quorate.steering.route import interpreter_for
+from quorate.steering.waypoints import names_elements
+
+COMPILED_STATES, INTERPRETED_STATES = 10_000_000, 100_000
+"""The default limits, with and without a C compiler. Both take about a minute for a large spec."""
+
+
+def nearest(
+    spec: ir.Spec, full: Interpreter, start: State, condition: ir.Expr, most: int | None, progress: OnProgress
+) -> tuple[Answer, tuple[Taken, ...]]:
+    """The answer of a search of about `most` states at most, and the steps of `full` to the state that it has found.
+
+    The search has only the variables on which the steps and the condition depend, so it has fewer states.
+    """
+    goals = (Goal("until", "reachable", (condition,), condition.span),)
+    interpreter = interpreter_for(spec, replace(full.instance.decl, only=(), expected=()), goals)
+    places = {variable.name: i for i, variable in enumerate(full.spec.variables)}
+    kept = [places[variable.name] for variable in interpreter.spec.variables]
+
+    def reduced(state: State) -> State:
+        return (*(state[i] for i in kept), state[-1])
+
+    question = Problem(interpreter, goals, False, frozenset({0}), frozenset(), False, starts=(reduced(start),))
+    most = most or (COMPILED_STATES if has_compiler() else INTERPRETED_STATES)
+    options = Options(states=most, symmetry=False if names_elements(goals) else None)
+    answer = engine("auto").answer(question, options, progress)
+    steps: list[Taken] = []
+    for after in next((found.run[1:] for found in answer.found if found.subject == 0), ()):
+        enabled = (each for each in full.steps(steps[-1].state if steps else start) if isinstance(each, Taken))
+        steps.append(next(each for each in enabled if reduced(each.state) == after))
+    return answer, tuple(steps)

@@ -1,0 +1,34 @@
+"""Reading of the JSON files that commands have saved, with errors for the user."""
+
+from __future__ import annotations
+
+import json
+
+from quorate.files import read_text
+from quorate.report.formats.json import NotAVerdict, read_document
+from quorate.source import Diagnostic, SpecError
+from quorate.verdict import Trace, Verdict
+
+
+def read_json(file: str) -> object:
+    """The JSON in a file. Raises SpecError (Q0701, Q0702, Q0705, Q0717) if it cannot be read."""
+    try:
+        return json.loads(read_text(file))
+    except RecursionError:
+        raise unsuitable(f"`{file}` is nested too deeply") from None
+    except ValueError:
+        raise unsuitable(f"`{file}` is not JSON") from None
+
+
+def saved_results(file: str, data: object) -> tuple[Verdict, ...] | Trace:
+    """The verdicts or the trace in the JSON of a file. Raises SpecError (Q0717) if there are none."""
+    try:
+        return read_document(data)
+    except NotAVerdict as error:
+        raise unsuitable(f"`{file}` does not contain a verdict or trace: {error}") from None
+    except RecursionError:
+        raise unsuitable(f"`{file}` is nested too deeply") from None
+
+
+def unsuitable(message: str) -> SpecError:
+    return SpecError([Diagnostic("Q0717", message, hint="name a file written by `quorate check --json=FILE`")])

@@ -1,0 +1,170 @@
+"""Saved runs: how they are read, and how the interpreter repeats them.
+
+Steps are matched by name, and saved states only select between steps of the same name. So a run can be repeated in a
+changed spec or a larger instance, and no state from a file is trusted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from quorate.interpret.instance import selected_instances
+from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.replay import TraceWriter
+from quorate.language import ir
+from quorate.language.elaborate.instances import LIMITS
+from quorate.report.formats.itf import value_to_itf
+from quorate.report.formats.saved import read_json, saved_results, unsuitable
+from quorate.report.text.trace import event
+from quorate.source import Diagnostic, SpecError, did_you_mean
+from quorate.support.frozen import frozen
+from quorate.verdict import MapValue, ShownValue, Trace, Verdict
+
+
+@frozen
+class SavedRun:
+    """The names of the steps of a run, and its states with values as in ITF. The first state also has the constants.
+
+    `about` is the property that the run shows, in the `instance` with these `sizes`. They are empty if unknown.
+    """
+
+    steps: tuple[str, ...]
+    states: tuple[Mapping[str, object], ...]
+    about: str = ""
+    instance: str = ""
+    sizes: tuple[tuple[str, str], ...] = ()
+
+    def instance_in(self, spec: ir.Spec, name: str | None, overrides: Mapping[str, str]) -> ir.InstanceDecl:
+        """The instance of this name, or else that of the run, or else the first.
+
+        It has the sizes of the run, except for the `overrides`. Raises SpecError.
+        """
+        known = {each.name for each in (*spec.sorts, *spec.orders, *spec.constants)} | set(LIMITS)
+        sizes = {each: size for each, size in self.sizes if each in known and size.isdecimal()}
+        if name is None and self.instance in [decl.name for decl in spec.instances]:
+            name = self.instance
+        return selected_instances(spec, [] if name is None else [name], {**sizes, **overrides})[0]
+
+
+# --- reading ----------------------------------------------------------------------------------------
+
+
+def read_run(file: str, about: str | None = None, instances: Collection[str] = ()) -> SavedRun:
+    """The run in a file with verdicts, a trace, or a trace in ITF; see `chosen_run`. Raises SpecError."""
+    match data := read_json(file):
+        case {"vars": _, "states": list(states), **rest}:
+            runs: Iterable[SavedRun] = [_of_itf(file, rest.get("#meta"), states)]
+        case _:
+            runs = runs_in(saved_results(file, data))
+    return chosen_run(runs, f"`{file}`", about, instances)
+
+
+def runs_in(found: Sequence[Verdict] | Trace) -> Iterator[SavedRun]:
+    """The runs of verdicts, first the counterexamples and then the witnesses; or that of a trace."""
+    if isinstance(found, Trace):
+        yield run_of(found)
+        return
+    results = [(p, verdict) for verdict in found for p in verdict.properties]
+    for p, verdict in sorted(results, key=lambda pair: pair[0] not in pair[1].violations):
+        if p.trace is not None:
+            yield replace(run_of(p.trace), about=p.name, instance=verdict.instance, sizes=verdict.sizes)
+
+
+def run_of(trace: Trace) -> SavedRun:
+    names = [variable.full_name for variable in trace.variables]
+    states = [dict(zip(names, map(value_to_itf, state), strict=True)) for state in trace.states]
+    states[0] |= {name: value_to_itf(value) for name, value in trace.constants}
+    return SavedRun(tuple(map(event, trace.steps)), tuple(states))
+
+
+def chosen_run(runs: Iterable[SavedRun], place: str, about: str | None, instances: Collection[str]) -> SavedRun:
+    """The first run that is `about` a property, or about any; if possible, one of these instances.
+
+    Raises SpecError (Q0717), whose message calls the origin of the runs `place`.
+    """
+    ordered = sorted(runs, key=lambda run: run.instance not in instances)
+    for run in ordered:
+        if about in (None, run.about):
+            return run
+    if not ordered or about is None:
+        hint = "save one with `quorate check --json=FILE`, or with `save FILE` in `quorate explore`"
+        raise SpecError([Diagnostic("Q0717", f"{place} does not contain a counterexample or a witness", hint=hint)])
+    names = list(dict.fromkeys(run.about for run in ordered if run.about))
+    known = f"it has runs for {', '.join(f'`{name}`' for name in names)}" if names else "its only run has no name"
+    raise SpecError(
+        [Diagnostic("Q0717", f"{place} has no run for `{about}`", hint=did_you_mean(about, names) or known)]
+    )
+
+
+def _of_itf(file: str, meta: object, states: Sequence[object]) -> SavedRun:
+    values = tuple(state for state in states if isinstance(state, dict))
+    steps = []
+    for state in values[1:]:
+        match state:
+            case {"#meta": {"event": str(name)}}:
+                steps.append(name)
+    if len(states) != len(steps) + 1 or len(states) != len(values):
+        raise unsuitable(f"`{file}` is not a trace that `--itf` has written: it does not name each step")
+    match meta:
+        case {"property": str(about), "instance": str(instance), "sizes": dict(sizes)}:
+            return SavedRun(tuple(steps), values, about, instance, tuple((k, str(v)) for k, v in sizes.items()))
+        case _:
+            return SavedRun(tuple(steps), values)
+
+
+# --- repeating --------------------------------------------------------------------------------------
+
+
+@frozen
+class Repeated:
+    """The steps of a saved run, as far as they are enabled. `differences` has, for each state, the variables and
+    constants whose values are not the saved ones."""
+
+    start: State
+    taken: tuple[Taken, ...]
+    differences: tuple[tuple[str, ...], ...]
+
+
+def repeat(interpreter: Interpreter, run: SavedRun) -> Repeated:
+    """Repeat the steps of a run as far as possible. The instance must have an initial state."""
+    start, first = _closest(interpreter, interpreter.initial(), run.states[0])
+    state, taken, differences = start, [], [first]
+    writer = TraceWriter(interpreter, start)
+    for name, saved in zip(run.steps, run.states[1:], strict=True):
+        enabled = (each for each in interpreter.steps(state) if isinstance(each, Taken))
+        named = [each for each in enabled if event(writer.step(state, each)) == name]
+        if not named:
+            break
+        state, different = _closest(interpreter, (each.state for each in named), saved)
+        taken.append(next(each for each in named if each.state == state))
+        differences.append(different)
+    return Repeated(start, tuple(taken), tuple(differences))
+
+
+def _closest(
+    interpreter: Interpreter, states: Iterable[State], saved: Mapping[str, object]
+) -> tuple[State, tuple[str, ...]]:
+    """The first state with the fewest differences from a saved one, and the names that differ."""
+    best = None
+    for state in states:
+        writer, constants = TraceWriter(interpreter, state), interpreter.instance.constants(interpreter.world(state))
+        shown = dict(zip((variable.full_name for variable in writer.variables), writer.state(state), strict=True))
+        shown |= {name: writer.constant(name, value) for name, value in constants}
+        different = tuple(name for name, value in shown.items() if name in saved and not _same(value, saved[name]))
+        if best is None or len(different) < len(best[1]):
+            best = state, different
+        if not different:
+            break
+    assert best is not None
+    return best
+
+
+def _same(value: ShownValue, saved: object) -> bool:
+    """Whether a value is the saved one. A map can have other keys, if the instance has another size."""
+    match value, saved:
+        case MapValue(entries), {"#map": list(pairs)}:
+            known = {repr(pair[0]): pair[1] for pair in pairs if isinstance(pair, list) and len(pair) == 2}
+            return all(_same(item, known[key]) for at, item in entries if (key := repr(value_to_itf(at))) in known)
+        case _:
+            return bool(value_to_itf(value) == saved)
