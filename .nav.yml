@@ -17,6 +17,7 @@ nav:
       - docs/language/roles.md
       - docs/language/messages.md
       - docs/language/faults.md
+      - docs/language/disks.md
       - docs/language/failure-models.md
       - docs/language/expressions.md
       - docs/language/properties.md

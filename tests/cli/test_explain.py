@@ -87,7 +87,7 @@ def test_the_corrected_example_has_no_error(code: str) -> None:
     assert not shown, [d.message for d in shown]
 
 
-@pytest.mark.parametrize("name", [*KINDS, "network"])
+@pytest.mark.parametrize("name", [*KINDS, "network", "buffered", "sync", "restart"])
 def test_what_is_written_out_has_the_same_states_and_steps(name: str) -> None:
     fault, written = (explored(example(page(name), kind)) for kind in ("spec", "spec same"))
     assert fault == written

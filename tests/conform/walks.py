@@ -9,7 +9,6 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from quorate.conform.match.event_matching import consumed
 from quorate.conform.stepping.single_step import Done, Driver
 from quorate.interpret.domains import Value
 from quorate.interpret.instance import instantiate
@@ -45,20 +44,23 @@ class Walk:
             received = None if plain else self.writer.received(done)
             if received is not None:
                 alike = names[received]
-                takes = once and event["action"].startswith(("on ", "lose "))
+                takes = once and self.writer.spec.actions[done.taken.action].receives
                 name = alike.pop(0) if takes else alike[-1]
                 if not event["action"].startswith("lose "):
                     event["received"] = name
+            crashes = self.writer.spec.actions[done.taken.action].kind == "crash"
+            if crashes and network is not None and network.breaking:  # messages from the node or to it are lost
+                lost = done.taken.choices[0][1]
+                names = {sent: alike for sent, alike in names.items() if lost not in sent[1][-2:]}
             messages = zip(event["sent"], self.writer.sent(before, done), strict=True)
             for number, (message, sent) in enumerate(messages):
                 if not plain:
                     message["id"] = f"{event.get('node', '')}.{len(found)}.{number}"
                     names.setdefault(sent, []).append(message["id"])
-            if event["action"] == "crash":
-                if network is not None and network.breaking:  # messages in transit from the node or to it are lost
-                    lost = done.taken.choices[0][1]
-                    names = {sent: alike for sent, alike in names.items() if lost not in sent[1][-2:]}
+            if crashes:
                 found.append(self.writer.restart(event["node"], done))
+            if event["action"] == "crash" and event["sent"]:
+                found[-1]["sent"], event["sent"] = event["sent"], []
         return found
 
 
@@ -139,14 +141,13 @@ class EventWriter:
 
     def received(self, done: Done) -> tuple[str, Value] | None:
         taken = [(b.type.name, value) for b, value in done.taken.choices if isinstance(b.type, ty.Message)]
-        return taken[0] if taken else None
+        return taken[0] if taken and not self.spec.actions[done.taken.action].releases else None
 
     def sent(self, before: State, done: Done) -> Sequence[tuple[str, Value]]:
-        action = self.spec.actions[done.taken.action]
         if self.spec.network is None:
             return ()
         if self.spec.network.kind != "set":
-            return list(TraceWriter(self.driver, before).sent(before, done.taken.state, consumed(action, done)))
+            return list(TraceWriter(self.driver, before).sent_by(before, done.taken))
         return [(self.spec.variables[i].message or "", message) for i, message in done.sent]
 
     def message(self, kind: str, message: Value, domains: Any) -> Json:

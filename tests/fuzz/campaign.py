@@ -12,6 +12,7 @@ from quorate.source import SpecError
 
 from tests.fuzz.case import CLAIMS, Case, Finding
 from tests.fuzz.checks import export, interruption, liveness, renaming, safety, variants
+from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
 from tests.fuzz.liveness_specs import liveness_text
@@ -51,6 +52,7 @@ QUANTIFIERS: Mapping[Check, int] = {renaming.names_for_solvers: 1, interruption.
 
 KINDS = {
     "safety": (spec_text, SAFETY),
+    "disks": (disks_text, SAFETY),
     "liveness": (liveness_text, LIVENESS),
     "formulas": (formulas_text, FORMULAS),
     "quantifiers": (quantifiers_text, QUANTIFIERS),

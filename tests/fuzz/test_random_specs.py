@@ -99,3 +99,9 @@ def test_engines_agree_on_liveness(seed: int) -> None:
     campaign = compare(seed, specs=20, kind="liveness")
     assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)
     assert all(campaign.checked[name] > campaign.unsupported[name] for name in campaign.checked)
+
+
+@pytest.mark.slow
+def test_engines_agree_on_disks() -> None:
+    campaign = compare(seed=1, specs=8, kind="disks")
+    assert {"state synced", "state queued"} <= campaign.constructs.keys()

@@ -232,3 +232,9 @@ role Client
     require not busy except finish, on Reset
     extend on Reset(m)
         inherited
+    buffered log, last
+    send Ping after sync where busy
+    on restart
+        sync
+        sync log
+        send Ping to each p in Server where synced(p in queued(Ping)) after sync

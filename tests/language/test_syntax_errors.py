@@ -101,7 +101,7 @@ STATEMENTS = {
     "while x": "5 while Q0106: `while` does not start a statement; there are",
     "action b": "5 action Q0106: `action` does not start a statement; `action` starts a declaration: remove the",
     "require": "12 Q0101: the line ends too early: expected an expression after `require`; the syntax is",
-    "send M x": "12 x Q0101: unexpected `x`: expected the end of the line, `(`, `from` or `to` after `M`; the",
+    "send M x": "12 x Q0101: unexpected `x`: expected the end of the line, `(`, `after`, `from` or `to` after `M`; the",
     "pick x in S: y": "16 : Q0101: unexpected `:`: expected the end of the line after `S`; the syntax is `pick v in",
     "skip x": "10 x Q0101: unexpected `x`: expected the end of the line after `skip`; the syntax is `skip`, alone",
     "else": "5 else Q0101: `else` without an `if` before it; align it with its `if`",

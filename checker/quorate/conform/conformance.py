@@ -10,6 +10,7 @@ from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 
+from quorate.conform.match.candidate_steps import crashes_at_restart
 from quorate.conform.match.map_file import Renaming
 from quorate.conform.match.search import GivenUp
 from quorate.conform.match.trace_instance import without_properties
@@ -109,6 +110,8 @@ def _indivisible(job: PieceJob) -> str:
     """The reason why the trace cannot be checked in pieces; empty if it can."""
     if job.spec.network is not None and job.spec.network.breaking:
         return "in a `breaking` network, the position of a restart depends on all later events"
+    if crashes_at_restart(job.spec):
+        return "nodes send messages on restart, so the effect of a `crash` event depends on later events"
     for name, reason in job.foldable.rigid.items():
         return f"the header does not list the elements of {name}, and {reason}"
     return ""

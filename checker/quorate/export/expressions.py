@@ -464,7 +464,7 @@ def _is_part(operand: ir.Expr, whole: ir.WithField | ir.WithAt) -> bool:
 
 
 def _length(operand: ir.Expr) -> str:
-    """The operator that counts the messages in a queue, a bag, or the queues between nodes."""
+    """The operator that counts the messages in a queue, a bag, or the queues or bags of all nodes."""
     match operand.type:
         case ty.Queue():
             return "Len"
@@ -472,5 +472,7 @@ def _length(operand: ir.Expr) -> str:
             return "BagCardinality"
         case ty.Map(_, ty.Map(_, ty.Queue())):
             return "InTransit"
+        case ty.Map(_, ty.Bag()):
+            return "InBags"
         case _:
             raise unsupported(f"the number of messages in `{ty.show(operand.type)}`", operand.span)

@@ -46,6 +46,16 @@ HELPERS = {
         "        : y \\in DOMAIN channels[x]} : x \\in DOMAIN channels})",
         "The number of messages in all queues.",
     ),
+    "ItemsOfBags": (
+        "ItemsOfBags(bags) == UNION {DOMAIN bags[x] : x \\in DOMAIN bags}",
+        "The set of the messages in the bags of all nodes.",
+    ),
+    "InBags": (
+        "InBags(bags) ==\n"
+        "    Cardinality(UNION {UNION {{<<x, m, i>> : i \\in 1..bags[x][m]}\n"
+        "        : m \\in DOMAIN bags[x]} : x \\in DOMAIN bags})",
+        "The number of messages in the bags of all nodes.",
+    ),
 }
 """The definition of each operator, and a comment."""
 

@@ -172,6 +172,8 @@ class Module:
         match variable:
             case ir.VariableDecl(type=ty.Bag(item)):
                 return [f"BagToSet({name}) \\subseteq {self.expressions.values(item).text}"]
+            case ir.VariableDecl(type=ty.Map(_, ty.Bag(item))):
+                return [f"ItemsOfBags({name}) \\subseteq {self.expressions.values(item).text}"]
             case ir.VariableDecl(kind="limit"):
                 return [f"{name} \\in 0 .. {self.names['limit', variable.name]}"]
             case _:

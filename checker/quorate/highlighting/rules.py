@@ -35,7 +35,8 @@ def rules() -> tuple[TokenRule, ...]:
     starts = {start: keywords(start) for start in ("item", "member", "statement", "premise_line", "instance_line")}
     operators = BINARY | PREFIX | CONDITIONAL | words("elif where")
     after_operands = BINARY | words("then else where")
-    declarations = (starts["item"] | starts["member"]) - words("assume fair strongly replace extend require")
+    unnamed = words("assume fair strongly replace extend require buffered send")
+    declarations = (starts["item"] | starts["member"]) - unnamed
     lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
     inside = all_keywords() - operators - VALUES - TYPES
     return (

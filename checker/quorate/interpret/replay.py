@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
-from itertools import pairwise
+from itertools import chain, pairwise
 from math import comb
 
 from quorate.interpret.bags_and_queues import without
@@ -102,6 +102,13 @@ def place(span: Span) -> Place:
     return Place(span.source.name, span.line, span.column, span.source.line(span.line))
 
 
+def consumed(action: ir.ActionDecl, taken: Taken) -> tuple[str, Value] | None:
+    """The message that a step received or lost, with its kind."""
+    if not action.receives or action.message is None:
+        return None
+    return action.message, taken.choices[len(action.parameters) - 1][1]
+
+
 class TraceWriter:
     """Converts states and steps of one world to the form that reports use. Counters of limits are left out."""
 
@@ -144,32 +151,48 @@ class TraceWriter:
 
     def step(self, before: State, taken: Taken) -> Step:
         action = self.spec.actions[taken.action]
-        node, consumed, received, rest = None, None, None, list(taken.choices)
+        node, received, rest = None, None, list(taken.choices)
         if action.role is not None:
             binder, value = rest.pop(0)
             node = show(to_value(self.domains, binder.type, value))
-        if action.kind in ("on", "lose"):
+        if action.receives:
             at = len(action.parameters) - 1 - (action.role is not None)
             binder, value = rest.pop(at)
             assert isinstance(binder.type, ty.Message)
-            consumed, received = (binder.type.name, value), self.message(binder.type.name, value)
+            received = self.message(binder.type.name, value)
         return Step(
             action.qualified,
             action.kind,
             tuple((binder.name, to_value(self.domains, binder.type, value)) for binder, value in rest),
             node,
             received,
-            tuple(self.message(kind, m) for kind, m in self.sent(before, taken.state, consumed)),
+            tuple(self.message(kind, m) for kind, m in self.sent_by(before, taken)),
             place(action.span),
         )
 
     # --- messages -----------------------------------------------------------------------------------
 
+    def sent_by(self, before: State, taken: Taken) -> Iterator[tuple[str, Value]]:
+        """The messages that a step sent, with their kinds."""
+        action = self.spec.actions[taken.action]
+        if action.kind == "crash" and self.spec.network is not None and self.spec.network.breaking:
+            # The queues of the node were emptied, so they contain only what it has sent on restart.
+            binder, node = taken.choices[0]
+            for variable, queues in zip(self.spec.variables, taken.state, strict=False):
+                if (
+                    variable.kind == "channels"
+                    and isinstance(variable.type, ty.Map)
+                    and variable.type.key == binder.type
+                ):
+                    yield from chain.from_iterable(queues[node])
+        else:
+            yield from self.sent(before, taken.state, consumed(action, taken))
+
     def sent(self, before: State, after: State, consumed: tuple[str, Value] | None) -> Iterator[tuple[str, Value]]:
         """The messages that a step sent, with their kinds. `consumed` is the message that it received or lost."""
         growing = self.spec.network is not None and self.spec.network.kind == "set"
         for i, variable in enumerate(self.spec.variables):
-            match variable.type:
+            match variable.type if variable.of_network else None:
                 case ty.Set(ty.Message() as item) if growing or variable.kind == "flying":
                     new = sorted(after[i] - before[i], key=self.domains.key(item))
                     yield from ((item.name, m) for m in new)

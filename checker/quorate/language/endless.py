@@ -84,7 +84,7 @@ def reached(spec: ir.Spec, root: object) -> Iterator[object]:
 def _chosen(spec: ir.Spec, steps: list[object]) -> set[ty.Type]:
     """The types in the values that steps choose. A message that a step receives is not chosen."""
     binders = [part.binder for part in steps if isinstance(part, ir.Pick | ir.Extreme)]
-    binders += [b for a in spec.actions for b in a.parameters[: -1 if a.kind in ("on", "lose") else None]]
+    binders += [b for a in spec.actions for b in a.parameters[: -1 if a.receives or a.releases else None]]
     return {part for binder in binders for part in parts(spec, binder.type)}
 
 

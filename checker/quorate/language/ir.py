@@ -661,13 +661,16 @@ class VariableDecl(Declared):
     * `moved`: for each node of a role, whether it has taken its action in this round
     * `fault`: for each node of a role, whether it has stopped
     * `limit`: the number of steps so far of a kind that the instance limits
+    * `synced`: for each node of a role, the value on its disk of the buffered field `copy_of`
+    * `queued`: for each node of a role, its messages that wait for a sync
     """
 
     type: Type
     initial: Expr | None
-    kind: Literal[DeclaredKind, NetworkKind, "fault", "limit"]
+    kind: Literal[DeclaredKind, NetworkKind, "fault", "limit", "synced", "queued"]
     role: str | None = None
     message: str | None = None
+    copy_of: str | None = None
 
     @property
     def short_name(self) -> str:
@@ -712,6 +715,9 @@ class ActionDecl(Declared):
     step. In them, a step past the end of an order is an undefined operation.
 
     `fairness` is None if the action need never be taken. Only liveness properties depend on it.
+
+    A crash or stop within a step, such as `Acceptor.crash in Prepare`, has the parameters of this step, and its kind
+    in `interrupts`. An `action` with a `message` sends one that has waited for a sync, which is its last parameter.
     """
 
     kind: Literal["action", "timeout", "on", "crash", "stop", "lie", "lose", "partition", "heal"]
@@ -721,6 +727,27 @@ class ActionDecl(Declared):
     message: str | None = None
     history: tuple[Statement, ...] = ()
     fairness: Fairness | None = None
+    interrupts: str | None = None
+
+    @property
+    def handles(self) -> bool:
+        """Whether the step is a handler, or a crash within one."""
+        return (self.interrupts or self.kind) == "on"
+
+    @property
+    def receives(self) -> bool:
+        """Whether the step takes the message in its last parameter from the network."""
+        return self.handles or self.kind == "lose"
+
+    @property
+    def releases(self) -> bool:
+        """Whether the step sends the message in its last parameter, which has waited for a sync."""
+        return self.kind == "action" and self.message is not None
+
+    @property
+    def family(self) -> str:
+        """The name by which a spec refers to the action: `Acceptor.crash` includes the crashes within steps."""
+        return f"{self.role}.{self.kind}" if self.interrupts else self.qualified
 
     @property
     def label(self) -> str:

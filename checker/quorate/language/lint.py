@@ -54,7 +54,7 @@ def _bodies(spec: ir.Spec) -> Iterator[tuple[ir.Statement, ...]]:
 def _unused_state(spec: ir.Spec) -> Iterator[Diagnostic]:
     read = _read_variables(spec)
     for variable in spec.variables:
-        if variable.kind != "limit" and not variable.of_network and variable.name not in read:
+        if variable.kind not in ("limit", "queued") and not variable.of_network and variable.name not in read:
             yield _warning(
                 "Q0805",
                 f"`{variable.short_name}` is never read",
@@ -109,8 +109,9 @@ def _bounds(type_: t.Type) -> tuple[ir.Expr, ...]:
 def _unused_names(spec: ir.Spec) -> Iterator[Diagnostic]:
     used = {part.name for expr in _all_expressions(spec) for part in subterms(expr) if isinstance(part, ir.Call)}
     invoked = {s.procedure for body in _bodies(spec) for s in statements(body) if isinstance(s, ir.Invoke)}
+    places = {definition.span for definition in spec.definitions if definition.name in used}  # `synced` uses copies
     for definition in spec.definitions:
-        if definition.name not in used:
+        if definition.span not in places:
             name = definition.name.split(".")[-1]
             yield _warning("Q0806", f"the definition `{name}` is not used", definition.span, "remove it, or use it")
     for procedure in spec.procedures:
@@ -171,7 +172,7 @@ _MOST_EXAMPLES = 3
 def _domains(spec: ir.Spec) -> Iterator[ir.Expr]:
     """The domains of the parameters of actions, except those of handlers, which are generated."""
     for action in spec.actions:
-        if action.kind not in ("on", "lose"):
+        if not action.receives:
             yield from (b.domain for b in action.parameters if b.domain is not None)
 
 

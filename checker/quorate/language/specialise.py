@@ -186,7 +186,7 @@ def _idle(body: tuple[ir.Statement, ...]) -> bool:
 
 def _is_history(spec: ir.Spec, variable: ir.VariableDecl) -> bool:
     remembered = spec.network is not None and spec.network.kind != "set" and variable.kind == "sent"
-    return variable.kind == "ghost" or remembered
+    return variable.kind in ("ghost", "queued") or remembered
 
 
 # --- limits -----------------------------------------------------------------------------------------
@@ -222,7 +222,7 @@ def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int, change
     counter = ir.VariableDecl(name, span, type_, _integer(0, span), "limit")
 
     def counting(action: ir.ActionDecl) -> ir.ActionDecl:
-        if action.kind not in kinds:
+        if action.kind not in kinds and action.interrupts not in kinds:
             return action
         now = ir.Read(type=t.Int(), span=action.span, name=name)
         few = ir.Binary(type=t.Bool(), span=action.span, operator="<", left=now, right=_integer(most, action.span))
@@ -254,7 +254,7 @@ def _if_changed(spec: ir.Spec, action: ir.ActionDecl, then: tuple[ir.Statement, 
 def _few_messages(spec: ir.Spec, most: int) -> ir.Spec:
     """The spec without steps that lead to more than `most` messages.
 
-    Counts messages in transit, or messages sent if the network does not distinguish them.
+    Counts messages that are in transit or wait for a sync, or messages sent if the network does not distinguish them.
     """
     names = {v.name for v in _counted_messages(spec)}
 
@@ -270,7 +270,10 @@ def _few_messages(spec: ir.Spec, most: int) -> ir.Spec:
 
 def _counted_messages(spec: ir.Spec) -> list[ir.VariableDecl]:
     growing = spec.network is not None and spec.network.kind == "set"
-    return [v for v in spec.variables if v.holds_messages and (v.kind == "sent") is growing]
+    network = [v for v in spec.variables if v.holds_messages and (v.kind == "sent") is growing]
+    store = t.Queue if spec.network is not None and spec.network.kind == "fifo" else t.Bag
+    queued = (v for v in spec.variables if v.kind == "queued")
+    return network + [v for v in queued if any(isinstance(part, store) for part in t.types_in(v.type))]
 
 
 def message_count(spec: ir.Spec, span: Span) -> ir.Expr | None:

@@ -186,3 +186,37 @@ def _freshened(expr: ir.Expr, names: Mapping[int, int], supply: Iterator[int]) -
         names = {**names, **{binder.uid: next(supply) for binder in bound}}
         expr = with_binders(expr, [replace(binder, uid=names[binder.uid]) for binder in bound])
     return rebuild(expr, [_freshened(child, names, supply) for child in children(expr)])
+
+
+def renamed_body(
+    body: Iterable[ir.Statement], names: dict[int, int], supply: Iterator[int]
+) -> tuple[ir.Statement, ...]:
+    """The statements with new uids for all names bound in them. `names` maps old uids to new ones, and is extended."""
+
+    def expr(old: ir.Expr) -> ir.Expr:
+        return _freshened(old, names, supply)
+
+    def bound(old: ir.Binder) -> ir.Binder:
+        domain = None if old.domain is None else expr(old.domain)
+        names[old.uid] = next(supply)
+        return replace(old, uid=names[old.uid], domain=domain)
+
+    def statement(old: ir.Statement) -> ir.Statement:
+        match old:
+            case ir.Require(condition) | ir.Within(condition):
+                return replace(old, condition=expr(condition))
+            case ir.Let(binder, value):
+                return replace(old, value=expr(value), binder=bound(binder))
+            case ir.Pick(binder, where):
+                return replace(old, binder=bound(binder), where=None if where is None else expr(where))
+            case ir.Assign(_, value):
+                return replace(old, value=expr(value))
+            case ir.Choice(branches, otherwise, span):
+                inner = tuple((expr(test), tuple(map(statement, part))) for test, part in branches)
+                return ir.Choice(inner, tuple(map(statement, otherwise)), span)
+            case ir.Invoke(_, arguments):
+                return replace(old, arguments=tuple(map(expr, arguments)))
+            case _:
+                assert_never(old)
+
+    return tuple(map(statement, body))

@@ -103,7 +103,7 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _unnamed(keyword, item, item.target[0].span.to(item.target[-1].span))
         case s.ProofItem(_, name, step):
             return _unnamed(keyword, item, name.span.to((name, *step)[-1].span))
-        case s.NetworkItem() | s.FaultItem() | s.FairItem() | s.GuardItem():
+        case s.NetworkItem() | s.FaultItem() | s.FairItem() | s.GuardItem() | s.BufferedItem() | s.WaitItem():
             return None
         case _:
             assert_never(item)

@@ -89,6 +89,8 @@ class _Writer:
         if message is not None and isinstance(message.type, ty.Message):
             binder, value = choices.pop(next(i for i, (binder, _) in enumerate(choices) if binder is message))
             step["received"] = self._message(domains, message.type.name, value)
+        if action.releases:
+            del choices[-1]  # the message is in `sent`
         if choices:
             step["args"] = {binder.name: trace_value(domains, binder.type, value) for binder, value in choices}
         if path := self.labels.label(action.qualified, done.branches):

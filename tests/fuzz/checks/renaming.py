@@ -27,7 +27,7 @@ WORD = re.compile(r"\b[A-Za-z]\w*")
 _GRAMMAR = "".join(f.read_text() for f in files("quorate.language.syntax").iterdir() if f.name.endswith(".lark"))
 LANGUAGE = keywords.words(
     "append length old size next prev moved stopped reaches majority crashes timeouts partitions messages lossy "
-    "duplicating reordering synchronous fifo breaking crash stop partition link byzantine"
+    "duplicating reordering synchronous fifo breaking crash stop partition link byzantine synced queued restart"
 ).union(re.findall(r'"(\w+)"', _GRAMMAR), keywords.BINARY, keywords.VALUES, keywords.TYPES)
 """The words that are not names."""
 

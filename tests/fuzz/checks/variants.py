@@ -17,7 +17,7 @@ def added_lines_agree(case: Case) -> Finding | None:
     """The spec has the same typed form if guards and statements of its steps move to `extend`, or to their role."""
     random = Random(case.text)
     text, instance = case.text.split("\ninstance ")
-    members = [f"on {m[3]}" if m[2] == "on" else m[3] for m in _STEP.finditer(text) if m[1]]
+    members = [f"on {m[3]}" if m[2] == "on" else m[3] for m in _STEP.finditer(text) if m[1] and m[3] != "restart"]
     inside, outside = [], []
 
     def split(step: re.Match[str]) -> str:

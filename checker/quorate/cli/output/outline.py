@@ -46,7 +46,7 @@ def _types(spec: ir.Spec) -> list[Entry]:
 def _state(spec: ir.Spec) -> list[Entry]:
     found = [Entry("constant", d.name, f": {show(d.type)}", d.span.line) for d in spec.constants]
     for v in spec.variables:
-        if v.of_network or v.kind == "limit":
+        if v.of_network or v.kind in ("limit", "synced", "queued"):
             continue
         type_ = v.type if v.role is None else getattr(v.type, "value", v.type)
         start = " = any" if v.initial is None else ""

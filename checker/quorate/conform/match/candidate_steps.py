@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import Final, Literal, NamedTuple
 
 from quorate.conform.read.events import Event, EventSource, Header, Json, Nth, TraceFiles
-from quorate.conform.stepping.action_bodies import picks
+from quorate.conform.stepping.action_bodies import picks, sends
 from quorate.conform.stepping.folding import same
 from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer, parts
 from quorate.interpret.domains import Value
@@ -161,6 +161,8 @@ class EventResolver:
         self.roles = {role.name: role.type for role in spec.roles}
         self.messages = {m.name: dict(m.layout) for m in spec.messages}
         self.down, self.running = set(down), set(running)
+        self.late_crashes = crashes_at_restart(spec)
+        self._interrupted: set[tuple[str, int]] = set()  # the nodes whose last event is a crash within a step
         self._places: dict[tuple[tuple[str, int] | None, str], _Place] = {}
         self._nodes: dict[str | int, tuple[str, int]] = {}
         self._without_args: dict[object, tuple[Candidate, ...]] = {}
@@ -227,9 +229,10 @@ class EventResolver:
         if event.action in ("crash", "restart") and not self._named(event.action, node):
             found = self._crash(event, node, nth)._replace(base=self._base(event))
             return found._replace(begins=True, killed=False) if first and event.base is not None else found
-        if node is not None:
-            self.down.discard(node)
         numbers = self._actions(event, node)
+        if node is not None:
+            for nodes in (self.down, self._interrupted):
+                (nodes.add if any(self.spec.actions[i].interrupts for i in numbers) else nodes.discard)(node)
         received = self._received(event)
         changes = self._changes(event, node) if event.set else ()
         present = self._values(event, node, event.present) if event.present else ()
@@ -287,8 +290,7 @@ class EventResolver:
     def _crash(self, event: Event, node: tuple[str, int] | None, nth: int) -> ResolvedEvent:
         """A crash or a restart. Only one of them is a step: the crash, or the restart if the trace has no crash.
 
-        If a crash breaks channels, both events have the step as a candidate, and the search takes it at the restart,
-        because messages sent to the node while it is down are also lost.
+        With `late_crashes`, both events have the step as a candidate, and the search takes it at the restart.
         """
         if node is None:
             return ResolvedEvent(event, None, (), idle=True, nth=nth)
@@ -297,11 +299,12 @@ class EventResolver:
         already = node in self.down
         restart = event.action == "restart"
         (self.down.discard if restart else self.down.add)(node)
-        breaks = self.spec.network is not None and self.spec.network.breaking
+        late = self.late_crashes and node not in self._interrupted
+        self._interrupted.discard(node)
         if not crashes and stops:
             step, idle, possible = True, False, () if restart else stops  # a stopped node cannot restart
         else:
-            idle = not crashes or (restart and already and not breaks)
+            idle = not crashes or (restart and already and not late)
             step, possible = bool(crashes) and (not idle or event.missing > 0), crashes
         candidates = tuple(Candidate(i, {self.spec.actions[i].parameters[0].uid: node[1]}) for i in possible if step)
         changes = self._changes(event, node)
@@ -316,7 +319,7 @@ class EventResolver:
             None,
             restored,
             (*(c for c in changes if not restart or not self._is_durable(c.variable, node)), *present),
-            None,
+            self._sent(event, node) if restart and event.sent and not idle else None,
             frozenset(i for i in self.complete[event.where.file] if restart and self._is_durable(i, node)),
             nth,
             restart and not already,
@@ -571,6 +574,16 @@ class EventResolver:
         raise InvalidValue(f"`{place}` is not a valid field path: {ty.show(type_)} has no part `{name}`")
 
 
+def crashes_at_restart(spec: ir.Spec) -> bool:
+    """Whether the step of a crash takes place at the event `restart`.
+
+    This is the case if crashes break channels, because messages sent to a node while it is down are also lost, and if
+    nodes send messages `on restart`.
+    """
+    breaking = spec.network is not None and spec.network.breaking
+    return breaking or any(sends(spec, a) for a in spec.actions if a.kind == "crash" and not a.interrupts)
+
+
 def _pattern(kind: str, places: dict[int, Value], size: int) -> Pattern:
     known = tuple(sorted(places.items()))
     return Pattern(kind, known, tuple([value for _, value in known]) if len(known) == size else None)
@@ -579,4 +592,4 @@ def _pattern(kind: str, places: dict[int, Value], size: int) -> Pattern:
 def message_parameter(action: ir.ActionDecl) -> ir.Binder | None:
     """The parameter for the message of a handler or a loss, or of an action outside of roles that reads one message."""
     messages = [binder for binder in action.parameters if isinstance(binder.type, ty.Message)]
-    return messages[0] if len(messages) == 1 else None
+    return messages[0] if len(messages) == 1 and not action.releases else None

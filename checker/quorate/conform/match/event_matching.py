@@ -23,7 +23,6 @@ from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import TraceWriter
-from quorate.language import ir
 from quorate.language import types as ty
 from quorate.support.frozen import frozen
 from quorate.verdict import MapValue, ShownValue, show
@@ -91,11 +90,10 @@ class EventMatcher:
             return ()
         if network.kind == "set":
             return tuple((self.kind(i), message) for i, message in done.sent)
-        action = self.driver.spec.actions[done.taken.action]
         # Messages without a handler are never in transit. They are only in the record of sent messages.
         recorded = ((self.kind(i), message) for i, message in done.sent)
         return (
-            *self._writer.sent(before, done.taken.state, consumed(action, done)),
+            *self._writer.sent_by(before, done.taken),
             *((kind, message) for kind, message in recorded if kind not in self.handled),
         )
 
@@ -336,13 +334,6 @@ class EventMatcher:
         inside = ", ".join(f"{name}: {value}" for name, value in given if name not in ("from", "to"))
         to = "".join(f" to {value}" for name, value in given if name == "to")
         return pattern.kind + (f"({inside})" if inside else "") + to
-
-
-def consumed(action: ir.ActionDecl, done: Done) -> tuple[str, Value] | None:
-    """The message that the step removed from the network, with its kind."""
-    if action.kind not in ("on", "lose") or action.message is None:
-        return None
-    return action.message, done.taken.choices[len(action.parameters) - 1][1]
 
 
 def _without_none(value: ShownValue) -> ShownValue:

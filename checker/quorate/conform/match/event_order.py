@@ -322,13 +322,13 @@ class Breaks:
         """Record the next event of a node. `breaks`: it breaks channels; `receives`: it removes a message from one."""
         lane, here = event.lane, (event.lane, nth)
         restarts = self._restarts.setdefault(lane, [])
+        if receives and isinstance(event.received, str):
+            self._received[event.received] = (here, len(restarts))
         if breaks:
             if lane in self._crashed and event.action == "restart":
                 restarts.pop()
             restarts.append(here)
         (self._crashed.add if event.action == "crash" else self._crashed.discard)(lane)
-        if receives and isinstance(event.received, str):
-            self._received[event.received] = (here, len(restarts))
         for message in event.sent or ():
             if message.get("id") is not None:
                 self._sent.append(_Sent(message["id"], message["type"], here, len(restarts), message.get("to")))

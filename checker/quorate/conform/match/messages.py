@@ -20,7 +20,7 @@ from quorate.conform.match.candidate_steps import (
     message_parameter,
     put,
 )
-from quorate.conform.match.event_matching import EventMatcher, SentMessages, consumed
+from quorate.conform.match.event_matching import EventMatcher, SentMessages
 from quorate.conform.match.partial_order_reduction import looked_up
 from quorate.conform.match.trace_instance import Survey
 from quorate.conform.stepping.folding import same
@@ -28,6 +28,7 @@ from quorate.conform.stepping.single_step import Done, Driver
 from quorate.interpret.bags_and_queues import without
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
+from quorate.interpret.replay import consumed
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
@@ -186,7 +187,7 @@ class MessageMatcher:
 
     def _takes(self, action: int) -> bool:
         """Whether the action removes the message that it receives from the network."""
-        return self._kind != "set" and self.driver.spec.actions[action].kind == "on"
+        return self._kind != "set" and self.driver.spec.actions[action].handles
 
     def _any_to(self, resolved: ResolvedEvent, candidate: Candidate, kind: str) -> Pattern:
         """The pattern of all messages that the node can receive with this action."""
@@ -305,7 +306,7 @@ class MessageMatcher:
             yield from self._left_in_bag(known, done.taken.state)
 
     def _left_in_queues(self, known: AwaitedMessages, before: State, done: Done, sent: SentMessages) -> AwaitedMessages:
-        off = consumed(self.driver.spec.actions[done.taken.action], done)
+        off = consumed(self.driver.spec.actions[done.taken.action], done.taken)
         new = Counter(message[-2:] for _, message in sent)
 
         def moved(copy: Copy) -> Copy:
@@ -337,7 +338,7 @@ class MessageMatcher:
     def _place(self, message: ir.MessageDecl) -> int:
         """The variable that holds the messages of a kind in transit; -1 if there is none."""
         for i, variable in enumerate(self.driver.spec.variables):
-            match variable.type:
+            match variable.type if variable.of_network else None:
                 case ty.Bag(ty.Message(name)) if name == message.name:
                     return i
                 case ty.Map(sender, ty.Map(receiver, ty.Queue())) if (sender, receiver) == (
@@ -378,7 +379,7 @@ class MessageMatcher:
         """The run after the message of an event has left the network, even if it was not at the head of its queue."""
         name = resolved.received if isinstance(resolved.received, str) else ""
         if name not in run.known:
-            taken = done and consumed(self.driver.spec.actions[done.taken.action], done)
+            taken = done and consumed(self.driver.spec.actions[done.taken.action], done.taken)
             return self._without_copy(run, (*taken, 0)) if taken and self.consumes else run
         known, (left, copies) = AwaitedMessages(run.known), run.known[name]
         own = None
@@ -435,7 +436,7 @@ class MessageMatcher:
         """The kinds of messages that can be removed after their last receipt, with their variables: no step reads them
         except to receive them, and every receipt gives the id."""
         spec, analysis = self.driver.spec, Analysis(self.driver.spec)
-        read = {name for a in spec.actions for name in looked_up(spec, analysis, a, a.kind in ("on", "lose"))}
+        read = {name for a in spec.actions for name in looked_up(spec, analysis, a, a.receives)}
         return {
             v.message: i
             for i, v in enumerate(spec.variables)

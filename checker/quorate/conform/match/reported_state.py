@@ -49,6 +49,10 @@ class Reported:
             except (LookupError, Undecided):
                 message = f"the first state does not have the place `{change.text}`"
                 raise start.event.where.error("Q1003", message, "give the whole value that contains it") from None
+        for i, variable in enumerate(self.spec.variables):
+            if start.node is not None and variable.role == start.node[0] and variable.copy_of is not None:
+                memory, node = work[self.matcher.resolver.variables[variable.copy_of]], start.node[1]
+                work[i] = (*work[i][:node], memory[node], *work[i][node + 1 :])
         return self._with_sent(replace(run, state=tuple(work)), start, ())
 
     def _before_base(self, start: ResolvedEvent, type_: ty.Type, value: Value) -> Value:

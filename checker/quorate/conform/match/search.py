@@ -14,7 +14,6 @@ from typing import TypeAlias
 
 from quorate.bounds import EndOf
 from quorate.conform.match.candidate_steps import Candidate, ResolvedEvent
-from quorate.conform.match.event_matching import consumed
 from quorate.conform.match.event_order import OrderedEvent, Tape
 from quorate.conform.match.kills import LostSteps
 from quorate.conform.match.messages import UNKNOWN_CONTENT, Hypothesis, MessageMatcher, distinct
@@ -28,6 +27,7 @@ from quorate.conform.stepping.trace_values import sorts_in
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import CutOff
 from quorate.interpret.interpreter import State
+from quorate.interpret.replay import consumed
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.elaborate.system.rounds import NEXT_ROUND
@@ -360,14 +360,9 @@ class BehaviourSearch:
         self.undecided_since = min(self.undecided_since, self._here)
 
     def _waits(self, resolved: ResolvedEvent) -> bool:
-        """Whether the event is a crash whose step is taken at the restart.
-
-        This is the case if crashes break channels, because messages sent to the node while it is down are also lost.
-        """
-        network = self.driver.spec.network
+        """Whether the event is a crash whose step is taken at the restart."""
         return (
-            network is not None
-            and network.breaking
+            self.matcher.resolver.late_crashes
             and resolved.event.action == "crash"
             and (resolved.event.lane, resolved.nth + 1) in self.survey.restarts
         )
@@ -432,7 +427,7 @@ class BehaviourSearch:
         Only receipts depend on losses, so it is enough to try them before a receipt.
         """
         yield run
-        if not self._loses_heads or not any(self.driver.spec.actions[number].kind == "on" for number in actions):
+        if not self._loses_heads or not any(self.driver.spec.actions[number].handles for number in actions):
             return
         receiver = None if node is None else (self.matcher.resolver.roles[node[0]], node[1])
         edge = [(lost, ends) for lost, ends in self._losses(run) if receiver in (ends[-1], None)]
@@ -446,7 +441,7 @@ class BehaviourSearch:
         for number, action in enumerate(self.driver.spec.actions):
             if action.kind == "lose":
                 for step in self._attempt(run.state, Candidate(number, {}), {}):
-                    if isinstance(step, Done) and (lost := consumed(action, step)) is not None:
+                    if isinstance(step, Done) and (lost := consumed(action, step.taken)) is not None:
                         layout = self.matcher.resolver.reader.fields(ty.Message(lost[0]))
                         ends = tuple((type_, end) for (_, type_), end in zip(layout[-2:], lost[1][-2:], strict=True))
                         for after in self.messages.unseen(run, step, count=False):

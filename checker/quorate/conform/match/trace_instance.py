@@ -208,15 +208,13 @@ class Surveyor:
             self._to_one.update([name for name, pattern in resolved.sent or () if name and not pattern.to_all])
             if isinstance(received, str):
                 found.received.add((received, event.lane))
-                if received in self._to_one and all(
-                    self._spec.actions[c.action].kind == "on" for c in resolved.candidates
-                ):
+                if received in self._to_one and all(self._spec.actions[c.action].handles for c in resolved.candidates):
                     found.consumed.add(received)
 
     def _note_breaks(self, breaks: Breaks, resolved: ResolvedEvent) -> None:
         actions = [self._spec.actions[c.action] for c in resolved.candidates]
         self._steps |= {a.kind for a in actions}
-        handles = [a.kind == "on" for a in actions if message_parameter(a) is not None]
+        handles = [a.handles for a in actions if message_parameter(a) is not None]
         crashes = not resolved.begins and any(a.kind in ("crash", "stop") for a in actions)
         breaks.note(resolved.event, resolved.nth, crashes, all(handles))
         if any(handles) and not all(handles):  # the message can still be in transit

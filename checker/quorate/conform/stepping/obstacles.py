@@ -53,7 +53,7 @@ def _without_value(binder: ir.Binder | None) -> str:
 def is_for_another(action: ir.ActionDecl, condition: ir.Expr | None) -> bool:
     """Whether this is the condition of a handler that its node is the receiver of the message."""
     return (
-        action.kind == "on"
+        action.handles
         and condition is not None
         and condition.span == action.span
         and not any(isinstance(part, ir.Read) for part in subterms(condition))
@@ -72,6 +72,8 @@ def _built_in(spec: ir.Spec, action: ir.ActionDecl, condition: ir.Expr) -> str |
         return "not all nodes have taken their step in this round"
     if "fault" in kinds and "stopped" not in text:
         return "the node has stopped"
+    if "synced" in kinds and "synced" not in text:
+        return "these fields are already on the disk"
     if "cut" in kinds and "reaches" not in text:
         reasons = {"heal": "the link is not broken", "partition": "the link is already broken"}
         return reasons.get(action.kind, "the link from the sender to the node is broken")

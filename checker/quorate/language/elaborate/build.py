@@ -57,6 +57,16 @@ def with_at(operand: ir.Expr, key: ir.Expr, value: ir.Expr) -> ir.Expr:
     return ir.WithAt(type=operand.type, span=operand.span, operand=operand, key=key, value=value)
 
 
+def assign_at(variable: ir.Read, node: ir.Expr, value: ir.Expr) -> ir.Statement:
+    """The statement that assigns the field of a node."""
+    return ir.Assign(variable.name, with_at(variable, node, value), variable.span)
+
+
+def working(symbols: Symbols, node: ir.Expr) -> list[ir.Statement]:
+    """The guards of a node's own steps: it has not stopped, and is not Byzantine."""
+    return [ir.Require(not_(test), test.span) for test in symbols.has_failed(node)]
+
+
 def map_of(binder: ir.Binder, body: ir.Expr) -> ir.Expr:
     return ir.MapOf(type=t.Map(binder.type, body.type), span=binder.span, binder=binder, body=body)
 

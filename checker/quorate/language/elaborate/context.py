@@ -72,6 +72,18 @@ class Diagnostics:
         return left, second()
 
 
+@frozen
+class File:
+    """The fields of a `buffered` line, which reach the disk together. The first one gives the file its name."""
+
+    fields: tuple[ir.VariableDecl, ...]
+    span: Span
+
+    @property
+    def name(self) -> str:
+        return self.fields[0].short_name
+
+
 @dataclass
 class Role:
     """A role during elaboration. `members` has its fields, definitions and procedures by name.
@@ -85,6 +97,15 @@ class Role:
     members: dict[str, Member] = field(default_factory=dict)
     faults: dict[str, s.FaultItem] = field(default_factory=dict)  # by kind
     byzantine: tuple[ir.Binder, ir.Expr] | None = None
+    files: list[File] = field(default_factory=list)
+    syncs: dict[str, ir.ProcedureDecl] = field(default_factory=dict)  # generated for `sync` statements, by name
+    queued: dict[str, Span] = field(default_factory=dict)  # kinds of messages that can wait for a sync
+    waits: dict[str, s.WaitItem] = field(default_factory=dict)  # the lines `send M after sync`, by kind
+
+    def starts_with_any(self, name: str) -> bool:
+        """Whether the field is declared with `= any`."""
+        fields = (member for member in self.item.members if isinstance(member, s.VariableItem))
+        return any(item.name.text == name and item.initial is None for item in fields)
 
     @property
     def stopped(self) -> ir.Read | None:
@@ -147,6 +168,11 @@ class Reads:
     links: Access | None = None
     ghost: Access | None = None
     state: Access | None = None
+
+    @property
+    def beyond_node(self) -> bool:
+        """Whether the body reads more than the fields of its node."""
+        return any((self.nodes, self.shared, self.sent, self.links, self.ghost))
 
     def mark(self, what: Literal["nodes", "shared", "sent", "links", "ghost", "state"], at: Span) -> None:
         """Record an access, if it is the first of its kind."""
@@ -226,16 +252,36 @@ class Symbols:
     varying: frozenset[str] = frozenset()
     # names of actions and properties, each with "an action" or "a property"
     not_values: Mapping[str, str] = field(default_factory=dict)
+    # copies of definitions that read other variables, by name; None if the copy would equal the definition
+    derived: dict[str, ir.DefinitionDecl | None] = field(default_factory=dict)
     uses: NameUses = field(default_factory=NameUses)
-    _uids: Iterator[int] = field(default_factory=lambda: itertools.count(1))
+    uids: Iterator[int] = field(default_factory=lambda: itertools.count(1))
     _hints: int = 0
 
     def fresh(self, name: str, type_: t.Type, span: Span, domain: ir.Expr | None = None) -> ir.Binder:
-        return ir.Binder(name, next(self._uids), type_, domain, span)
+        return ir.Binder(name, next(self.uids), type_, domain, span)
 
     def another(self, expr: ir.Expr) -> ir.Expr:
         """A copy of the expression with new uids for its bound names, to use both in one expression."""
-        return freshened(expr, self._uids)
+        return freshened(expr, self.uids)
+
+    def definition(self, qualified: str) -> ir.DefinitionDecl:
+        """The definition that a typed expression calls."""
+        if (copy := self.derived.get(qualified)) is not None:
+            return copy
+        found = self._qualified(qualified)
+        assert isinstance(found, Definition) and found.decl is not None
+        return found.decl
+
+    def procedure(self, qualified: str) -> ir.ProcedureDecl:
+        """The declared procedure that a typed statement calls."""
+        found = self._qualified(qualified)
+        assert isinstance(found, Procedure) and found.decl is not None
+        return found.decl
+
+    def _qualified(self, qualified: str) -> Symbol:
+        role, _, name = qualified.rpartition(".")
+        return self.roles[role].members[name] if role else self.names[name]
 
     def role_of(self, node: t.Type | None) -> Role | None:
         """The role of this type of nodes, or None if the type has no role."""

@@ -249,6 +249,9 @@ class LivenessProperties:
                     case _:
                         pass
         self._strongly_fair(found)
+        for i, property_ in enumerate(self.declared):
+            within = [a.qualified for a in actions if a.interrupts and a.family in property_.excluded]
+            self.declared[i] = replace(property_, excluded=(*property_.excluded, *within))
         return tuple(found.values())
 
     def _fair(self, item: s.FairItem, action: ir.ActionDecl | None, known: Sequence[str]) -> ir.ActionDecl:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from quorate.language import ir
 from quorate.language.elaborate.context import Scope, Symbols
@@ -84,7 +84,9 @@ class Properties:
                     at = item.name.text, action
                     if self._is_first(item, by_step.get(at) or proofs.get(item.name.text)):
                         by_step[at] = _proof(item, action)
-        self.step_proofs = tuple(by_step.values())
+        within = [step for step in self.steps.actions if step.interrupts]
+        same = (replace(p, action=a.qualified) for p in by_step.values() for a in within if a.family == p.action)
+        self.step_proofs = (*by_step.values(), *same)
         _, cycles = ordered({name: proof.premises for name, proof in proofs.items()})
         for cycle in cycles:
             hint = f"{shown_cycle(cycle, 'from')}: remove one of these premises"

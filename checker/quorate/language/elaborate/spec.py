@@ -36,8 +36,10 @@ from quorate.language.elaborate.liveness import LivenessProperties
 from quorate.language.elaborate.properties import Properties
 from quorate.language.elaborate.statements import Bodies
 from quorate.language.elaborate.steps import Steps
+from quorate.language.elaborate.system.disks import Disks
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.node_faults import is_sound
+from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.partitions import Partitions
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.type_trees import storable, type_of
@@ -102,6 +104,7 @@ class _Elaborator:
         self.liveness = LivenessProperties(file.items, self.symbols, self.expressions, self.steps)
         self.actions: tuple[ir.ActionDecl, ...] = ()
         self.variables: list[_Variable] = []
+        self.recovered: list[_Variable] = []  # volatile fields that start from durable ones
         self.definitions: list[Definition] = []
         self.procedures: list[Procedure] = []
 
@@ -120,6 +123,9 @@ class _Elaborator:
         for variable in self.variables:
             with self.report.recovering():
                 self._initial(variable)
+        for variable in self.recovered:
+            with self.report.recovering():
+                self._from_durable(variable)
         self.steps.enter()
         self.properties.enter()
         self.liveness.enter()
@@ -154,13 +160,18 @@ class _Elaborator:
             constants=tuple(self.declarations.constants),
             variables=(
                 *(variable.decl for variable in self.variables),
+                *Disks(symbols).variables(variable.decl for variable in self.variables),
                 *networking.variables(),
                 *rounds.variables(),
                 *symbols.links.values(),
+                *(variable for role in symbols.roles.values() for variable in Outbox(symbols, role).variables()),
             ),
             actions=self.actions,
-            procedures=tuple(p.decl for p in self.procedures if p.decl is not None),
-            definitions=tuple(d.decl for d in self.definitions if d.decl is not None),
+            procedures=(
+                *(p.decl for p in self.procedures if p.decl is not None),
+                *(sync for role in symbols.roles.values() for sync in role.syncs.values()),
+            ),
+            definitions=tuple(filter(None, (*(d.decl for d in self.definitions), *symbols.derived.values()))),
             properties=tuple(self.properties.declared),
             liveness=tuple(self.liveness.declared),
             proofs=self.properties.proofs,
@@ -200,6 +211,8 @@ class _Elaborator:
                     self._enter(role, tree)
                 elif isinstance(tree, s.FaultItem):
                     self._fault(role, tree)
+            Disks(self.symbols).enter(role)
+            Outbox(self.symbols, role).enter(self.file.items)
 
     def _enter(self, role: Role, tree: s.VariableItem | s.DefineItem | s.ActionItem) -> None:
         member, word = self._member(tree, role), tree.name
@@ -277,12 +290,21 @@ class _Elaborator:
         node, scope = self_binder(self.expressions, role, Scope(role=role))
         type_ = decl.type.value if role is not None and isinstance(decl.type, t.Map) else decl.type
         value = self.expressions.check(tree, type_, scope)
-        if (state := scope.reads.state) is not None:
+        reads = scope.reads
+        if (state := reads.state) is not None and decl.kind == "volatile" and not reads.beyond_node:
+            self.recovered.append(variable)
+        elif state is not None:
             hint = "use constants, or assign it in an action"
             self.report.error("Q0409", "an initial value cannot depend on the state", state.at, hint, *state.notes)
         if role is not None:
             value = ir.MapOf(type=decl.type, span=value.span, binder=node[0], body=value)
         variable.decl = replace(decl, initial=value)
+
+    def _from_durable(self, variable: _Variable) -> None:
+        assert variable.role is not None and variable.decl.initial is not None
+        declared = [other.decl for other in self.variables]
+        initial = Disks(self.symbols).initially(variable.decl.initial, variable.role, declared)
+        variable.decl = replace(variable.decl, initial=initial)
 
 
 def _varying(file: s.File) -> frozenset[str]:

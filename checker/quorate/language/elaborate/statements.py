@@ -32,6 +32,7 @@ from quorate.language.elaborate.formulas.binders import (
 )
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system import messages
+from quorate.language.elaborate.system.disks import Disks
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -103,6 +104,13 @@ class Bodies:
                     )
                 kind.progress.effect = kind.progress.effect or span
                 return messages.send(self.expressions, tree, scope), scope
+            case s.SyncStatement(span):
+                if kind.after:
+                    self.report.error(
+                        "Q0412", "`sync` is not allowed in ghost updates", span, "move it into the action"
+                    )
+                kind.progress.effect = kind.progress.effect or span
+                return [Disks(self.symbols).sync(tree, scope)], scope
             case s.IfStatement():
                 return [self._choice(tree, scope, kind)], scope
             case s.CallStatement():

@@ -15,8 +15,11 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.statements import Bodies, BodyKind
 from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.connectivity import Links
+from quorate.language.elaborate.system.disks import Disks
+from quorate.language.elaborate.system.interruptions import Interruptions
 from quorate.language.elaborate.system.network import Networking
-from quorate.language.elaborate.system.node_faults import Failures
+from quorate.language.elaborate.system.node_faults import Failures, is_restart
+from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.syntax import tree as s
 from quorate.source import Span
@@ -59,6 +62,9 @@ class Steps:
             if isinstance(item, s.AfterItem):
                 with self.symbols.report.recovering():
                     self._attach(item)
+        for role in self.symbols.roles.values():
+            for step in list(Interruptions(self.symbols, role).steps(self.actions)):
+                self._add(step)
 
     def _trees(self) -> Iterator[tuple[Role | None, s.ActionItem | s.HandlerItem | s.RoleItem]]:
         """Actions and handlers in order. After those of a role comes the role itself, for its fault actions."""
@@ -70,6 +76,8 @@ class Steps:
                     role = self.symbols.roles[name.text]
                     for member in item.members:
                         match member:
+                            case _ if is_restart(self.symbols, member):
+                                pass
                             case s.HandlerItem() | s.ActionItem(_, "action" | "timeout"):
                                 yield role, member
                             case _:
@@ -183,6 +191,8 @@ class Steps:
                     self.symbols.unknown(name, "step", steps, "Q0201", hint)
 
     def _failures(self, role: Role) -> None:
+        for step in (*Disks(self.symbols).steps(role), *Outbox(self.symbols, role).steps()):
+            self._add(step)
         for step in self.failures.steps(role):
             if (first := self.positions.get(step.qualified)) is not None:
                 self.symbols.duplicate(s.Word(self.actions[first].span, step.name), step.span)

@@ -397,6 +397,10 @@ def key(item: AnyDeclaration) -> Key:
             return "guard", "require"
         case s.FaultItem(_, kind):
             return "fault", kind.text
+        case s.BufferedItem(_, fields):
+            return "buffered line", fields[0].text
+        case s.WaitItem(_, message):
+            return "line", "send", message.text, "after sync"
         case s.AfterItem(_, target):
             return "after", *(word.text for word in target)
         case s.FairItem(_, _, target):

@@ -69,8 +69,8 @@ _KEYWORDS = {
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
         define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend"""
     ),
-    "member": words("durable volatile ghost on action timeout procedure define fault replace extend"),
-    "statement": words("fair strongly require let pick send if elif else skip"),
+    "member": words("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
+    "statement": words("fair strongly require let pick send sync if elif else skip"),
     "instance_line": words("check allow expect"),
     "premise_line": words("from decreases while least by"),
 }
@@ -334,6 +334,8 @@ _SHAPES = {
     "durable": "`durable promised: Ballot? = none`",
     "volatile": "`volatile leading: Bool = false`",
     "fault": "`fault stop`, or `fault stop where self in faulty`",
+    "buffered": "`buffered log, last`, with durable fields of the role",
+    "sync": "`sync`, or `sync log` for a buffered field",
     "role": "`role Acceptor`, with its members on indented lines below",
     "on": "`on Prepare(m)`, with statements on indented lines below",
     "action": "`action propose(b in Ballot, v in Value)`, with statements on indented lines below",

@@ -336,7 +336,7 @@ def _too_deep(tree: object) -> Span | None:
 
 _STARTS = ["item", "member", "statement", "clause", "liveness_line", "premise_line", "instance_line"]
 # Words that are keywords only if a name follows them, so that they can be names of variables.
-_SOFT = words("max min sent flying check allow expect always no strongly")
+_SOFT = words("max min sent flying check allow expect always no strongly buffered")
 # Words that are keywords only if a name or a formula follows them.
 _SOFT_BEFORE_FORMULA = words("assuming eventually")
 # `fair` is a keyword only at the end of a line or before `where`.
@@ -380,7 +380,10 @@ def _is_name(word: str, rest: Sequence[_Symbol]) -> bool:
     """Whether a word that can also be a keyword is used as a name. The next two symbols decide this."""
     following = rest[0].leaf
     leads_to = [symbol.leaf.text for symbol in rest] == ["leads", "to"] and word not in ("sent", "flying")
-    operand = following.type == "word" and following.text not in _AFTER_OPERANDS and not leads_to
+    ends = leads_to or [symbol.leaf.text for symbol in rest] == ["after", "sync"]
+    operand = following.type == "word" and following.text not in _AFTER_OPERANDS and not ends
+    if word == "sync":
+        return not operand and following.type != "_NL"
     if word in _SOFT:
         return not operand
     if word in _SOFT_BEFORE_FORMULA:

@@ -301,7 +301,7 @@ class AssignStatement(Tree):
 
 @frozen
 class SendStatement(Tree):
-    """`send M(arguments) from x to y`, or `… to each p in D where w`."""
+    """`send M(arguments) from x to y`, or `… to each p in D where w`. It can end with `after sync`."""
 
     message: Word
     arguments: tuple[ExprTree, ...]
@@ -309,6 +309,14 @@ class SendStatement(Tree):
     receiver: ExprTree | None = None
     each: Binding | None = None
     where: ExprTree | None = None
+    after_sync: bool = False
+
+
+@frozen
+class SyncStatement(Tree):
+    """`sync a, b`; `fields` is empty for all of them."""
+
+    fields: tuple[Word, ...] = ()
 
 
 @frozen
@@ -350,7 +358,7 @@ class ExtensionStatement(Tree):
 
 StatementTree: TypeAlias = (
     FairStatement | RequireStatement | LetStatement | PickStatement | AssignStatement | SendStatement | IfStatement
-    | CallStatement | SkipStatement | InheritedStatement | ExtensionStatement
+    | CallStatement | SyncStatement | SkipStatement | InheritedStatement | ExtensionStatement
 )  # fmt: skip
 
 # --- declarations -----------------------------------------------------------------------------------
@@ -493,6 +501,21 @@ class ExtendItem(Tree):
     name: Word
     names: tuple[Word, ...]
     body: tuple[StatementTree, ...]
+
+
+@frozen
+class BufferedItem(Tree):
+    """`buffered a, b`, a member of a role."""
+
+    fields: tuple[Word, ...]
+
+
+@frozen
+class WaitItem(Tree):
+    """`send M after sync where e`, a member of a role."""
+
+    message: Word
+    where: ExprTree | None
 
 
 @frozen
@@ -710,7 +733,9 @@ class ReplaceItem(Tree):
     item: Declaration | RoleDeclaration
 
 
-RoleDeclaration: TypeAlias = VariableItem | HandlerItem | ActionItem | DefineItem | FaultItem | GuardItem | ExtendItem
+RoleDeclaration: TypeAlias = (
+    VariableItem | HandlerItem | ActionItem | DefineItem | FaultItem | BufferedItem | WaitItem | GuardItem | ExtendItem
+)
 Declaration: TypeAlias = (
     SpecHead | SortItem | OrderItem | QuorumItem | EnumItem | RecordItem | MessageItem | NetworkItem | ConstantItem
     | VariableItem | ActionItem | DefineItem | RoleItem | AfterItem | FairItem | PropertyItem | LivenessItem | ProofItem

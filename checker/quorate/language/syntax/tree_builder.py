@@ -101,7 +101,7 @@ class Builder(Transformer[Any, Any]):
     def _present(self, _span: Span) -> bool:
         return True
 
-    from_zero = without_proof = _present
+    from_zero = without_proof = after_sync = _present
 
     def parameters(self, _span: Span, bindings: Trees | None) -> Trees:
         return bindings or ()
@@ -121,6 +121,8 @@ class Builder(Transformer[Any, Any]):
     variable = first_word(s.VariableItem)
     role = s.RoleItem
     fault = s.FaultItem
+    buffered = s.BufferedItem
+    wait = s.WaitItem
     handler = s.HandlerItem
     property = terminal = first_word(s.PropertyItem)
 
@@ -285,9 +287,19 @@ class Builder(Transformer[Any, Any]):
         return s.AssignStatement(span, target, value)
 
     def send(
-        self, span: Span, message: s.Word, arguments: Trees | None, sender: s.ExprTree | None, receiver: Trees | None
+        self,
+        span: Span,
+        message: s.Word,
+        arguments: Trees | None,
+        sender: s.ExprTree | None,
+        receiver: Trees | None,
+        after_sync: bool | None,
     ) -> s.SendStatement:
-        return s.SendStatement(span, message, arguments or (), sender, *(receiver or ()))
+        statement = s.SendStatement(span, message, arguments or (), sender, *(receiver or ()))
+        return replace(statement, after_sync=bool(after_sync))
+
+    def sync(self, span: Span, fields: Words | None) -> s.SyncStatement:
+        return s.SyncStatement(span, fields or ())
 
     def to_each(self, _span: Span, each: s.Binding, where: s.ExprTree | None) -> Trees:
         return None, each, where

@@ -101,9 +101,9 @@ def event(step: Step) -> str:
         case "lose":
             return printable(f"{message(step.received) if step.received else name.removeprefix('lose ')} is lost")
         case "crash":
-            return printable(f"{who}crashes and restarts")
+            return printable(f"{who}crashes{_within(step)} and restarts")
         case "stop":
-            return printable(f"{who}stops")
+            return printable(f"{who}stops{_within(step)}")
         case "lie":
             return printable(f"{who}acts arbitrarily (Byzantine)")
         case "partition" | "heal":
@@ -112,6 +112,13 @@ def event(step: Step) -> str:
             return printable(f"{who}timeout {name}{_arguments(step.arguments)}")
         case "action":
             return printable(f"{who}{name}{_arguments(step.arguments)}")
+
+
+def _within(step: Step) -> str:
+    """The step that a crash interrupts, as ` in Prepare(ballot: 0) from p0`. Empty for a crash between steps."""
+    _, inside, place = step.action.partition(" in ")
+    name, at, number = place.partition(" at sync ")
+    return inside + (message(step.received, receiver=step.node) if step.received else name) + at + number
 
 
 def _partition(step: Step) -> str:

@@ -23,7 +23,9 @@ from quorate.language.elaborate.formulas import collections
 from quorate.language.elaborate.formulas.binders import self_binder, value_parameters
 from quorate.language.elaborate.formulas.coercions import plain, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.connectivity import Links
+from quorate.language.elaborate.system.disks import Disks
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.element_names import is_element
 from quorate.language.name_uses import Alternatives
@@ -294,6 +296,13 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
             _no_value(ex, word.text, word.span)
         case None if word.text == "reaches" and scope.role is not None:
             return reaches(ex, span, scope.node, arguments, scope)
+        case None if word.text == "queued" and scope.role is not None:
+            scope.reads.mark("state", span)
+            return messages.queued(ex, span, scope.node, arguments)
+        case None if word.text == "synced":
+            if len(arguments) != 1:
+                ex.arity("synced", ["expression"], len(arguments), span)
+            return Disks(ex.symbols).synced(ex.infer(arguments[0], scope, wanted), span)
         case None:
             unknown(ex, word, "definition", scope)
         case _:
@@ -323,6 +332,11 @@ def method(ex: Expressions, tree: s.Method, scope: Scope) -> ir.Expr:
         ex.report.error("Q0304", message, word.span, "only nodes of a role have definitions: `n.d(…)`")
     if word.text == "reaches" and word.text not in role.members:
         return reaches(ex, tree.span, node, tree.arguments, scope)
+    if word.text == "queued" and word.text not in role.members:
+        scope.reads.mark("state", tree.span)
+        if not is_self(node, role, scope):
+            scope.reads.mark("nodes", tree.span)
+        return messages.queued(ex, tree.span, node, tree.arguments)
     symbol = role_member(ex, role, word)
     match symbol:
         case Definition():

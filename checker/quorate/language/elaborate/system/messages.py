@@ -16,6 +16,7 @@ from quorate.language.elaborate.formulas import binders
 from quorate.language.elaborate.formulas.coercions import lifted, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system.network import Each, Networking
+from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.syntax import tree as s
 from quorate.source import Span
@@ -81,6 +82,21 @@ def sent(ex: Expressions, tree: s.Sent, scope: Scope) -> ir.Expr:
     return ir.SentMatch(type=t.Bool(), span=tree.span, messages=messages, fields=fields)
 
 
+def queued(ex: Expressions, span: Span, node: ir.Expr, arguments: tuple[s.ExprTree, ...]) -> ir.Expr:
+    """`n.queued(M)`: the set of the messages of a kind that wait for a sync in a node."""
+    role = ex.symbols.role_of(node.type)
+    assert role is not None
+    match arguments:
+        case (s.Name(place, text),):
+            decl = declared(ex, s.Word(place, text))
+        case _:
+            ex.report.error("Q0431", "`queued` takes one kind of message", span, "write its name: `n.queued(Ack)`")
+    if decl.name not in role.queued:
+        hint = f"add `after sync` to a `send {decl.name}` of this role, or write `sent {decl.name}`"
+        ex.report.error("Q0431", f"`{decl.name}` never waits for a sync in a `{role.name}`", span, hint)
+    return replace(Outbox(ex.symbols, role).waiting(decl, node), span=span)
+
+
 def _some(
     ex: Expressions, decl: ir.MessageDecl, messages: ir.Expr, fields: tuple[ir.Expr | None, ...], span: Span
 ) -> ir.Expr:
@@ -118,7 +134,19 @@ def send(ex: Expressions, tree: s.SendStatement, scope: Scope) -> list[ir.Statem
         lambda: ex.checks(list(pairs), inner), lambda: _ends(ex, tree, decl, scope, inner, each)
     )
     message = ir.Construct(type=t.Message(decl.name), span=tree.span, fields=(*values, *ends))
-    return Networking(ex.symbols).send(decl, message, each, tree.span)
+    role = scope.role
+    if role is None and tree.after_sync:
+        hint = "move this step into the role of the node that has the disk"
+        ex.report.error("Q0431", "`after sync` is not allowed outside of roles", tree.span, hint)
+    networking = Networking(ex.symbols)
+    if role is None or decl.name not in role.queued or not (tree.after_sync or decl.name in role.waits):
+        return networking.send(decl, message, each, tree.span)
+    later = Outbox(ex.symbols, role).queue(decl, scope.node, message, each, tree.span)
+    if tree.after_sync or (where := role.waits[decl.name].where) is None:
+        return later
+    waits = ex.boolean(where, replace(scope, names={"self": scope.names["self"]}))
+    now = networking.send(decl, *networking.again(message, each), tree.span)
+    return [ir.Choice(((waits, tuple(later)),), tuple(now), tree.span)]
 
 
 def _ends(

@@ -103,14 +103,14 @@ class Networking:
         if self._transports(decl):
             deliver = self._enqueue if self.network.kind == "fifo" else self._put
             statements.append(deliver(decl, message, each, span))
-            message, each = self._again(message, each)
+            message, each = self.again(message, each)
         if self.remembers(decl):  # last, because the new message may depend on the messages sent before
             sent = self.sent(decl, span)
-            new = build.set_operation("union", sent, _messages(message, each, span))
+            new = build.set_operation("union", sent, messages_of(message, each, span))
             statements.append(ir.Assign(sent.name, new, span))
         return statements
 
-    def _again(self, message: ir.Construct, each: Each | None) -> tuple[ir.Construct, Each | None]:
+    def again(self, message: ir.Construct, each: Each | None) -> tuple[ir.Construct, Each | None]:
         """A copy of the message and its receivers with fresh bound names."""
         another = self.symbols.another
         if each is None:
@@ -126,11 +126,11 @@ class Networking:
         bag = self.flying(decl, span)
         value: ir.Expr
         if self.network.kind == "round":
-            value = build.set_operation("union", bag, _messages(message, each, span))
+            value = build.set_operation("union", bag, messages_of(message, each, span))
         elif each is None:
             value = ir.BagWith(type=bag.type, span=span, bag=bag, message=message)
         else:
-            value = ir.BagWithAll(type=bag.type, span=span, bag=bag, messages=_messages(message, each, span))
+            value = ir.BagWithAll(type=bag.type, span=span, bag=bag, messages=messages_of(message, each, span))
         return ir.Assign(bag.name, value, span)
 
     def _enqueue(self, decl: ir.MessageDecl, message: ir.Construct, each: Each | None, span: Span) -> ir.Assign:
@@ -216,7 +216,7 @@ class Networking:
         """Removes one copy of a message from a set that abstracts a bag: another copy may remain."""
         another = self.symbols.fresh("another", t.Bool(), span)
         flying = self.flying(decl, span)
-        less = build.set_operation("minus", flying, _messages(message, None, span))
+        less = build.set_operation("minus", flying, messages_of(message, None, span))
         left = ir.If(type=flying.type, span=span, condition=build.use(another), then=flying, otherwise=less)
         return [ir.Pick(another, None, span), ir.Assign(flying.name, left, span)]
 
@@ -305,7 +305,7 @@ class Networking:
         return {(d.sender, d.receiver): d for d in kinds if d.sender is not None and d.receiver is not None}
 
 
-def _messages(message: ir.Expr, each: Each | None, span: Span) -> ir.Expr:
+def messages_of(message: ir.Expr, each: Each | None, span: Span) -> ir.Expr:
     """The messages of one `send` as a set."""
     type_ = t.Set(message.type)
     if each is None:

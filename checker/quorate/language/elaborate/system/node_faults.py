@@ -6,16 +6,20 @@ Generated actions have the same form as those that users write, so engines need 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Literal
 
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
-from quorate.language.elaborate.context import Failed, Role, Scope, Symbols
+from quorate.language.elaborate.context import Broken, Failed, Reads, Role, Scope, Symbols
 from quorate.language.elaborate.formulas.binders import local, self_binder
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.statements import Bodies
+from quorate.language.elaborate.statements import Bodies, BodyKind
+from quorate.language.elaborate.system.disks import Disks
+from quorate.language.elaborate.system.interruptions import Interruptions
 from quorate.language.elaborate.system.network import Networking
+from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
@@ -42,6 +46,12 @@ def is_sound(symbols: Symbols, role: Role, item: s.FaultItem) -> bool:
     return False
 
 
+def is_restart(symbols: Symbols, member: s.Tree) -> bool:
+    """Whether a member of a role is `on restart`. It is a handler if the spec has a message of this name."""
+    named = isinstance(member, s.HandlerItem) and member.message.text == "restart"
+    return named and not isinstance(symbols.names.get("restart"), ir.MessageDecl | Broken)
+
+
 def allowed(bodies: Bodies, fault: s.FaultItem | None, scope: Scope) -> ir.Expr | None:
     """The condition for the node `self` to have this fault, or None if every node can have it."""
     if fault is None or fault.where is None:
@@ -63,12 +73,20 @@ class Failures:
         """The actions for a role: crash with restart, permanent stop, and messages of Byzantine nodes."""
         volatile = [m for m in role.item.members if isinstance(m, s.VariableItem) and m.kind == "volatile"]
         crash, stop = role.faults.get("crash"), role.faults.get("stop")
-        if crash is not None and not volatile and not Networking(self.symbols).network.breaking:
+        restarts = [m for m in role.item.members if isinstance(m, s.HandlerItem) and is_restart(self.symbols, m)]
+        matters = bool(volatile or role.files or role.syncs or restarts)
+        if restarts and stop is not None and crash is None:
+            hint = "add `fault crash` to the role, or delete `on restart`"
+            message = f"a `{role.name}` never restarts: it has only `fault stop`"
+            self.symbols.report.add("Q0432", message, restarts[0].message.span, hint)
+        for again in restarts[1:]:
+            self.symbols.duplicate(s.Word(again.message.span, "on restart"), restarts[0].message.span)
+        if crash is not None and not matters and not Networking(self.symbols).network.breaking:
             hint = "declare the fields that are lost as `volatile`, or write `fault stop` if nodes do not restart"
             message = f"a crash of `{role.name}` has no effect, because it has no `volatile` fields"
             self.symbols.report.add("Q0419", message, crash.span, hint)
-        elif crash is not None or (volatile and stop is None):
-            yield self._crash(role, volatile, "crash", crash)
+        elif crash is not None or (matters and stop is None):
+            yield self._crash(role, volatile, "crash", crash, next(iter(restarts), None))
         if stop is not None:
             yield self._crash(role, volatile, "stop", stop)
         if (liar := role.faults.get("byzantine")) is not None:
@@ -76,9 +94,7 @@ class Failures:
 
     def working(self, role: Role | None, scope: Scope) -> list[ir.Statement]:
         """The guards of the role's own steps: the node has not stopped, and is not Byzantine."""
-        if role is None:
-            return []
-        return [ir.Require(build.not_(test), test.span) for test in self.symbols.has_failed(scope.node)]
+        return [] if role is None else build.working(self.symbols, scope.node)
 
     def settle(self) -> None:
         """Elaborate the conditions for nodes to be Byzantine, on which the steps of all roles depend."""
@@ -99,9 +115,14 @@ class Failures:
     # --- crash and stop -----------------------------------------------------------------------------
 
     def _crash(
-        self, role: Role, volatile: list[s.VariableItem], kind: Literal["crash", "stop"], fault: s.FaultItem | None
+        self,
+        role: Role,
+        volatile: list[s.VariableItem],
+        kind: Literal["crash", "stop"],
+        fault: s.FaultItem | None,
+        restart: s.HandlerItem | None = None,
     ) -> ir.ActionDecl:
-        """The action in which a node loses its volatile state, and restarts or stops."""
+        """The action in which a node loses its volatile state and its unsynced writes, and restarts or stops."""
         node, scope = self_binder(self.expressions, role, Scope(role=role))
         span = fault.span if fault is not None else role.item.name.span
         guards = self.working(role, scope)
@@ -111,9 +132,31 @@ class Failures:
         if kind == "stop":
             if role.stopped is None:
                 raise Failed  # the name `stopped` is taken, which is reported at the declaration
-            resets.append(_set(role.stopped, scope.node, build.truth(True, role.stopped.span)))
+            resets.append(build.assign_at(role.stopped, scope.node, build.truth(True, role.stopped.span)))
         broken = Networking(self.symbols).crash_effects(scope.node, node[0].span)
-        return ir.ActionDecl(kind, span, kind, role.name, node, (*guards, *picks, *resets, *broken))
+        kept, reread = Disks(self.symbols).crash_effects(role, scope.node)
+        dropped = Outbox(self.symbols, role).crash_effects(scope.node, span)
+        recovery = self._restart(role, restart, scope) if restart is not None else ()
+        body = (*guards, *kept, *picks, *reread, *resets, *dropped, *broken, *recovery)
+        return ir.ActionDecl(kind, span, kind, role.name, node, body)
+
+    def _restart(self, role: Role, item: s.HandlerItem, scope: Scope) -> tuple[ir.Statement, ...]:
+        """The statements of `on restart`."""
+        report = self.symbols.report
+        if item.parameter is not None:
+            report.error("Q0432", "`on restart` has no parameter", item.parameter.span, "write only `on restart`")
+        scope = replace(scope, reads=Reads())
+        body = self.bodies.body(item.body, scope, BodyKind())
+        self.bodies.protocol_reads(scope.reads, in_role=True)
+        interruptions, note = Interruptions(self.symbols, role), ("it is part of this block", item.message.span)
+        for statement in interruptions.reached(body):
+            if isinstance(statement, ir.Require):
+                hint = "use `if`; to restrict crashes, write `fault crash where …`"
+                report.add("Q0432", "`require` is not allowed in `on restart`", statement.span, hint, note)
+            elif interruptions.is_sync(statement):
+                hint = "set a volatile field here, and write the rest of the recovery as an action that requires it"
+                report.add("Q0432", "`sync` is not allowed in `on restart`", statement.span, hint, note)
+        return body
 
     def _resets(
         self, role: Role, volatile: list[s.VariableItem], scope: Scope
@@ -133,7 +176,7 @@ class Failures:
                 value = local(pick, span)
             else:
                 value = self.expressions.check(item.initial, decl.type.value, scope)
-            resets.append(_set(ir.Read(type=decl.type, span=span, name=decl.name), scope.node, value))
+            resets.append(build.assign_at(ir.Read(type=decl.type, span=span, name=decl.name), scope.node, value))
         return picks, resets
 
     # --- byzantine nodes ----------------------------------------------------------------------------
@@ -167,8 +210,3 @@ class Failures:
         guards = (ir.Require(lies, span), *rounds.arrival(), new)
         body = (*guards, *networking.send(decl, sent, None, span))
         return ir.ActionDecl("lie", span, "lie", role.name, (*node, *binders), body, decl.name)
-
-
-def _set(variable: ir.Read, node: ir.Expr, value: ir.Expr) -> ir.Assign:
-    """The statement that assigns the field of a node."""
-    return ir.Assign(variable.name, build.with_at(variable, node, value), variable.span)

@@ -1,0 +1,99 @@
+"""Crashes within a step: generates one action for each `sync` at which a node can crash or stop.
+
+The action runs the statements of the step up to the `sync`, and then those of the crash. It has the ghost updates of
+the crash, and not those of the step, which does not finish.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from itertools import islice
+from typing import TypeAlias
+
+from quorate.language import ir
+from quorate.language.elaborate import build
+from quorate.language.elaborate.context import Role, Symbols
+from quorate.language.elaborate.system.rounds import Rounds
+from quorate.language.traverse import renamed_body, statements
+from quorate.source import Span
+from quorate.support.frozen import frozen
+
+MOST_SYNCS = 32  # in one step; procedures that call each other can multiply them
+
+Body: TypeAlias = tuple[ir.Statement, ...]
+
+
+@frozen
+class Interruptions:
+    """Generates the crashes within the steps of a role."""
+
+    symbols: Symbols
+    role: Role
+
+    def steps(self, actions: Sequence[ir.ActionDecl]) -> Iterator[ir.ActionDecl]:
+        own = [action for action in actions if action.role == self.role.name and self.role.syncs]
+        faults = [action for action in own if action.kind in ("crash", "stop")]
+        for step in (action for action in own if action.kind in ("action", "timeout", "on")):
+            starts = list(islice(self._starts(step.body), MOST_SYNCS + 1))
+            if len(starts) > MOST_SYNCS:
+                message = f"`{step.qualified}` has more than {MOST_SYNCS} syncs"
+                self.symbols.report.add("Q0430", message, step.span, "split it into several steps")
+                continue
+            for number, (start, span) in enumerate(starts, start=1):
+                where = f"in {step.message or step.name}" + (f" at sync {number}" if len(starts) > 1 else "")
+                yield from (self._interrupted(step, start, fault, where, span) for fault in faults)
+
+    def reached(self, body: Iterable[ir.Statement]) -> Iterator[ir.Statement]:
+        """The statements of a body, and of the procedures that it calls."""
+        todo, seen = [body], set(self.role.syncs)
+        while todo:
+            for statement in statements(todo.pop()):
+                yield statement
+                if isinstance(statement, ir.Invoke) and statement.procedure not in seen:
+                    seen.add(statement.procedure)
+                    todo.append(self.symbols.procedure(statement.procedure).body)
+
+    def is_sync(self, statement: ir.Statement) -> bool:
+        return isinstance(statement, ir.Invoke) and statement.procedure in self.role.syncs
+
+    def _starts(self, body: Body) -> Iterator[tuple[Body, Span]]:
+        """For each `sync` of a body, the statements that lead to it, and its position."""
+        for i, statement in enumerate(body):
+            if self.is_sync(statement):
+                yield body[:i], statement.span
+            elif any(map(self.is_sync, self.reached([statement]))):
+                for entry, inner in self._parts(statement):
+                    yield from (((*body[:i], *entry, *start), span) for start, span in self._starts(inner))
+
+    def _parts(self, statement: ir.Statement) -> Iterator[tuple[Body, Body]]:
+        """The bodies in an `if` or a call, each with the statements that enter it."""
+        if isinstance(statement, ir.Invoke):
+            called = self.symbols.procedure(statement.procedure)
+            pairs = zip(called.parameters, statement.arguments, strict=True)
+            yield tuple(ir.Let(parameter, value, statement.span) for parameter, value in pairs), called.body
+        elif isinstance(statement, ir.Choice):
+            skipped: Body = ()
+            for condition, inner in statement.branches:
+                yield (*skipped, ir.Require(condition, condition.span)), inner
+                skipped += (ir.Require(build.not_(condition), condition.span),)
+            yield skipped, statement.otherwise
+
+    def _interrupted(
+        self, step: ir.ActionDecl, start: Body, fault: ir.ActionDecl, where: str, span: Span
+    ) -> ir.ActionDecl:
+        node = step.parameters[0]
+        _, moved = Rounds(self.symbols).turn(self.role, build.use(node) if step.kind != "on" else None)
+        uids: dict[int, int] = {}
+        choices = renamed_body([ir.Pick(binder, None, span) for binder in step.parameters], uids, self.symbols.uids)
+        uids[fault.parameters[0].uid] = uids[node.uid]
+        return replace(
+            fault,
+            name=f"{fault.name} {where}",
+            span=span,
+            parameters=tuple(choice.binder for choice in choices if isinstance(choice, ir.Pick)),
+            body=renamed_body((*start, *moved, *fault.body), uids, self.symbols.uids),
+            history=renamed_body(fault.history, uids, self.symbols.uids),
+            message=step.message,
+            interrupts=step.kind,
+        )

@@ -1,0 +1,174 @@
+"""Messages that wait for a sync: generates the state and steps of `send … after sync`.
+
+Such a message is queued in the memory of its node, in the field `queued M`. A step of its own syncs the disk and sends
+it, and a crash drops it. In a `fifo` network, queues also keep the order of the messages that wait.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.elaborate import build
+from quorate.language.elaborate.context import Role, Symbols
+from quorate.language.elaborate.formulas.coercions import value_of
+from quorate.language.elaborate.system.disks import Disks
+from quorate.language.elaborate.system.network import Each, Networking, messages_of
+from quorate.language.syntax import tree as s
+from quorate.source import Span
+
+
+class Outbox(Networking):
+    """The messages that wait in the nodes of a role. Its queues are a network between the nodes and the real one."""
+
+    def __init__(self, symbols: Symbols, role: Role) -> None:
+        super().__init__(symbols)
+        self.role = role
+
+    # --- declarations -------------------------------------------------------------------------------
+
+    def enter(self, items: Sequence[s.Declaration]) -> None:
+        """Find the kinds of messages that can wait in this role."""
+        for tree in s.walk(self.role.item):
+            if isinstance(tree, s.WaitItem) or (isinstance(tree, s.SendStatement) and tree.after_sync):
+                with self.symbols.report.recovering():
+                    self._enter(tree, items)
+
+    def _enter(self, tree: s.WaitItem | s.SendStatement, items: Sequence[s.Declaration]) -> None:
+        report, role, name = self.symbols.report, self.role, tree.message.text
+        if isinstance(tree, s.WaitItem):
+            self._applies(tree, items)
+        if name not in self.symbols.messages:
+            return  # reported at the `send`
+        role.queued.setdefault(name, tree.span)
+        if self.network.synchronous:
+            hint = "write `sync` before the `send`: a message must arrive in its round"
+            report.error("Q0431", "a message cannot wait for a sync in a `synchronous` network", tree.span, hint)
+        if not any(isinstance(member, s.BufferedItem) for member in role.item.members):
+            hint = "list the fields that need a sync in a line such as `buffered log`, or delete `after sync`"
+            report.error(
+                "Q0431", f"`{name}` waits for a sync, but `{role.name}` has no buffered fields", tree.span, hint
+            )
+
+    def _applies(self, line: s.WaitItem, items: Sequence[s.Declaration]) -> None:
+        """Check the line `send M after sync` of a role. It must apply to all that the role sends of this kind."""
+        report, word = self.symbols.report, line.message
+        if self.symbols.lookup(word) is None:
+            self.symbols.unknown(word, "message", self.symbols.messages, "Q0208")
+        if (first := self.role.waits.setdefault(word.text, line)) is not line:
+            self.symbols.duplicate(word, first.message.span)
+        decl = self.symbols.messages.get(word.text)
+        shared = tuple(item for item in items if isinstance(item, s.ActionItem) and item.kind == "procedure")
+        if decl is not None and decl.sender is None and (outside := _first_send(shared, word.text)):
+            message = f"`{word.text}` is sent by a procedure outside of the role, where it cannot wait for a sync"
+            report.error("Q0431", message, line.span, "move the procedure into the role", ("it is sent here", outside))
+        if not _first_send(self.role.item, word.text) and word.text not in self.symbols.broken:
+            message = f"`{self.role.name}` does not send `{word.text}`"
+            report.error("Q0431", message, word.span, "move this line to the role that sends the message")
+
+    def variables(self) -> list[ir.VariableDecl]:
+        return [
+            ir.VariableDecl(r.name, r.span, r.type, build.blank(self.symbols, r.type, r.span), "queued", self.role.name)
+            for r in self._reads()
+        ]
+
+    def _kinds(self) -> list[ir.MessageDecl]:
+        return [decl for decl in self.symbols.messages.values() if decl.name in self.role.queued]
+
+    def _reads(self) -> list[ir.Read]:
+        reads = [self._queued(decl) for decl in self._kinds()]
+        reads += [self._channels(decl, self.role.queued[decl.name]) for decl in self._kinds() if self._in_order(decl)]
+        return list({read.name: read for read in reads}.values())
+
+    def _queued(self, decl: ir.MessageDecl) -> ir.Read:
+        """For each node, its messages of this kind that wait: a bag if the number of copies matters, else a set."""
+        message = t.Message(decl.name)
+        type_ = t.Map(self.role.type, t.Bag(message) if self._transports(decl) else t.Set(message))
+        return ir.Read(type=type_, span=self.role.queued[decl.name], name=f"{self.role.name}.queued {decl.name}")
+
+    def _in_order(self, decl: ir.MessageDecl) -> bool:
+        return self.network.kind == "fifo" and self._transports(decl) and decl.sender == self.role.type
+
+    def _channels(self, decl: ir.MessageDecl, span: Span) -> ir.Read:
+        assert decl.receiver is not None
+        kinds = tuple(m.name for m in self._kinds() if self._in_order(m) and m.receiver == decl.receiver)
+        type_ = t.Map(self.role.type, t.Map(decl.receiver, t.Queue(kinds)))
+        return ir.Read(type=type_, span=span, name=f"{self.role.name}.outbox {t.show(decl.receiver)}")
+
+    # --- statements and formulas --------------------------------------------------------------------
+
+    def waiting(self, decl: ir.MessageDecl, node: ir.Expr) -> ir.Expr:
+        """The set of the messages of this kind that wait in a node."""
+        own = build.at(self._queued(decl), node)
+        if isinstance(own.type, t.Set):
+            return own
+        return ir.BagItems(type=t.Set(t.Message(decl.name)), span=own.span, bag=own)
+
+    def queue(
+        self, decl: ir.MessageDecl, node: ir.Expr, message: ir.Construct, each: Each | None, span: Span
+    ) -> list[ir.Statement]:
+        """The statements of `send … after sync`."""
+        statements: list[ir.Statement] = []
+        if self._in_order(decl):
+            statements.append(self._enqueue(decl, message, each, span))
+            message, each = self.again(message, each)
+        queued = self._queued(decl)
+        own, new = build.at(queued, node), messages_of(message, each, span)
+        more = (
+            build.set_operation("union", own, new)
+            if isinstance(own.type, t.Set)
+            else ir.BagWithAll(type=own.type, span=span, bag=own, messages=new)
+        )
+        return [*statements, ir.Assign(queued.name, build.with_at(queued, node, more), span)]
+
+    def crash_effects(self, node: ir.Expr, span: Span) -> list[ir.Statement]:
+        """The statements that drop all messages that wait in a node."""
+        return [
+            build.assign_at(r, node, build.blank(self.symbols, build.at(r, node).type, span)) for r in self._reads()
+        ]
+
+    # --- steps --------------------------------------------------------------------------------------
+
+    def steps(self) -> Iterator[ir.ActionDecl]:
+        """For each kind of messages, the step that syncs the disk and sends one that waits."""
+        for decl in self._kinds():
+            span = self.role.queued[decl.name]
+            parameters = [self.symbols.fresh("self", self.role.type, span)]
+            node = build.use(parameters[0])
+            body = build.working(self.symbols, node)
+            if self._in_order(decl):
+                assert decl.receiver is not None
+                parameters.append(self.symbols.fresh("to", decl.receiver, span))
+                domain = self.deliverable(decl, build.use(parameters[1]), span)
+            else:
+                domain = self.waiting(decl, node)
+            parameters.append(self.symbols.fresh("m", t.Message(decl.name), span, domain))
+            message = build.use(parameters[-1])
+            if self._in_order(decl):
+                body.append(ir.Require(build.compare(build.sender(decl, message), "==", node), span))
+                body += self.take(decl, message, build.use(parameters[1]), span)
+            body += self._taken_out(decl, node, message, span)
+            body += Disks(self.symbols).written(self.role.files, node)
+            fields = (ir.FieldOf(type=value_of(each), span=span, operand=message, field=f) for f, each in decl.layout)
+            whole = ir.Construct(type=message.type, span=span, fields=tuple(fields))
+            body += Networking(self.symbols).send(decl, whole, None, span)
+            name = f"send {decl.name}"
+            yield ir.ActionDecl(name, span, "action", self.role.name, tuple(parameters), tuple(body), decl.name)
+
+    def _taken_out(self, decl: ir.MessageDecl, node: ir.Expr, message: ir.Expr, span: Span) -> list[ir.Statement]:
+        """Removes one copy of a message. If a set abstracts a bag, another copy may remain."""
+        queued = self._queued(decl)
+        own = build.at(queued, node)
+        if isinstance(own.type, t.Bag):
+            return [build.assign_at(queued, node, ir.BagWithout(type=own.type, span=span, bag=own, message=message))]
+        less = build.set_operation("minus", own, messages_of(message, None, span))
+        if not self.network.abstract:
+            return [build.assign_at(queued, node, less)]
+        another = self.symbols.fresh("another", t.Bool(), span)
+        left = ir.If(type=own.type, span=span, condition=build.use(another), then=own, otherwise=less)
+        return [ir.Pick(another, None, span), build.assign_at(queued, node, left)]
+
+
+def _first_send(part: s.Tree | tuple[s.Tree, ...], kind: str) -> Span | None:
+    return next((x.span for x in s.walk(part) if isinstance(x, s.SendStatement) and x.message.text == kind), None)

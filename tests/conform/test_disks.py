@@ -1,0 +1,108 @@
+"""Traces of a protocol with a disk: a restart may lose what was not synced, and nothing else."""
+
+from __future__ import annotations
+
+import random
+from functools import cache
+from pathlib import Path
+
+import pytest
+from checking import ROOT, Json, apart, check
+from quorate.conform.match.map_file import Renaming
+from quorate.language.ir import Spec
+from quorate.language.load import load_source
+from quorate.source import Source
+from quorate.verdict import Conforms
+from walks import EventWriter, walk
+
+SET = "lossy, duplicating, reordering"
+NETWORKS = [SET, "reordering", "fifo", "fifo, breaking"]
+HEAD = {"trace": 1, "nodes": {"Node": ["a", "b"]}, "ordered": True, "messages": True, "constants": {"writer": "a"}}
+SYNC = {"node": "a", "action": "sync last"}
+CRASH = {"node": "a", "action": "crash"}
+
+
+@cache
+def mirror(network: str = SET) -> Spec:
+    text = (ROOT / "tests" / "language" / "mirror.spec").read_text()
+    return load_source(Source("mirror.spec", text.replace(SET, network))).spec
+
+
+def write(i: int) -> Json:
+    return {"node": "a", "action": "write", "set": {"last": i}}
+
+
+def stored(i: int, name: str) -> list[Json]:
+    return [{"id": name, "type": "Stored", "to": "b", "fields": {"index": i}}]
+
+
+def send(i: int) -> Json:
+    return {"node": "a", "action": "send Stored", "sent": stored(i, f"m{i}")}
+
+
+def restart(last: int, name: str = "again") -> Json:
+    return {
+        "node": "a",
+        "action": "restart",
+        "set": {"last": last, "found": last},
+        "sent": stored(last, name) if last else [],
+    }
+
+
+def receive(name: str, **fields: int) -> Json:
+    return {"node": "b", "action": "on Stored", "received": name, "set": fields}
+
+
+def mirror_restarts(known: int, sealed: int) -> Json:
+    return {"node": "b", "action": "restart", "set": {"known": known, "sealed": sealed}}
+
+
+GOOD = {
+    "lost": [write(1), CRASH, restart(0)],
+    "kept": [write(1), CRASH, restart(1), receive("again", known=1, sealed=1)],
+    "synced in part": [write(1), SYNC, write(2), restart(1)],
+    "sent after the sync": [write(1), send(1), write(2), receive("m1", known=1), CRASH, restart(1)],
+    "within a handler": [write(1), send(1), {"node": "b", "action": "crash"}, mirror_restarts(1, 0)],
+    "logged within a handler": [
+        *(write(1), send(1)),
+        *({"node": "b", "action": "crash in Stored", "received": "m1"}, mirror_restarts(1, 0)),
+    ],
+    "two restarts": [write(1), restart(1, "first"), restart(1), receive("again", known=1)],
+}
+BAD = {
+    "a synced write is lost": [write(1), SYNC, CRASH, restart(0)],
+    "an acknowledged write is lost": [write(1), send(1), restart(0)],
+    "the message does not wait": [{**write(1), "sent": stored(1, "m1")}],
+    "a waiting message survives": [write(1), CRASH, restart(1), send(1)],
+    "writes in another order": [write(1), send(1), {"node": "b", "action": "crash"}, mirror_restarts(0, 1)],
+    "another message on restart": [write(1), CRASH, {**restart(1), "sent": stored(2, "again")}],
+}
+
+
+@pytest.mark.parametrize("network", [SET, "fifo, breaking"])
+@pytest.mark.parametrize("name", [*GOOD, *BAD])
+def test_a_restart_reads_back_what_the_disk_can_have(name: str, network: str, tmp_path: Path) -> None:
+    answer = check(tmp_path, mirror(network), [HEAD, *(GOOD | BAD)[name]])
+    assert answer.answer is (Conforms.YES if name in GOOD else Conforms.NO), answer.fault
+
+
+def test_syncs_can_be_hidden(tmp_path: Path) -> None:
+    events = [HEAD, write(1), write(2), CRASH, restart(1)]
+    assert check(tmp_path, mirror(), events).answer is Conforms.NO
+    assert check(tmp_path, mirror(), events, renaming=Renaming(hidden=("Node.sync last",))).answer is Conforms.YES
+
+
+def test_the_first_state_is_on_the_disk(tmp_path: Path) -> None:
+    head = {**HEAD, "start": {"a": {"last": 1}}}
+    answers = [check(tmp_path, mirror(), [head, CRASH, restart(last)]).answer for last in (1, 0)]
+    assert answers == [Conforms.YES, Conforms.NO]
+
+
+@pytest.mark.parametrize("network", NETWORKS)
+def test_random_runs_conform(network: str, tmp_path: Path) -> None:
+    writer = EventWriter(mirror(network), mirror(network).instances[0])
+    for seed in range(4):
+        events = walk(writer, random.Random(seed), 15).events()
+        for files in ([events], apart(events)):
+            answer = check(tmp_path, mirror(network), *files)
+            assert answer.answer is Conforms.YES, answer.fault
