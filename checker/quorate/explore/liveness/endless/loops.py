@@ -64,6 +64,7 @@ def _loops(search: LoopSearch, component: dict[Node, list[ShiftEdge]], growing: 
     strong: set[int] = set()
     steps: list[list[GraphStep]] = [[] for _ in nodes]
     enabled = [frozenset[int]()] * len(nodes)
+    about = _strong_groups(search, nodes)
     for node, out in component.items():
         here, found = view.outline(node.state), search.system.enabled(node.state)
         real = dict.fromkeys([*(step.group for step in found.steps if step.group is not None), *found.cut])
@@ -75,6 +76,8 @@ def _loops(search: LoopSearch, component: dict[Node, list[ShiftEdge]], growing: 
             served = {named.get(edge.step.group) if edge.step.group else None, _GROWTH if edge.grows else None}
             if there.marks != here.marks:  # a name may stand for another group afterwards
                 served.update(n for group, n in named.items() if view.name(group, there) != view.name(group, here))
+                moved = (name for name, ranks in about.items() if any(here.moves(*rank, there) for rank in ranks))
+                served.update(groups.setdefault(name, len(groups)) for name in moved)
             steps[place[node]].append(GraphStep(len(steps), 0, None))
             steps.append([GraphStep(place[edge.target], 0, group) for group in served])
             enabled.append(enabled[place[node]])
@@ -84,6 +87,21 @@ def _loops(search: LoopSearch, component: dict[Node, list[ShiftEdge]], growing: 
         stem = _shortest(search, {nodes[n] for n in fair if n < len(nodes)})
         loop = fair_loop(graph, place[stem[-1]], fair)
         yield LoopCandidate([stem, _ancestors(stem[-1])], [edges[n - len(nodes)] for n in loop if n >= len(nodes)])
+
+
+def _strong_groups(search: LoopSearch, nodes: Sequence[Node]) -> dict[Hashable, list[tuple[int, int]]]:
+    """The names of the strongly fair groups that these nodes enable, with the order and the rank of each element.
+
+    Such a name can stand for another group in each round, even if it is disabled while the marks move.
+    """
+    system, found = search.system, {}
+    for node in nodes:
+        outline = search.view.outline(node.state)
+        for group in filter(system.steps.strong, system.enabled(node.state).groups):
+            elements = system.parameters(group).elements
+            ranks = zip((order for order, _ in elements), outline.ranks(elements), strict=True)
+            found[search.view.name(group, outline)] = list(ranks)
+    return found
 
 
 def _ancestors(node: Node) -> list[Node]:

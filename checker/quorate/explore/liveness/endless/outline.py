@@ -27,6 +27,11 @@ class StateOutline(NamedTuple):
         """For each element, an odd number if it is a mark, and otherwise the even number of the gap that it is in."""
         return tuple(_rank(self.marks[order], position) for order, position in elements)
 
+    def moves(self, order: int, rank: int, after: StateOutline) -> bool:
+        """Whether the mark with this rank, or the greatest one below it, is another element afterwards."""
+        count = (rank + 1) // 2
+        return self.marks[order][:count][-1:] != after.marks[order][:count][-1:]
+
     def is_old(self, elements: Iterable[Element]) -> bool:
         """Whether one of the elements is below a mark, and no variable has it any more."""
         return any(p not in self.marks[order] and p < self.tops[order] for order, p in elements)
