@@ -15,7 +15,7 @@ from tests.fuzz.checks import export, interruption, liveness, renaming, safety, 
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
-from tests.fuzz.liveness_specs import liveness_text
+from tests.fuzz.liveness_specs import links_text, liveness_text
 
 Check = Callable[[Case], Finding | None]
 
@@ -47,6 +47,7 @@ LIVENESS: Mapping[Check, int] = {
     renaming.names_for_c: 13,
     interruption.cuts_prove_nothing: 3,
 }
+LINKS: Mapping[Check, int] = {liveness.losses_agree: 1, export.export_agrees: 3, liveness.fair_runs_agree: 5}
 FORMULAS: Mapping[Check, int] = {export.export_agrees: 2, renaming.names_for_tla: 1}
 QUANTIFIERS: Mapping[Check, int] = {renaming.names_for_solvers: 1, interruption.cuts_prove_nothing: 5}
 
@@ -54,13 +55,14 @@ KINDS = {
     "safety": (spec_text, SAFETY),
     "disks": (disks_text, SAFETY),
     "liveness": (liveness_text, LIVENESS),
+    "links": (links_text, LINKS),
     "formulas": (formulas_text, FORMULAS),
     "quantifiers": (quantifiers_text, QUANTIFIERS),
 }
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th
 spec."""
 
-CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS)}
+CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS, *LINKS)}
 
 ALIKE = 3
 """The maximum number of similar findings that are shown, because they may have different causes."""

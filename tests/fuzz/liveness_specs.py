@@ -50,8 +50,38 @@ class Fair(Writer):
             word = self.pick(["", "fair", "fair", "strongly fair"])
             return f"{step[0]}{step[1]}    {word}\n" if word and self.network != "synchronous" else step[0]
 
-        return re.sub(r"^( *)(?:action|timeout|on) .*\n", fair, super().spec(), flags=re.MULTILINE)
+        text = re.sub(r"^( *)(?:action|timeout|on) .*\n", fair, super().spec(), flags=re.MULTILINE)
+        return text.replace("network lossy", "network fair lossy") if self.chance() else text
 
+
+def links_text(seed: int, number: int) -> str:
+    """The text of a spec with fair-lossy links. Its steps send two kinds of messages, once or again and again."""
+    random = Random(f"links {seed} {number}")
+
+    def atom(node: str = "") -> str:
+        return f"{random.choice(('', 'not '))}{node}{random.choice('xy')}"
+
+    def step(head: str, fairness: tuple[str, ...], *sends: str) -> str:
+        lines = [random.choice(fairness), f"require {atom()}" * (random.random() < 0.5), "skip"]
+        lines += [f"{random.choice('xy')} := {random.choice(('true', 'true', atom()))}" * (random.random() < 0.7)]
+        return _block(head, [*lines, random.choice(sends)])
+
+    fair, given = ("", "fair", "fair", "fair", "strongly fair"), ("", "", "", "fair", f"fair where {atom()}")
+    steps = step("action a", fair, "send Ask") + step("action b", fair, "", "send Ask", "send Answer to self")
+    steps += step("on Ask(m)", given, "", *["send Answer to m.from"] * 3) + step("on Answer(m)", given, "", "send Ask")
+    role = ["durable x: Bool = false", "durable y: Bool = false", *steps.splitlines()]
+    kinds = ("eventually", "always eventually", f"{atom('n.')} leads to")
+    claims = [_block(f"liveness L{i}", [f"forall n in Node: {kind} {atom('n.')}"]) for i, kind in enumerate(kinds * 2)]
+    instance = _block("instance i", [f"Node = {random.choice((1, 1, 2))}", "allow deadlock"])
+    return "".join([_LINKS, _block("role Node", role), *claims, instance])
+
+
+_LINKS = """spec Random
+sort Node
+message Ask from Node
+message Answer to Node
+network fair lossy, duplicating, reordering
+"""
 
 _HEAD = """spec Random
 sort Node

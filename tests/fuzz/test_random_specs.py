@@ -53,6 +53,12 @@ def test_proved_rankings_hold() -> None:
 
 
 @pytest.mark.slow
+def test_engines_agree_on_fair_lossy_links() -> None:
+    campaign = compare(seed=1, specs=12, kind="links")
+    assert campaign.outcomes["violated"] and not campaign.refused and not campaign.unsupported.total()
+
+
+@pytest.mark.slow
 def test_names_change_no_proof() -> None:
     campaign = compare(seed=1, specs=40, kind="quantifiers")
     assert campaign.checked["names_for_solvers"] - campaign.unsupported["names_for_solvers"] > 30

@@ -176,7 +176,7 @@ DECLARATIONS = {
     "message M(a: Int,)": "1:18 ) Q0101: unexpected `)`: expected a name after `,`",
     "message M to A from B": "1:16 from Q0101: unexpected `from`: expected the end of the line after `A`",
     "enum E = 3": "1:10 3 Q0101: unexpected `3`: expected a name after `=`",
-    "network lossy fifo": "1:15 fifo Q0101: unexpected `fifo`: expected the end of the line or `,` after `lossy`",
+    "network lossy fifo": "1:15 fifo Q0101: expected `,` before `fifo`; write `lossy, fifo`",
     "define f(x: S) = y": "1:11 : Q0101: parameters are declared with `in`, not `:`;",
     "define f(x in S)\n    y": "1:17 Q0101: the line ends too early: expected `=` after `)`; the syntax is",
     "sort A B": "1:8 B Q0101: unexpected `B`: expected the end of the line after `A`",

@@ -11,7 +11,9 @@ from quorate.export.names import identifier, module_name, names_of
 from quorate.export.unsupported import unsupported
 from quorate.interpret.instance import Instance, instantiate
 from quorate.language import ir
-from quorate.language.specialise import for_instance
+from quorate.language.fair_loss import for_fair_runs, needs_losses
+from quorate.language.liveness import without_liveness
+from quorate.language.specialise import for_instance, with_limits
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
 
@@ -39,8 +41,8 @@ def export(spec: ir.Spec, decls: Iterable[ir.InstanceDecl]) -> tuple[Exported, .
     errors: list[Diagnostic] = []
     for decl in decls:
         try:
-            instance = _instance(spec, decl)
-            groups.setdefault(_shape(instance), []).append(instance)
+            for instance in instances(spec, decl):
+                groups.setdefault(_shape(instance), []).append(instance)
         except SpecError as error:
             errors += error.diagnostics
     found = []
@@ -54,11 +56,18 @@ def export(spec: ir.Spec, decls: Iterable[ir.InstanceDecl]) -> tuple[Exported, .
     return tuple(found)
 
 
-def _instance(spec: ir.Spec, decl: ir.InstanceDecl) -> Instance:
+def instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
+    """What TLC explores for an instance. Liveness is explored apart if it needs steps that lose messages."""
     for name, value in decl.constants:
         if isinstance(value, ir.OfSize):
             raise unsupported(f"`{name}`, which takes each set of a size in turn,", value.size.span)
-    return instantiate(for_instance(spec, decl), decl)
+    small = for_instance(spec, decl)
+    if not needs_losses(small):
+        return (instantiate(small, decl),)
+    live = tuple(p.name for p in small.liveness)
+    fair = replace(decl, name=f"{decl.name}_fair_runs", only=live, expected=(), allow_deadlock=True)
+    losing = with_limits(for_fair_runs(spec, decl), dict(decl.limits))
+    return instantiate(for_instance(without_liveness(spec), decl), decl), instantiate(losing, fair)
 
 
 def _shape(instance: Instance) -> object:

@@ -191,9 +191,10 @@ class TraceWriter:
     def sent(self, before: State, after: State, consumed: tuple[str, Value] | None) -> Iterator[tuple[str, Value]]:
         """The messages that a step sent, with their kinds. `consumed` is the message that it received or lost."""
         growing = self.spec.network is not None and self.spec.network.kind == "set"
+        flying = {variable.message for variable in self.spec.variables if variable.kind == "flying"}
         for i, variable in enumerate(self.spec.variables):
             match variable.type if variable.of_network else None:
-                case ty.Set(ty.Message() as item) if growing or variable.kind == "flying":
+                case ty.Set(ty.Message() as item) if variable.kind == "flying" or (growing and item.name not in flying):
                     new = sorted(after[i] - before[i], key=self.domains.key(item))
                     yield from ((item.name, m) for m in new)
                 case ty.Bag(ty.Message() as item):

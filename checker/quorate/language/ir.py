@@ -628,6 +628,7 @@ class Network:
     * `breaking`: a crash empties all queues to and from the node.
     * `synchronous`: nodes proceed in rounds. A message is lost only if its sender stops in the round.
     * `abstract`: the network allows more behaviours than the declared one.
+    * `fair`: a message that is sent again and again is not lost each time. Only liveness properties depend on it.
     """
 
     kind: Literal["set", "bag", "fifo", "round"]
@@ -636,6 +637,7 @@ class Network:
     breaking: bool = False
     synchronous: bool = False
     abstract: bool = field(compare=False, default=False)
+    fair: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
 
 
 @frozen
@@ -655,7 +657,7 @@ class VariableDecl(Declared):
     A role's field `f` is the variable `Role.f`, a map from the role's nodes. The other kinds are generated:
 
     * `sent`: the set of all messages of the kind `message` sent so far
-    * `flying`: the bag of those in transit; in proofs about rounds, a set
+    * `flying`: the bag of those in transit; a set in proofs about rounds, and with fair-lossy links that duplicate
     * `channels`: for each sender and receiver, the queue between them
     * `cut`: for each sender, the receivers that it does not reach
     * `moved`: for each node of a role, whether it has taken its action in this round

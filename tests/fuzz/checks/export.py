@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
+from itertools import starmap
 from typing import NamedTuple
 
-from quorate.export.tla import export
+from quorate.export.tla import Exported, export, instances
 from quorate.interpret.evaluation_errors import Fault
-from quorate.interpret.instance import instantiate
+from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
 from quorate.language import ir
-from quorate.language.specialise import for_instance
 
 from tests.export.tla_evaluator import Module, configuration
 from tests.export.tla_syntax import first_error, parse, redefined
@@ -33,7 +33,11 @@ def export_agrees(case: Case) -> Finding | None:
 
     Temporal formulas are parsed, but not evaluated.
     """
-    (exported,) = export(case.spec, [case.decl])
+    pairs = zip(export(case.spec, [case.decl]), instances(case.spec, case.decl), strict=True)
+    return next(filter(None, starmap(_module_agrees, pairs)), None)
+
+
+def _module_agrees(exported: Exported, instance: Instance) -> Finding | None:
     tree = parse(exported.text)
     if (error := first_error(tree)) is not None:
         return Finding("export", "syntax", f"export: line {error.start_point[0] + 1} of the module is not TLA+")
@@ -41,7 +45,7 @@ def export_agrees(case: Case) -> Finding | None:
         return Finding("export", "names", f"export: {', '.join(twice)} already has a meaning")
     (text,) = exported.configurations.values()
     module = Module(exported.text, configuration(text))
-    interpreter = Interpreter(instantiate(for_instance(case.spec, case.decl), case.decl))
+    interpreter = Interpreter(instance)
     properties = [p for p in interpreter.spec.properties if p.kind not in ("assume", "terminal")]
     names = dict(zip(properties, _operators(module, properties), strict=True))
 

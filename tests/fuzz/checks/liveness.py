@@ -33,6 +33,32 @@ def fair_runs_agree(case: Case) -> Finding | None:
     return None
 
 
+def losses_agree(case: Case) -> Finding | None:
+    """The specs of `links_text` have the same results if their messages are ordinary state, which actions lose."""
+    fields, steps, claims = re.search(r"(role Node\n(?:.*durable.*\n)*)((?: .*\n)*)((?s:.*))", case.text).groups()
+    steps = re.sub(r"^    ", "", re.sub(r"\b[xy]\b", r"n.\g<0>", steps), flags=re.MULTILINE)
+    for pattern, text in _WRITTEN_OUT.items():
+        steps = re.sub(pattern, text, steps)
+    sets = "".join(
+        f"state {name}: Set[Node] = {{}}\naction lose_{name}(m in {name})\n    {name} := {name} minus {{m}}\n"
+        for name in ("Ask", "Answer")
+    )
+    plain = Case(f"spec Random\nsort Node\n{sets}{fields}{steps}{claims}")
+    verdicts = (check(each.spec, each.decl, ALL_FINDINGS, engine=up_to(MANY_STATES)) for each in (plain, case))
+    expected, found = ({name: p.status.value for name, p in _liveness(verdict).items()} for verdict in verdicts)
+    return Finding("losses", "", f"written out: {expected}\nfair lossy: {found}") if expected != found else None
+
+
+_WRITTEN_OUT = {
+    r"action (\w)": r"action \1(n in Node)",
+    r"on (\w+)\(m\)\n(?:    fair(.*)\n)?": r"action on_\1(n in Node, m in \1)\n    strongly fair\2\n",
+    r"m in Answer\)\n.*\n": r"\g<0>    require m == n\n",
+    r"send Ask": "Ask := Ask union {n}",
+    r"send Answer to self": "Answer := Answer union {n}",
+    r"send Answer to m.from": "Answer := Answer union {m}",
+}
+
+
 def rankings_hold(case: Case) -> Finding | None:
     """A proved liveness property is violated in no instance, with or without bounds."""
     if not case.has_proofs:

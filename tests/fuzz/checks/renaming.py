@@ -65,7 +65,7 @@ def names_for_c(case: Case) -> Finding | None:
 
 def names_for_tla(case: Case) -> Finding | None:
     """The export agrees with the interpreter with the words of its own module as names, or with very long ones."""
-    (exported,) = export(case.spec, [case.decl])
+    exported = export(case.spec, [case.decl])[-1]
     return _renamed(case, re.sub(r"\\\*.*", "", "".join(exported.files.values())) + TLA, export_agrees, long=0.5)
 
 

@@ -23,8 +23,10 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
             verb = "relies" if len(names) == 1 else "rely"
             yield f"{_listed(names)} {verb} on fairness, for each choice of the parameters: {fair}"
     handlers = [action for _, actions in holding for action in actions if action.kind == "on"]
-    if handlers and spec.network is not None and spec.network.kind == "set":
-        kinds = _listed(dict.fromkeys(str(action.message) for action in handlers), "or")
+    kinds = _listed(dict.fromkeys(str(action.message) for action in handlers), "or") if handlers else ""
+    if handlers and spec.network is not None and spec.network.fair:
+        yield f"links are fair-lossy: any {kinds} can be lost, but one that is sent again and again is received"
+    elif handlers and spec.network is not None and spec.network.kind == "set":
         yield (
             f"fair handlers assume more than the network promises: no {kinds} is lost, and each arrives again and "
             "again, even if it is sent only once"

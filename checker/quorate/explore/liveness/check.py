@@ -30,7 +30,8 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import place, text, trace_from_states
 from quorate.language import ir
-from quorate.language.specialise import for_instance, with_limits
+from quorate.language.fair_loss import for_fair_runs
+from quorate.language.specialise import with_limits
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Cut, PropertyResult, Status
 
@@ -60,8 +61,7 @@ def check_liveness(
     `budget` limits the work beyond the bounds of the instance.
     """
     start = time.monotonic()
-    relevant = replace(spec, properties=tuple(p for p in spec.properties if p.kind == "assume"))
-    unlimited = for_instance(relevant, replace(decl, limits=()))
+    unlimited = for_fair_runs(spec, decl)
     small = with_limits(unlimited, dict(decl.limits), changes_only=True)
     found: list[PropertyResult] = []
     vacuous: list[Clause] = []

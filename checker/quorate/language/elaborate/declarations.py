@@ -280,7 +280,8 @@ class Declarations:
             symbols.report.add("Q0405", message, first.span, hint)
 
     def _declared_network(self, item: s.NetworkItem) -> ir.Network:
-        report, known = self.symbols.report, ("lossy", "duplicating", "reordering", "fifo", "breaking", "synchronous")
+        report = self.symbols.report
+        known = ("lossy", "fair lossy", "duplicating", "reordering", "fifo", "breaking", "synchronous")
         flags = {word.text for word in item.flags}
         for word in item.flags:
             if word.text not in known:
@@ -313,7 +314,8 @@ class Declarations:
             kind = "set"
         elif "fifo" in flags:
             kind = "fifo"
-        return ir.Network(kind, "lossy" in flags, span, "breaking" in flags)
+        fair = "fair lossy" in flags
+        return ir.Network(kind, fair or "lossy" in flags, span, "breaking" in flags, fair=fair)
 
     def _strict(self, network: ir.Network) -> None:
         """Report messages without a receiver if the network does not duplicate, and without a sender if it is fifo."""

@@ -34,6 +34,14 @@ class StepFairness:
             case _:
                 return None, body
 
+    def in_network(self, action: ir.ActionDecl) -> ir.ActionDecl:
+        """The step with the fairness that the network gives it: with fair-lossy links, a handler is strongly fair."""
+        network = self.symbols.network
+        if action.kind != "on" or network is None or not network.fair:
+            return action
+        declared = action.fairness or ir.Fairness("weak", None, network.span or action.span)
+        return replace(action, fairness=replace(declared, strength="strong"))
+
     def declared(self, tree: s.FairStatement | s.FairItem, scope: Scope) -> ir.Fairness:
         """The fairness as it is written. `where` can read the state of all nodes."""
         own = replace(scope, reads=Reads())

@@ -235,6 +235,7 @@ class LivenessProperties:
         found = {action.qualified: action for action in actions}
         network = self.symbols.network
         lost = {f"lose {name}" for name in self.symbols.messages} if network is not None and network.abstract else set()
+        lost |= {f"lose {name}" for name in self.symbols.handled if network is not None and network.fair}
         for item in self.items:
             with self.symbols.report.recovering():
                 match item:
@@ -248,6 +249,7 @@ class LivenessProperties:
                             self.symbols.uses.step(step)
                     case _:
                         pass
+        found = {name: self.steps.fairness.in_network(action) for name, action in found.items()}
         self._strongly_fair(found)
         for i, property_ in enumerate(self.declared):
             within = [a.qualified for a in actions if a.interrupts and a.family in property_.excluded]

@@ -116,7 +116,6 @@ class Builder(Transformer[Any, Any]):
     enum = s.EnumItem
     record = s.RecordItem
     field = s.Parameter
-    network = s.NetworkItem
     constant = s.ConstantItem
     variable = first_word(s.VariableItem)
     role = s.RoleItem
@@ -138,6 +137,15 @@ class Builder(Transformer[Any, Any]):
         self, span: Span, name: s.Word, fields: Trees | None, sender: s.Word | None, receiver: s.Word | None
     ) -> s.MessageItem:
         return s.MessageItem(span, name, fields or (), sender, receiver)
+
+    def network(self, span: Span, *flags: s.Word) -> s.NetworkItem:
+        return s.NetworkItem(span, flags)
+
+    def network_flag(self, span: Span, first: s.Word, second: s.Word | None) -> s.Word:
+        if second is not None and first.text != "fair":
+            hint = f"write `{first.text}, {second.text}`"
+            raise SpecError([Diagnostic("Q0101", f"expected `,` before `{second.text}`", second.span, hint)])
+        return first if second is None else s.Word(span, f"fair {second.text}")
 
     def assume(self, span: Span, expression: s.ExprTree, clauses: Trees | None) -> s.PropertyItem:
         if clauses is None:

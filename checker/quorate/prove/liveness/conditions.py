@@ -24,6 +24,9 @@ def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Clai
     if claim is None:
         yield "it has no `proof` with `decreases`; `--suggest` looks for a ranking"
         return
+    if network is not None and network.fair:
+        # In the monotonic message set, a fair handler would also receive a message that was sent once and lost.
+        yield "proofs of liveness do not support a `fair lossy` network; `quorate check` decides it for an instance"
     if network is not None and (network.kind != "set" or network.abstract):
         # A fair run of the declared network need not be a fair run of the monotonic message set.
         yield "proofs of liveness need `network lossy, duplicating, reordering`"

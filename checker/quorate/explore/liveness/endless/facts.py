@@ -50,9 +50,16 @@ class Facts:
         self.domains, self.orders = domains, orders
         self._readers: dict[ty.Type, Reader] = {}
         self._variables = [
-            lru_cache(_CACHED)(_at(number, self.reader(variable.type)))
+            lru_cache(_CACHED)(_at(number, self._of_variable(variable)))
             for number, variable in enumerate(domains.spec.variables)
         ]
+
+    def _of_variable(self, variable: ir.VariableDecl) -> Reader:
+        """A set of messages in transit is read like a bag: an old message can still leave it."""
+        if variable.kind != "flying" or not isinstance(variable.type, ty.Set):
+            return self.reader(variable.type)
+        bag, ordered = self.reader(ty.Bag(variable.type.item)), self.domains.ordered(variable.type.item)
+        return lambda value: bag([(message, 1) for message in ordered(value)])
 
     def of_state(self, state: State) -> list[StatePart]:
         return [fact for read, value in zip(self._variables, state, strict=False) for fact in read(value)]

@@ -1,0 +1,98 @@
+"""Fair-lossy links: a message can be lost, but it arrives if it is sent again and again.
+
+All handlers of such a network are strongly fair, and a step `lose M` removes a message in transit. A duplicating
+network has no such step, because its set of all sent messages already allows that one is never received. Only fairness
+depends on the difference. So the step and the messages in transit are added here, for the fair runs alone.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.specialise import for_instance
+from quorate.language.traverse import everything, freshened
+from quorate.support.frozen import frozen
+
+
+def needs_losses(spec: ir.Spec) -> bool:
+    """Whether the fair runs of the spec have steps that the spec itself does not have."""
+    return spec.network is not None and spec.network.fair and spec.network.kind == "set" and bool(spec.liveness)
+
+
+def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """The spec whose runs decide the liveness properties of an instance. It has no other claims, and no limits yet."""
+    relevant = replace(spec, properties=tuple(p for p in spec.properties if p.kind == "assume"))
+    unlimited = for_instance(relevant, replace(decl, limits=()))
+    return _with_losses(unlimited, counted="messages" in dict(decl.limits)) if needs_losses(unlimited) else unlimited
+
+
+def _with_losses(spec: ir.Spec, *, counted: bool) -> ir.Spec:
+    """The spec with a set of the messages in transit. All sent ones are kept only if they are read or `counted`."""
+    handled = {action.message for action in spec.actions if action.kind == "on"}
+    sets = (v for v in spec.variables if v.kind == "sent" and v.message in handled)
+    flying = {v.name: replace(v, name=f"flying {v.message}", kind="flying") for v in sets}
+    uids = itertools.count(1 + max((part.uid for part in everything(spec) if isinstance(part, ir.Binder)), default=0))
+    bare = _InTransit(flying, (), uids).spec(spec)
+    read = {part.name for part in everything(bare) if isinstance(part, ir.Read)}
+    return _InTransit(flying, {name for name in flying if counted or name in read}, uids).spec(spec)
+
+
+@frozen
+class _InTransit:
+    """Lets handlers receive from the variables in `flying`, by the name of the set of sent messages that each stands
+    for. `kept` names those of the latter that remain."""
+
+    flying: Mapping[str, ir.VariableDecl]
+    kept: Collection[str]
+    uids: Iterator[int]
+
+    def spec(self, spec: ir.Spec) -> ir.Spec:
+        others = (v for v in spec.variables if v.name in self.kept or v.name not in self.flying)
+        return replace(
+            spec,
+            variables=(*others, *self.flying.values()),
+            actions=(*map(self._action, spec.actions), *map(self._loss, self.flying.values())),
+            procedures=tuple(replace(p, body=self._body(p.body)) for p in spec.procedures),
+        )
+
+    def _action(self, action: ir.ActionDecl) -> ir.ActionDecl:
+        parameters = action.parameters
+        if action.kind == "on":
+            *node, message = parameters
+            assert isinstance(message.domain, ir.Read)
+            parameters = (*node, replace(message, domain=_read(self.flying[message.domain.name])))
+        return replace(action, parameters=parameters, body=self._body(action.body))
+
+    def _body(self, body: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
+        return tuple(new for statement in body for new in self._statement(statement))
+
+    def _statement(self, statement: ir.Statement) -> Iterator[ir.Statement]:
+        match statement:
+            case ir.Assign(name, sent, span) if name in self.flying:
+                assert isinstance(sent, ir.Binary) and sent.operator == "union"
+                more = replace(sent, left=_read(self.flying[name]), right=freshened(sent.right, self.uids))
+                yield ir.Assign(self.flying[name].name, more, span)
+                if name in self.kept:  # last, because the new messages may depend on those sent before
+                    yield statement
+            case ir.Choice(branches, otherwise, span):
+                yield ir.Choice(tuple((test, self._body(part)) for test, part in branches), self._body(otherwise), span)
+            case _:
+                yield statement
+
+    def _loss(self, variable: ir.VariableDecl) -> ir.ActionDecl:
+        span, type_ = variable.span, variable.type
+        assert isinstance(type_, t.Set)
+        lost = ir.Binder("m", next(self.uids), type_.item, _read(variable), span)
+        one = ir.SetLiteral((ir.Local(lost.name, lost.uid, type=lost.type, span=span),), type=type_, span=span)
+        rest = ir.Binary("minus", _read(variable), one, type=type_, span=span)
+        return ir.ActionDecl(
+            "lose", span, "lose", None, (lost,), (ir.Assign(variable.name, rest, span),), variable.message
+        )
+
+
+def _read(variable: ir.VariableDecl) -> ir.Read:
+    return ir.Read(variable.name, type=variable.type, span=variable.span)

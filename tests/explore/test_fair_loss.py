@@ -1,0 +1,179 @@
+"""Fair-lossy links: a protocol makes progress if it repeats its messages, and only then."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from quorate.engines import engine
+from quorate.explain import page
+from quorate.explore.check import check
+from quorate.explore.liveness.fair_steps import FairSteps
+from quorate.explore.liveness.state_space import SearchBudget, state_space
+from quorate.explore.problem import Options
+from quorate.export.tla import export
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
+from quorate.language.fair_loss import for_fair_runs
+from quorate.language.load import load_source
+from quorate.prove.prove import prove
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.source import Source, SpecError
+from quorate.verdict import Status
+
+from tests.fuzz.case import Case
+from tests.fuzz.checks.export import export_agrees
+
+FAIR = "fair lossy, duplicating, reordering"
+RETRY = f"""spec Retry
+sort Node
+message Ask from Node to Node
+message Answer from Node to Node
+network {FAIR}
+role Node
+    durable asked: Bool = false
+    durable served: Bool = false
+    durable answered: Bool = false
+    action ask
+        fair
+        require not answered
+        asked := true
+        send Ask to self
+    on Ask(m)
+        served := true
+        send Answer to m.from
+    on Answer
+        answered := true
+liveness Answered
+    forall n in Node: eventually n.answered
+instance one
+    Node = 1
+    allow deadlock
+"""
+ASKS_ONCE = RETRY.replace("not answered", "not asked")
+ANSWERS_ONCE = RETRY.replace("        served := true", "        require not served\n        served := true")
+
+
+def spec(text):
+    return load_source(Source("retry.spec", text)).spec
+
+
+def verdict(text, name="interpreter"):
+    found = spec(text)
+    return check(found, found.instances[0], Options(threads=1), engine=engine(name))
+
+
+def result(found):
+    (liveness,) = (p for p in found.properties if p.kind == "liveness")
+    return liveness
+
+
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+def test_a_missing_retry_is_a_violation(name) -> None:
+    assert result(verdict(RETRY, name)).status is Status.HOLDS
+    once = result(verdict(ASKS_ONCE, name))
+    assert once.status is Status.VIOLATED
+    assert [step.action for step in once.trace.steps] == ["Node.ask", "lose Ask"]
+    assert "lose Answer" in [step.action for step in result(verdict(ANSWERS_ONCE, name)).trace.steps]
+
+
+@pytest.mark.parametrize("network", ["fair lossy, reordering", "fair lossy, fifo"])
+def test_networks_that_do_not_duplicate(network) -> None:
+    retry, once = (text.replace(FAIR, network) + "    messages <= 3\n" for text in (RETRY, ASKS_ONCE))
+    assert result(verdict(retry)).status is not Status.VIOLATED
+    assert result(verdict(once)).status is Status.VIOLATED
+    weak = retry.replace("fair lossy", "lossy") + "fair Node.on Ask\nfair Node.on Answer\n"
+    assert result(verdict(weak)).status is Status.VIOLATED
+
+
+def test_a_retry_with_a_new_number_is_not_the_same_message() -> None:
+    text = RETRY.replace("message Ask ", "order Try from zero\nmessage Ask(try: Try) ") + "    Try = 3\n"
+    text = text.replace("asked: Bool = false", "asked: Try = zero").replace("asked := true", "asked := asked.next")
+    found = result(verdict(text.replace("send Ask ", "send Ask(asked) ")))
+    assert found.status is Status.VIOLATED
+    assert found.trace.repeats.forever
+
+
+def test_a_retry_with_the_same_number_arrives_while_other_numbers_grow() -> None:
+    text = RETRY.replace("message Ask ", "order Try from zero\nmessage Ask(try: Try) ") + "    Try = 3\n"
+    text = text.replace("asked: Bool = false", "asked: Try = zero").replace("asked := true", "asked := asked.next")
+    text = text.replace("role Node\n", "role Node\n    durable first: Try = zero\n")
+    found = result(verdict(text.replace("send Ask ", "send Ask(first) ")))
+    assert (found.status, found.only_within_bounds) == (Status.HOLDS, False)
+
+
+def test_the_verdict_names_the_assumption() -> None:
+    (note,) = (note for note in verdict(RETRY).notes if "lost" in note)
+    assert note.startswith("links are fair-lossy: any Ask or Answer can be lost, but one that is sent again and again")
+
+
+def test_losses_can_be_assumed_to_end() -> None:
+    text = RETRY.replace("liveness Answered\n", "liveness Answered\n    assuming no lose Ask\n")
+    assert result(verdict(text)).status is Status.HOLDS
+
+
+def test_declared_fairness_keeps_its_condition() -> None:
+    assert result(verdict(RETRY + "fair Node.on Ask\n")).status is Status.HOLDS
+    assert result(verdict(RETRY + "fair Node.on Ask where served\n")).status is Status.VIOLATED
+
+
+def test_a_lost_message_was_still_sent() -> None:
+    text = ASKS_ONCE.replace("eventually n.answered", "always eventually sent Ask from n")
+    assert result(verdict(text)).status is Status.HOLDS
+    first, *_ = result(verdict(text.replace("sent Ask", "sent Answer"))).trace.steps
+    assert [message.name for message in first.sent] == ["Ask"]
+
+
+def test_other_properties_see_the_same_states() -> None:
+    assert verdict(RETRY).census.states == verdict(RETRY.replace("fair lossy", "lossy")).census.states == 4
+
+
+def test_the_page_shows_the_same_fair_runs() -> None:
+    def graph(text):
+        loaded = spec(text)
+        (decl,) = loaded.instances
+        steps = FairSteps(Interpreter(instantiate(for_fair_runs(loaded, decl), decl)))
+        found = state_space(steps, SearchBudget()).graph
+        kinds = [[(step.group is None, step.group in found.strong) for step in out] for out in found.steps]
+        return sorted(map(sorted, kinds)), result(verdict(text)).status
+
+    built_in, written = (graph(text) for _, text in page("fair-lossy").examples)
+    assert built_in == written
+    assert written[1] is Status.HOLDS
+
+
+def test_liveness_is_not_proved() -> None:
+    """The ranking would be right if a fair handler received each message that was sent once."""
+    text = ASKS_ONCE.replace("eventually n.answered", "sent Ask to n leads to n.served")
+    text += "fair Node.on Ask\nproof Answered\n    decreases {x in Node | not x.served}\n"
+    options = ProofOptions(jobs=1, cache=False)
+    assert result(prove(spec(text.replace("fair lossy", "lossy")), options)).status is Status.HOLDS
+    found = result(prove(spec(text), options))
+    assert found.status is Status.UNKNOWN
+    assert "`fair lossy`" in found.message
+
+
+def test_the_export_has_a_module_with_losses() -> None:
+    loaded = spec(RETRY)
+    safety, fair = export(loaded, [replace(loaded.instances[0], allow_deadlock=False)])
+    assert [*safety.configurations, *fair.configurations] == ["Retry_one.cfg", "Retry_one_fair_runs.cfg"]
+    assert "Answered" not in safety.text and "lose" not in safety.text.lower()
+    assert fair.text.count("SF_vars") == 2
+    assert "CHECK_DEADLOCK FALSE" in fair.configurations["Retry_one_fair_runs.cfg"]
+    assert export_agrees(Case(RETRY)) is None
+
+
+@pytest.mark.parametrize(
+    ("network", "message"),
+    [
+        ("fair, reordering", "`fair` is not a property of networks"),
+        ("fair fifo", "`fair fifo` is not a property of networks"),
+        ("lossy reordering", "expected `,` before `reordering`"),
+        ("fair lossy", "the order of messages is not specified"),
+        ("fair lossy, synchronous", "`synchronous` cannot be combined with other properties"),
+    ],
+)
+def test_wrong_networks(network, message) -> None:
+    with pytest.raises(SpecError) as error:
+        spec(RETRY.replace(FAIR, network))
+    assert [d.message for d in error.value.diagnostics] == [message]
