@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from quorate.debugger.session import Session
 from quorate.engines import engine
 from quorate.explain import page
 from quorate.explore.check import check
@@ -19,6 +20,7 @@ from quorate.language.load import load_source
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Source, SpecError
+from quorate.steering.saved_runs import run_of
 from quorate.verdict import Status
 
 from tests.fuzz.case import Case
@@ -100,6 +102,26 @@ def test_a_retry_with_the_same_number_arrives_while_other_numbers_grow() -> None
     text = text.replace("role Node\n", "role Node\n    durable first: Try = zero\n")
     found = result(verdict(text.replace("send Ask ", "send Ask(first) ")))
     assert (found.status, found.only_within_bounds) == (Status.HOLDS, False)
+
+
+def test_a_saved_run_is_repeated_without_its_losses() -> None:
+    loaded = spec(ASKS_ONCE)
+    run = run_of(result(verdict(ASKS_ONCE)).trace).for_spec(loaded)
+    assert Session(loaded, loaded.instances[0]).repeat(run) == len(run.steps) == 1
+
+
+def test_retries_without_effect_are_explained() -> None:
+    found = result(verdict(RETRY.replace("        send Answer to m.from\n", "")))
+    assert found.message.endswith("messages that are sent or received again have no effect")
+
+
+def test_a_message_that_waits_for_a_sync_is_lost_and_repeated_like_others() -> None:
+    def on_disk(text):
+        text = text.replace("    action ask", "    buffered served\n    action ask")
+        text = text.replace("to m.from", "to m.from after sync") + "    crashes <= 0\n"
+        return result(verdict(text + "fair Node.send Answer\n")).status
+
+    assert (on_disk(RETRY), on_disk(ANSWERS_ONCE)) == (Status.HOLDS, Status.VIOLATED)
 
 
 def test_the_verdict_names_the_assumption() -> None:

@@ -100,6 +100,12 @@ def test_the_guard_of_a_role_is_in_all_steps_except_the_listed_ones_and_faults()
     assert same(f"{ROLE}    require not seen except up, on Up\n", HEAD)
 
 
+def test_a_restart_can_be_extended_and_has_no_guard() -> None:
+    one = ROLE + "    on restart\n        count := 0\n"
+    variant = "    require seen except up, on Up\n    extend on restart\n        seen := true\n"
+    assert same("spec Main extends one\nrole Node\n" + variant, one + "        seen := true\n", one=one)
+
+
 def test_the_guards_of_a_role_can_be_replaced() -> None:
     one = ROLE + "    require not seen\n    require count < 1\n"
     assert same("spec Main extends one\nrole Node\n    replace require seen\n", ROLE + "    require seen\n", one=one)

@@ -221,6 +221,7 @@ class Commands:
 
     def _repeat(self, run: SavedRun) -> None:
         """Repeat the steps of a run, and print where that ends."""
+        run = run.for_spec(self.session.spec)
         done, steps = self.session.repeat(run), len(run.steps)
         if done == steps:
             self._say(f"state {done}: all steps were repeated")

@@ -256,6 +256,7 @@ def _check_defined(interpreter: Interpreter, waypoint: Goal, state: State) -> No
 
 def _repeated(interpreter: Interpreter, saved: SavedRun) -> tuple[Repeated, list[str]]:
     """The steps of a saved run, and notes about it. Raises SpecError (Q0742) if it is not a run of the instance."""
+    saved = saved.for_spec(interpreter.spec)
     done, instance = repeat(interpreter, saved), interpreter.instance
     steps = len(done.taken)
     if done.differences[0]:

@@ -35,6 +35,14 @@ class SavedRun:
     instance: str = ""
     sizes: tuple[tuple[str, str], ...] = ()
 
+    def for_spec(self, spec: ir.Spec) -> SavedRun:
+        """The run without the losses that only the fair runs of the spec have. A message is then never received."""
+        if spec.network is None or not spec.network.fair or spec.network.kind != "set":
+            return self
+        kept = [n for n, name in enumerate(self.steps) if not name.endswith(" is lost")]
+        states = (self.states[0], *(self.states[n + 1] for n in kept))
+        return replace(self, steps=tuple(self.steps[n] for n in kept), states=states)
+
     def instance_in(self, spec: ir.Spec, name: str | None, overrides: Mapping[str, str]) -> ir.InstanceDecl:
         """The instance of this name, or else that of the run, or else the first.
 

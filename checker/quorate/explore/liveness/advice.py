@@ -27,6 +27,9 @@ def advice(interpreter: Interpreter, loop: Loop) -> str:
         where = "in the last state" if stops else "in the loop"
         fix = _fix(interpreter.spec.actions[useful[0].action], alone=it == "it")
         return f"{names} {verb} enabled {where}, but not fair; if {it} must happen, {fix}"
+    idle = stops and any(after == loop.states[0] for _, after in interpreter.expand(loop.states[0]).steps)
+    if idle and unfair and interpreter.spec.network is not None and interpreter.spec.network.fair:
+        return "only faults change the last state; messages that are sent or received again have no effect"
     if stops and not unfair and interpreter.expand(loop.states[0]).steps:
         return "no step changes the last state"
     if stops:
