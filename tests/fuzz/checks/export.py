@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
-from itertools import starmap
+from itertools import islice, starmap
 from typing import NamedTuple
 
 from quorate.export.tla import Exported, export, instances
@@ -87,7 +87,7 @@ def _operators(module: Module, properties: Iterable[ir.Property]) -> Iterator[st
 
 
 def _levels(initial: Callable, following: Callable) -> Iterator[Level]:
-    states, seen = set(initial()), set()
+    states, seen = set(islice(initial(), 4 * STATES)), set()
     while states and len(seen) < STATES and len(states) < 4 * STATES:
         seen |= states
         steps = {(state, after) for state in states for after in following(state) if after != state}

@@ -26,6 +26,6 @@ proof Finishes
     decreases {t in Time | t > clock}
 
 instance i
-    Node = 1
+    Node = 2
     Time = 4
     allow deadlock
