@@ -39,16 +39,23 @@ class Touch:
     `still`: the step properties that can be violated even if a step changes nothing that they read. `local`: for each
     goal that is a property of each node its form, unless `whole` is set: then all steps affect all nodes.
     `reads`: the variables of each goal.
+
+    `past_faults`: the search goes on from a state in which a goal is undefined. There the goal is not known to be true
+    for the other nodes, so only a goal that is always defined is local.
     """
 
-    def __init__(self, analysis: Analysis, goals: Sequence[Goal], *, whole: bool = False) -> None:
+    def __init__(
+        self, analysis: Analysis, goals: Sequence[Goal], *, whole: bool = False, past_faults: bool = False
+    ) -> None:
         self._analysis = analysis
         self.reads = [frozenset[str]().union(*map(analysis.reads, goal.clauses)) for goal in goals]
         self.still = sum(
             {self.bit(i) for i, goal in enumerate(goals) if goal.kind == "step" and not _stays(analysis, goal)}
         )
         forms = () if whole else ((i, local_form(analysis, goal)) for i, goal in enumerate(goals[:SHARED_BIT]))
-        self.local: dict[int, Local] = {i: form for i, form in forms if form is not None}
+        self.local: dict[int, Local] = {
+            i: form for i, form in forms if form and (not past_faults or all(map(analysis.total, goals[i].clauses)))
+        }
 
     def bit(self, goal: int) -> int:
         """The bit of a goal, by its number."""

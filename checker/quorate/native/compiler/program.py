@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.bounds import Bound
-from quorate.explore.problem import Problem
+from quorate.explore.problem import FAULT, Problem
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import NODE_AT, SHARED_BIT, Touch
 from quorate.native.compiler.footprints import footprints
@@ -77,7 +77,8 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     sorts = permuted_sorts(encoding) if symmetric else ()
     if fairness:
         sorts = tuple(for_liveness(sorts, spec))
-    touch = Touch(encoding.analysis, problem.goals, whole=bool(sorts))  # the canonical state has other names for nodes
+    # A canonical state has other names for the nodes, so each step affects all of them.
+    touch = Touch(encoding.analysis, problem.goals, whole=bool(sorts), past_faults=FAULT not in problem.stop_on)
     functions = [optimised(function) for function in _functions(encoding, problem, touch, sorts, fairness)]
     fields = (f"  bits {f.at}..{f.at + bits(f.shape) - 1}: {f.name}" for f in encoding.layout.fields)
     macros = {
