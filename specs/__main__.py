@@ -31,6 +31,9 @@ is removed or a rule is changed, and the property that this violates. CI checks 
 size" means that `quorate prove` proves the properties for any number of nodes. Where liveness properties hold, each
 fair step is necessary: without its fairness, one of them is violated.
 
+The specs in `bugs/` are models of public bug reports, not of the code of these systems. Each has an instance `bug`, and
+an instance `repaired` for the repaired design.
+
 To see a counterexample step by step, run `quorate check specs/FILE -i INSTANCE`. The page is generated from the files
 by `python -m specs`.
 """
@@ -38,7 +41,8 @@ by `python -m specs`.
 
 def gallery() -> str:
     """The whole page, as Markdown."""
-    files = [path for directory in (".", "real", "naive") for path in sorted((SPECS / directory).glob("*.spec"))]
+    directories = (".", "real", "bugs", "naive")
+    files = [path for directory in directories for path in sorted((SPECS / directory).glob("*.spec"))]
     specs = [(path, load(path).spec) for path in files]
     table = ["| protocol | description | explored | proved for every size | mutants |", "|---|---|---|---|---|"]
     table += [_row(path, spec) for path, spec in specs]

@@ -20,7 +20,8 @@ from quorate.source import Source
 
 ROOT = Path(__file__).parent.parent
 SPECS = sorted((ROOT / "specs").rglob("*.spec"))
-PROTOCOLS = [path for path in SPECS if path.parent.name != "naive"]
+BUGS = [path for path in SPECS if path.parent.name == "bugs"]
+PROTOCOLS = [path for path in SPECS if path.parent.name not in ("naive", "bugs")]
 
 QUICK = frozenset(
     {

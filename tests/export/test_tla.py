@@ -47,7 +47,8 @@ def module_of(text: str) -> Module:
 def test_every_instance_of_the_gallery_is_exported_as_valid_tla(path: Path) -> None:
     of = loaded(path).spec
     modules = export(of, of.instances)
-    assert sum(len(module.configurations) for module in modules) == len(of.instances)
+    names = [name for module in modules for name in module.configurations if not name.endswith("_fair_runs.cfg")]
+    assert len(names) == len(of.instances)
     for module in modules:
         error = first_error(parse(module.text))
         assert error is None, f"{module.name}.tla:{error.start_point[0] + 1}"

@@ -34,7 +34,7 @@ def expecting(pattern: str, most: int) -> Iterator[object]:
 
 def tlc(spec: Spec, name: str, directory: Path) -> str:
     """The output of TLC for an instance. With one worker, it finds shortest counterexamples to safety properties."""
-    (module,) = export(spec, [instance(spec, name)])
+    module, *_ = export(spec, [instance(spec, name)])
     for file, text in module.files.items():
         (directory / file).write_text(text, encoding="utf-8")
     (configuration,) = module.configurations

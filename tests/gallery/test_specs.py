@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from catalogue import PROTOCOLS, ROOT, by_spec, instance, loaded, names, one_in
+from catalogue import BUGS, PROTOCOLS, ROOT, by_spec, instance, loaded, names, one_in
 from catalogue import SPECS as FILES
 from quorate.ci.cache import VerdictCache
 from quorate.ci.plan import find_specs, plan
@@ -90,6 +90,18 @@ def _never_taken(verdict: Verdict) -> set[str]:
 def test_naive_spec_is_violated_in_every_instance(path: Path) -> None:
     for decl in loaded(path).spec.instances:
         assert any(isinstance(expected, ir.ExpectViolated) and expected.steps for expected in decl.expected)
+
+
+@pytest.mark.parametrize("path", BUGS, ids=_name)
+def test_a_bug_names_its_report_and_has_a_natural_and_a_repaired_instance(path: Path) -> None:
+    spec = loaded(path).spec
+    head = " ".join(spec.source.text.partition("\nspec ")[0].replace("#", "").split())
+    assert "https://" in head and "a model of the report, not of the code" in head
+    assert "replace on " not in spec.source.text
+    bug, repaired = (instance(spec, name) for name in ("bug", "repaired"))
+    assert "messages" not in dict(bug.limits)
+    assert any(isinstance(expected, ir.ExpectViolated) for expected in bug.expected)
+    assert not any(isinstance(expected, ir.ExpectViolated) for expected in repaired.expected)
 
 
 @pytest.mark.parametrize("path", FILES, ids=_name)

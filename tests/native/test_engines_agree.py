@@ -11,7 +11,7 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-from catalogue import SPECS, instance, names, spec_of
+from catalogue import BUGS, SPECS, instance, names, spec_of
 from pages import BLOCKS, read
 from quorate.explore.problem import Options
 from quorate.explore.reference import explore as interpreted
@@ -26,6 +26,8 @@ from quorate.source import Source
 from tests.native.agreeing import assert_symmetry_changes_nothing, question_of, summarise
 
 LITTLE = sorted((Path(__file__).parent / "little").glob("*.spec"))
+COMPARED = [path for path in SPECS if path not in BUGS]
+"""The instances of bugs are large, and their counterexamples are replayed."""
 BEARABLE = 2_000
 """States that the interpreter explores in a second or two."""
 MODERATE = 200_000
@@ -90,7 +92,7 @@ def test_little_specs(source: Source, name: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("source", "name"), instances(map(read_source, SPECS), quick=lambda _, source: Path(source.name).stem == "paxos")
+    ("source", "name"), instances(map(read_source, COMPARED), quick=lambda _, source: Path(source.name).stem == "paxos")
 )
 def test_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name)

@@ -19,6 +19,7 @@ _GROUPS = {
     "Replicated stores": "abd_* cap cap_* chain_* dynamo* gossip_* isr_* primary_backup* sharded_*",
     "Elections and routing": "election* ring_election* learning_switch*",
     "Real implementations": "real/*",
+    "Reported bugs of real systems": "bugs/*",
     "Simplified protocols that are wrong": "naive/*",
     "Others": "*",
 }
