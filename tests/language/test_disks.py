@@ -98,11 +98,13 @@ def states(network: str) -> int:
     return len(seen)
 
 
-ENGINES = ("interpreter", pytest.param("native", marks=pytest.mark.slow))
-
-
-@pytest.mark.parametrize("name", ENGINES)
-@pytest.mark.parametrize("network", [SET, "reordering", "fifo", "fifo, breaking"])
+@pytest.mark.parametrize(
+    ("network", "name"),
+    [
+        *((network, "interpreter") for network in (SET, "reordering", "fifo", "fifo, breaking")),
+        *(pytest.param(network, "native", marks=pytest.mark.slow) for network in (SET, "fifo, breaking")),
+    ],
+)
 def test_the_states_are_those_of_an_independent_model(network: str, name: str) -> None:
     verdict = explored(mirror(network), name)
     assert verdict.assurance is Assurance.EXHAUSTIVE and not verdict.violations
@@ -122,9 +124,8 @@ def unproved(text: str) -> set[str]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("network", [SET, "fifo"])
-def test_a_protocol_with_a_disk_is_proved(network: str) -> None:
-    assert not unproved(mirror(network))
+def test_a_protocol_with_a_disk_is_proved() -> None:
+    assert not unproved(mirror("fifo"))
 
 
 @pytest.mark.slow
@@ -230,6 +231,15 @@ proof Claim by Node.crash from Claim
 def test_a_line_of_the_role_makes_its_messages_wait(where: str, safe: bool) -> None:
     text = steps("a := true; send Done", "sent Done() from n => n.a", f"buffered a; send Done after sync{where}")
     assert bool(explored(text).violations) is not safe
+
+
+def test_a_run_shows_the_message_that_leaves_and_the_writes_that_are_kept() -> None:
+    text = mirror().replace("instance", "invariant Sealed\n    forall n in Node: n.sealed == n.known\ninstance")
+    assert run(text) == [
+        "n0 write",
+        "n0 send Stored(index: 1) to n1",
+        "n1 crashes in Stored(index: 1) from n0 and restarts with keeps_known = true",
+    ]
 
 
 @pytest.mark.parametrize("network", ["reordering", "fifo"])

@@ -199,3 +199,11 @@ def test_a_pipe_is_not_read(directory: Path) -> None:
     name = str(directory / "new.quorate")
     assert [d.code for d in Workspace({name: "spec A extends pipe"}).index(name).diagnostics] == ["Q0214"]
     assert renamed(directory, "base", "pair", "new")
+
+
+@pytest.mark.parametrize("old", ["last", "known", "Stored"])
+def test_renaming_includes_the_lines_about_disks(tmp_path: Path, old: str) -> None:
+    text = (ROOT / "tests" / "language" / "mirror.spec").read_text() + "fair Node.sync last\nfair Node.send Stored\n"
+    workspace = Workspace({(name := str(tmp_path / "mirror.spec")): text})
+    span = next(span for span in declared(workspace.index(name)) if span.text == old)
+    assert applied(workspace, rename(workspace, span, "new")).texts[name] == re.sub(rf"\b{old}\b", "new", text)

@@ -61,7 +61,9 @@ class NameUses:
         if role:
             self.record(target[0])
         *before, last = target[-1].text.split()
-        if before or len(target) == 3:
+        if len(target) == 3 and target[1].text == "sync":  # the first field of a `buffered` line
+            self.record(target[-1], owner=role)
+        elif before or len(target) == 3:
             self.record(s.Word(target[-1].span, last))
         else:
             self.record(target[-1], "step", role)

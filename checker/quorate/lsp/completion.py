@@ -133,7 +133,7 @@ def _others(index: Index, allowed: Alternatives, visible: dict[str, Entity], sta
         return []
     kind = "procedure" if statement else "record"
     called = [name for name, e in visible.items() if e in index.declarations and index.declarations[e].kind == kind]
-    return called if statement else [*called, *BUILTIN_FUNCTIONS, *sorted(_OPERANDS)]
+    return called if statement else [*called, *BUILTIN_FUNCTIONS, "synced", *sorted(_OPERANDS)]
 
 
 def _visible(index: Index, role: str, line: int) -> dict[str, Entity]:

@@ -46,18 +46,19 @@ def _types(spec: ir.Spec) -> list[Entry]:
 def _state(spec: ir.Spec) -> list[Entry]:
     found = [Entry("constant", d.name, f": {show(d.type)}", d.span.line) for d in spec.constants]
     for v in spec.variables:
-        if v.of_network or v.kind in ("limit", "synced", "queued"):
+        if v.of_network or v.kind in ("limit", "queued"):
             continue
         type_ = v.type if v.role is None else getattr(v.type, "value", v.type)
         start = " = any" if v.initial is None else ""
-        found.append(Entry(v.kind, v.short_name, f": {show(type_)}{start}", v.span.line, v.role))
+        name = v.short_name.removeprefix("synced ")
+        found.append(Entry(v.kind, name, f": {show(type_)}{start}", v.span.line, v.role))
     return found
 
 
 def _behaviour(spec: ir.Spec) -> list[Entry]:
     found = [Entry("role", d.name, "", d.span.line) for d in spec.roles]
     for a in spec.actions:
-        if a.kind in ("crash", "stop", "lie", "lose", "partition", "heal"):
+        if a.kind in ("crash", "stop", "lie", "lose", "partition", "heal") or a.releases:
             continue
         hidden = ("self",) if a.role else ()
         parameters = [b for b in a.parameters if b.name not in hidden]
@@ -65,9 +66,9 @@ def _behaviour(spec: ir.Spec) -> list[Entry]:
             found.append(Entry("on", str(a.message), _binders(parameters[-1:], named_only=True), a.span.line, a.role))
         else:
             found.append(Entry(a.kind, a.name, _binders(parameters), a.span.line, a.role))
-    for p in spec.procedures:
+    for p in (p for p in spec.procedures if " " not in p.name):  # the others are generated for `sync`
         found.append(Entry("procedure", p.name, _binders([b for b in p.parameters if b.name != "self"]), p.span.line))
-    for d in spec.definitions:
+    for d in (d for d in spec.definitions if " " not in d.name):  # the others are copies that read other variables
         binders = _binders([b for b in d.parameters if b.name != "self"])
         found.append(Entry("define", d.name, f"{binders}: {show(d.type)}", d.span.line))
     return found

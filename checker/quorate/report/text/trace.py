@@ -101,15 +101,17 @@ def event(step: Step) -> str:
         case "lose":
             return printable(f"{message(step.received) if step.received else name.removeprefix('lose ')} is lost")
         case "crash":
-            return printable(f"{who}crashes{_within(step)} and restarts")
+            return printable(f"{who}crashes{_within(step)} and restarts{_choices(step, with_false=False)}")
         case "stop":
-            return printable(f"{who}stops{_within(step)}")
+            return printable(f"{who}stops{_within(step)}{_choices(step, with_false=False)}")
         case "lie":
             return printable(f"{who}acts arbitrarily (Byzantine)")
         case "partition" | "heal":
             return printable(_partition(step))
         case "timeout":
             return printable(f"{who}timeout {name}{_arguments(step.arguments)}")
+        case "action" if name.startswith("send ") and isinstance(queued := dict(step.arguments).get("m"), RecordValue):
+            return printable(f"{who}send {message(queued, sender=step.node)}")
         case "action":
             return printable(f"{who}{name}{_arguments(step.arguments)}")
 
@@ -147,9 +149,10 @@ def _arguments(pairs: tuple[tuple[str, ShownValue], ...]) -> str:
     return f"({', '.join(f'{name}: {brief(value)}' for name, value in pairs)})" if pairs else ""
 
 
-def _choices(step: Step) -> str:
-    """The choices of a handler other than its message."""
+def _choices(step: Step, *, with_false: bool = True) -> str:
+    """The choices of a handler or a crash, other than its message."""
     picked = [(name, v) for name, v in step.arguments if v != step.received and show(v) != step.node]
+    picked = [(name, v) for name, v in picked if with_false or v is not False]
     return f" with {', '.join(f'{name} = {brief(v)}' for name, v in picked)}" if picked else ""
 
 
