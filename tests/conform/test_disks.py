@@ -6,9 +6,11 @@ import random
 from functools import cache
 from pathlib import Path
 
+import checking
 import pytest
-from checking import ROOT, Json, apart, check
+from checking import JOURNAL, ROOT, Json, apart, check
 from quorate.conform.match.map_file import Renaming
+from quorate.conform.read.events import TraceFiles
 from quorate.language.ir import Spec
 from quorate.language.load import load_source
 from quorate.source import Source
@@ -106,3 +108,22 @@ def test_random_runs_conform(network: str, tmp_path: Path) -> None:
         for files in ([events], apart(events)):
             answer = check(tmp_path, mirror(network), *files)
             assert answer.answer is Conforms.YES, answer.fault
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("last", "expected"), [(30, Conforms.YES), (29, Conforms.NO)])
+def test_a_long_trace_is_checked_in_pieces(
+    last: int, expected: Conforms, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(TraceFiles, "is_longer", lambda *_: True)
+    text = JOURNAL.replace("role Node", "role Node\n    buffered log, last\n    send Copy after sync")
+    events = []
+    for i in range(1, 31):
+        shared = checking.share(i)
+        leaves = {"node": "a", "action": "send Copy", "sent": shared.pop("sent")}
+        events += [checking.write(i), shared, leaves, checking.store(i)]
+    disk = {"last": last, **{f"log[{i}]": f"v{i}" for i in range(29, last + 1)}}
+    back = {"node": "a", "action": "restart", "base": {"Index": 28}, "set": disk}
+    events += [checking.write(31), checking.write(32), CRASH, back]
+    answer = check(tmp_path, load_source(Source("journal.spec", text)).spec, [checking.HEAD, *events], window=10)
+    assert answer.answer is expected, answer.cut

@@ -95,6 +95,18 @@ def test_a_module_has_the_states_and_violations_of_its_instance(name: str, of: s
         assert next(broken) == len(violation.trace.steps)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("network", ["reordering", "fifo, breaking"])
+def test_a_module_with_a_disk_has_the_same_states(network: str) -> None:
+    text = (Path(__file__).parents[1] / "language" / "mirror.spec").read_text()
+    text = text.replace("lossy, duplicating, reordering", network).replace("crashes <= 2", "crashes <= 1")
+    of = spec(text + "    messages <= 1\n")
+    module = checked(exported(of))
+    states = [state for level in module.levels() for state in level]
+    assert len(states) == check(of, of.instances[0], Options(symmetry=False)).census.states
+    assert all(module.holds(name, state) for name in ("TypeOK", "QueuedIsWritten", "KnownIsStored") for state in states)
+
+
 @pytest.mark.parametrize("numbers", one_in(8, [range(i, i + 10) for i in range(0, 80, 10)]))
 def test_modules_of_random_specs_have_the_same_states(numbers: range) -> None:
     compared = 0

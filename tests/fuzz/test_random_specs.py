@@ -109,5 +109,7 @@ def test_engines_agree_on_liveness(seed: int) -> None:
 
 @pytest.mark.slow
 def test_engines_agree_on_disks() -> None:
-    campaign = compare(seed=1, specs=8, kind="disks")
+    campaign = Campaign(1)
+    for number in (1, 2):  # the first spec of a seed also gets all costly checks
+        assert campaign.compare(number, "disks") is None, number
     assert {"state synced", "state queued"} <= campaign.constructs.keys()

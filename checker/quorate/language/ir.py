@@ -672,7 +672,7 @@ class VariableDecl(Declared):
     kind: Literal[DeclaredKind, NetworkKind, "fault", "limit", "synced", "queued"]
     role: str | None = None
     message: str | None = None
-    copy_of: str | None = None
+    copy_of: str | None = field(repr=False, default=None)  # not part of the identity of a search on disk
 
     @property
     def short_name(self) -> str:
@@ -729,7 +729,7 @@ class ActionDecl(Declared):
     message: str | None = None
     history: tuple[Statement, ...] = ()
     fairness: Fairness | None = None
-    interrupts: str | None = None
+    interrupts: str | None = field(repr=False, default=None)  # not part of the identity of a search on disk
 
     @property
     def handles(self) -> bool:

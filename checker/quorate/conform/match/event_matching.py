@@ -185,7 +185,7 @@ class EventMatcher:
         for i in {*changes, *resolved.complete}:
             if i not in changes and after[i] is before[i] and not resolved.restored:
                 continue
-            expected = self.before_changes(resolved, i, before)
+            expected = self.before_changes(resolved, i, after if resolved.restored else before)
             for change in changes.get(i, ()):
                 try:
                     expected = put(expected, change.path, change.value)

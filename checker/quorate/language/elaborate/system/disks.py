@@ -213,5 +213,10 @@ def _copy(source: ir.Read, target: ir.Read, node: ir.Expr) -> ir.Statement:
 
 
 def _unsynced(file: File, node: ir.Expr) -> ir.Expr:
-    """The condition that the file of a node differs from its copy on the disk."""
-    return build.any_of([build.compare(_own(memory, node), "!=", _own(disk, node)) for memory, disk in _reads(file)])
+    """The condition that the file of a node differs from its copy on the disk.
+
+    Maps are compared last: that takes longer, and the check of a long trace does not remember their old entries.
+    """
+    pairs = [(_own(memory, node), _own(disk, node)) for memory, disk in _reads(file)]
+    pairs.sort(key=lambda pair: isinstance(pair[0].type, t.Map))
+    return build.any_of([build.compare(new, "!=", old) for new, old in pairs])
