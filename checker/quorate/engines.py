@@ -11,11 +11,13 @@ from typing import TYPE_CHECKING, Literal
 from quorate.explore.capabilities import Accepts, Preserves
 from quorate.explore.engine import Engine, Unavailable
 from quorate.explore.liveness.fair_steps import FairSteps
-from quorate.explore.liveness.questions import FairRuns
+from quorate.explore.liveness.questions import FairRuns, OutOfBudget, Undefined
+from quorate.explore.liveness.state_space import SearchBudget, state_space
 from quorate.explore.problem import Options, Problem
 from quorate.explore.reference import INTERPRETER, reference_runs, up_to
 from quorate.explore.search import Answer, End, OnProgress
 from quorate.language import ir
+from quorate.language.fair_loss import needs_losses
 from quorate.language.traverse import binders, children
 from quorate.source import Diagnostic, SpecError
 
@@ -118,18 +120,29 @@ def _on_disk(storage: Storage, problem: Problem, options: Options, progress: OnP
 def _fair_runs(steps: FairSteps, options: Options, progress: OnProgress, answer: Answer) -> FairRuns:
     """The fair runs in compiled code, unless the interpreter did the search or something is not supported there.
 
-    Symmetry reduction is used if the search has used it.
+    Symmetry reduction is used if the search has used it. With fair-lossy links, a small search says little, because the
+    fair runs have many more states.
     """
-    if answer.engine == INTERPRETER.name:
+    if answer.engine != INTERPRETER.name:
+        options = replace(options, symmetry=bool(answer.symmetry))
+    elif not needs_losses(steps.interpreter.spec) or _has_few_states(steps):
         return reference_runs(steps, options, progress)
     from quorate.native.fair_runs import native_runs
 
     try:
-        return native_runs(steps.interpreter, replace(options, symmetry=bool(answer.symmetry)), progress, answer.states)
+        return native_runs(steps.interpreter, options, progress, answer.states)
     except Unavailable as reason:
         runs = reference_runs(steps, options, progress)
         runs.notes = (f"liveness was checked by the interpreter, which is slower than compiled code: {reason}",)
         return runs
+
+
+def _has_few_states(steps: FairSteps) -> bool:
+    try:
+        state_space(steps, SearchBudget(states=SMALL))
+    except (OutOfBudget, Undefined) as end:
+        return isinstance(end, Undefined)
+    return True
 
 
 _TRIAL = replace(INTERPRETER, explore=_trial)

@@ -124,6 +124,14 @@ def test_a_message_that_waits_for_a_sync_is_lost_and_repeated_like_others() -> N
     assert (on_disk(RETRY), on_disk(ANSWERS_ONCE)) == (Status.HOLDS, Status.VIOLATED)
 
 
+@pytest.mark.slow
+def test_many_fair_states_are_compiled_although_the_search_is_small(monkeypatch) -> None:
+    monkeypatch.setattr("quorate.engines.SMALL", 5)
+    monkeypatch.setattr("quorate.engines.reference_runs", None)
+    found = verdict(RETRY, "auto")
+    assert (found.census.states, result(found).status) == (4, Status.HOLDS)
+
+
 def test_the_verdict_names_the_assumption() -> None:
     (note,) = (note for note in verdict(RETRY).notes if "lost" in note)
     assert note.startswith("links are fair-lossy: any Ask or Answer can be lost, but one that is sent again and again")

@@ -43,8 +43,10 @@ def _with_losses(spec: ir.Spec, *, counted: bool) -> ir.Spec:
 
 @frozen
 class _InTransit:
-    """Lets handlers receive from the variables in `flying`, by the name of the set of sent messages that each stands
-    for. `kept` names those of the latter that remain."""
+    """Makes handlers receive from sets of messages in transit.
+
+    `flying` has such a set for the name of each set of sent messages. `kept` names the latter sets that remain.
+    """
 
     flying: Mapping[str, ir.VariableDecl]
     kept: Collection[str]

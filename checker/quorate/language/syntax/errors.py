@@ -55,7 +55,7 @@ class Failure:
 
 def explain(failure: Failure) -> Diagnostic:
     """The diagnostic for a failure: a known mistake if one matches, otherwise what was expected."""
-    for known in (_fair, _block, _equals, _else, _temporal, _beginning, _formula, _colon, _habit, _reserved):
+    for known in (_fair, _extend, _block, _equals, _else, _temporal, _beginning, _formula, _colon, _habit, _reserved):
         diagnostic = known(failure)
         if diagnostic is not None:
             return diagnostic
@@ -164,6 +164,14 @@ def _fair(failure: Failure) -> Diagnostic | None:
     if words_[0] == "fault" and failure.found == "_INDENT" and below[0] in ("fair", "strongly"):
         hint = "delete this line: a fault may happen, but never has to; for the end of a partition, declare `fair heal`"
         return failure.diagnostic("a fault cannot be fair", hint, "Q0426")
+    return None
+
+
+def _extend(failure: Failure) -> Diagnostic | None:
+    """`extend` before a role."""
+    if failure.first == "extend" and failure.index == 1 and failure.found == "role":
+        hint = "delete `extend`: the members below `role` are added to those of the base"
+        return Diagnostic("Q0101", "a role is extended without `extend`", failure.line[0].span, hint)
     return None
 
 
