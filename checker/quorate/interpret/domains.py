@@ -51,9 +51,7 @@ class Domains:
 
     def fields(self, type_: ty.Record | ty.Message) -> tuple[tuple[str, ty.Type], ...]:
         """The names and types of the fields of a record or message."""
-        if isinstance(type_, ty.Record):
-            return next(r.fields for r in self.spec.records if r.name == type_.name)
-        return next(m.layout for m in self.spec.messages if m.name == type_.name)
+        return ty.fields(self.spec, type_)
 
     def enumerators(self, name: str) -> tuple[str, ...]:
         return next(e.values for e in self.spec.enums if e.name == name)

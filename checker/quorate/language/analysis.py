@@ -150,6 +150,15 @@ class Analysis:
         return expr
 
 
+def conjuncts(expr: ir.Expr) -> Iterator[ir.Expr]:
+    """The parts of a conjunction, from left to right."""
+    if isinstance(expr, ir.And):
+        for item in expr.items:
+            yield from conjuncts(item)
+    else:
+        yield expr
+
+
 def _simplified_junction(expr: ir.And | ir.Or) -> ir.Expr:
     """Removes neutral constants, and all items after a constant that decides the result."""
     neutral = isinstance(expr, ir.And)

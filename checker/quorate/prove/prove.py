@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.load import reload
 from quorate.prove.cross_check import cross_check
@@ -24,7 +25,7 @@ from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
 from quorate.prove.solver.second_solver import files, opinions
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.vacuity import Vacuity, vacuity
-from quorate.source import Diagnostic, Span, SpecError
+from quorate.source import Diagnostic, SpecError
 from quorate.support.cache_directory import directory
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, Cut, ObligationResult, Place, ProofGraph, PropertyResult, Status, Verdict
@@ -358,8 +359,3 @@ def result(r: Discharged) -> ObligationResult:
 
 def _path_place(o: Obligation) -> Place | None:
     return place(o.path.span) if o.path is not None else None
-
-
-def place(span: Span) -> Place:
-    """The location of a span, in the form that verdicts use."""
-    return Place(span.source.name, span.line, span.column, span.source.line(span.line))

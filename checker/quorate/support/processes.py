@@ -11,8 +11,8 @@ import os
 import signal
 import subprocess
 import sys
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from typing import TypeAlias
 
@@ -76,19 +76,22 @@ def run(
     return subprocess.CompletedProcess(command, process.returncode, out, err)
 
 
-@contextmanager
-def safe_paths() -> Iterator[None]:
+def safe_paths() -> AbstractContextManager[None]:
     """Apply the same module path to processes that `multiprocessing` starts in this context."""
-    before = {name: os.environ.get(name) for name in _variables()}
-    os.environ.update(_variables())
+    return environment(_variables())
+
+
+@contextmanager
+def environment(variables: Mapping[str, str]) -> Iterator[None]:
+    """Set environment variables in this context."""
+    before = {name: os.environ[name] for name in variables if name in os.environ}
+    os.environ.update(variables)
     try:
         yield
     finally:
-        for name, value in before.items():
-            if value is None:
-                del os.environ[name]
-            else:
-                os.environ[name] = value
+        for name in variables:
+            os.environ.pop(name, None)
+        os.environ.update(before)
 
 
 def collect_garbage_rarely() -> None:

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING
 
 import click
 
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import color_option, quiet_option, specs_argument
+from quorate.cli.options import console_options, specs_argument
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import JsonCommand, format_options, report_of
+from quorate.report.text.style import count_or_no
 
 if TYPE_CHECKING:
     from quorate.cli.output.report_files import Formats
@@ -18,27 +19,19 @@ if TYPE_CHECKING:
 @click.command("lint", cls=JsonCommand)
 @specs_argument
 @format_options
-@color_option
-@quiet_option
-def command(files: tuple[str, ...], formats: Formats, color: Literal["auto", "always", "never"], quiet: bool) -> Exit:
+@console_options
+def command(files: tuple[str, ...], formats: Formats, console: Console) -> Exit:
     """Report errors and warnings in specs, without exploring them.
 
     Warnings do not change the exit code.
     """
     from quorate.cli.load_specs import read
 
-    console = Console(color, quiet)
     found = read(files)
     code = Exit.USAGE if found.errors else Exit.OK
     console.diagnose((*found.errors, *found.warnings))
     formats.write(console, report_of(found.results, found.warnings, code))
-    if not (formats.fill_stdout or quiet):
-        console.out(_tally(len(files), len(found.errors), len(found.warnings)))
+    if not (formats.fill_stdout or console.quiet):
+        errors, warnings = count_or_no(len(found.errors), "error"), count_or_no(len(found.warnings), "warning")
+        console.out(f"{count_or_no(len(files), 'file')}: {errors}, {warnings}")
     return code
-
-
-def _tally(files: int, errors: int, warnings: int) -> str:
-    def count(number: int, noun: str) -> str:
-        return f"{number or 'no'} {noun}{'' if number == 1 else 's'}"
-
-    return f"{count(files, 'file')}: {count(errors, 'error')}, {count(warnings, 'warning')}"

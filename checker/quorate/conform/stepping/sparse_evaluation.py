@@ -7,7 +7,7 @@ value, only the values in existing messages are tried. A map that consists of sl
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TypeAlias
 
 from quorate.conform.stepping.trace_values import sorts_in
@@ -16,6 +16,7 @@ from quorate.interpret.domains import MOST_VALUES, Domains, Value
 from quorate.interpret.evaluate import Evaluator
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analysis import conjuncts
 from quorate.language.traverse import free
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -103,7 +104,7 @@ class NarrowEvaluator(Evaluator):
         return binder.domain is None and not (isinstance(where, Among) or (where is not None and where.bounded))
 
     def _set_of(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, item: ir.Expr) -> Eval:
-        self._narrowed(binders, () if where is None else tuple(_flat(where)))
+        self._narrowed(binders, () if where is None else tuple(conjuncts(where)))
         return super()._set_of(binders, where, item)
 
     def _narrowed(self, binders: Sequence[ir.Binder], decisive: Sequence[ir.Expr]) -> None:
@@ -224,7 +225,7 @@ class NarrowEvaluator(Evaluator):
 
     def _exactly(self, condition: ir.Expr, binder: ir.Binder) -> Interval | None:
         """The interval in which the condition is true, if it is true exactly there."""
-        parts = list(_flat(condition))
+        parts = list(conjuncts(condition))
         if not self._analysis.total(condition):
             return None
         compared = [p for p in parts if isinstance(p, ir.Binary) and p.operator in _MIRRORED]
@@ -238,23 +239,14 @@ _MIRRORED = {"<": ">", "<=": ">=", ">": "<", ">=": "<="}
 
 def _decisive(expr: ir.Quantified) -> tuple[ir.Expr, ...]:
     """The conditions that a value must satisfy to affect the result, in the order of evaluation."""
-    where = () if expr.where is None else tuple(_flat(expr.where))
+    where = () if expr.where is None else tuple(conjuncts(expr.where))
     match expr.kind, expr.body:
         case "exists", body:
-            return (*where, *_flat(body))
+            return (*where, *conjuncts(body))
         case "forall", ir.Binary(operator="=>", left=left):
-            return (*where, *_flat(left))
+            return (*where, *conjuncts(left))
         case _:
             return where
-
-
-def _flat(expr: ir.Expr) -> Iterator[ir.Expr]:
-    """The items of a conjunction, including those of nested conjunctions."""
-    if isinstance(expr, ir.And):
-        for item in expr.items:
-            yield from _flat(item)
-    else:
-        yield expr
 
 
 def _both(found: Sequence[Interval]) -> Interval | None:

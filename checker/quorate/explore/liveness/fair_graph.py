@@ -10,6 +10,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.support.frozen import frozen
+from quorate.support.graphs import components
 
 
 class GraphStep(NamedTuple):
@@ -77,38 +78,6 @@ def fair_components(graph: FairGraph, inside: Iterable[int]) -> Iterator[set[int
 
 
 def strongly_connected(graph: FairGraph, inside: set[int]) -> Iterator[set[int]]:
-    """The strongly connected components of a part of the graph (Tarjan's algorithm, without recursion)."""
-    index: dict[int, int] = {}
-    low: dict[int, int] = {}
-    stack: list[int] = []
-    open_: set[int] = set()
-
-    def enter(state: int) -> tuple[int, Iterator[GraphStep]]:
-        index[state] = low[state] = len(index)
-        stack.append(state)
-        open_.add(state)
-        return state, iter(graph.steps[state])
-
-    for root in inside:
-        path = [enter(root)] if root not in index else []
-        while path:
-            state, steps = path[-1]
-            for step in steps:
-                if step.target not in inside:
-                    continue
-                if step.target not in index:
-                    path.append(enter(step.target))
-                    break
-                if step.target in open_:
-                    low[state] = min(low[state], index[step.target])
-            else:
-                path.pop()
-                if path:
-                    before = path[-1][0]
-                    low[before] = min(low[before], low[state])
-                if low[state] == index[state]:
-                    component = set()
-                    while state not in component:
-                        component.add(stack.pop())
-                    open_ -= component
-                    yield component
+    """The strongly connected components of a part of the graph."""
+    targets = {state: [step.target for step in graph.steps[state] if step.target in inside] for state in inside}
+    return (set(reversed(component)) for component in components(targets))

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from quorate.history.transactions.dependencies import Dependency, FoundAnomaly
 from quorate.history.transactions.reading import Transaction
 from quorate.history.undecided import check_time
+from quorate.support.graphs import components
 
 Graph = Mapping[int, dict[int, Dependency | None]]
 """The predecessors of each moment. The edge from the snapshot of a transaction to its commit is None."""
@@ -37,36 +38,6 @@ def graph_of(edges: Iterable[Dependency], transactions: Iterable[int], snapshot:
         source, target = moments(edge, snapshot)
         graph[target].setdefault(source, edge)
     return graph
-
-
-def components(graph: Graph) -> Iterator[list[int]]:
-    """The strongly connected components, each after its predecessors (Tarjan's algorithm, without recursion)."""
-    low: dict[int, int] = {}
-    stack: list[int] = []
-    for root in graph:
-        if root in low:
-            continue
-        low[root] = 0
-        stack.append(root)
-        path = [(root, 0, iter(graph[root]))]
-        while path:
-            node, place, others = path[-1]
-            for other in others:
-                if other not in low:
-                    low[other] = len(stack)
-                    path.append((other, len(stack), iter(graph[other])))
-                    stack.append(other)
-                    break
-                if low[other] < low[node]:
-                    low[node] = low[other]
-            else:
-                path.pop()
-                if low[node] == place:
-                    yield (component := stack[place:])
-                    low.update(dict.fromkeys(component, len(graph)))
-                    del stack[place:]
-                else:
-                    low[path[-1][0]] = min(low[path[-1][0]], low[node])
 
 
 def ranks(graph: Graph) -> dict[int, int]:

@@ -20,6 +20,7 @@ from typing import Any, cast
 
 from quorate.native.disk.errors import ShardLost, no_cluster
 from quorate.native.disk.shard import Shard, ShardSettings
+from quorate.support.processes import environment
 
 OLDEST_RAY = (2, 61)
 """Earlier versions accept connections without a token by default."""
@@ -86,20 +87,8 @@ def private_cluster() -> Iterator[dict[str, Any]]:
         **dict.fromkeys(("no_proxy", "NO_PROXY"), ""),
     }
     parent = None if len(os.fsencode(tempfile.gettempdir())) <= _LONGEST_TEMPORARY else "/tmp"
-    with _environment(variables), tempfile.TemporaryDirectory("", "ray", parent, ignore_cleanup_errors=True) as files:
+    with environment(variables), tempfile.TemporaryDirectory("", "ray", parent, ignore_cleanup_errors=True) as files:
         yield {"include_dashboard": False, "_temp_dir": files}
-
-
-@contextmanager
-def _environment(variables: Mapping[str, str]) -> Iterator[None]:
-    before = {name: os.environ[name] for name in variables if name in os.environ}
-    os.environ.update(variables)
-    try:
-        yield
-    finally:
-        for name in variables:
-            os.environ.pop(name, None)
-        os.environ.update(before)
 
 
 def start_shards(

@@ -6,11 +6,11 @@ from collections.abc import Iterator, Mapping
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analysis import conjuncts
 from quorate.language.endless import parts
 from quorate.language.traverse import everything, subterms
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.finiteness import Finiteness
-from quorate.prove.liveness.ranking import conjuncts
 from quorate.prove.obligations import ProofPlan
 
 

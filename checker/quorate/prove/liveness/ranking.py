@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from functools import partial
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analysis import conjuncts
 from quorate.prove.liveness.simplify import simplified
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
@@ -74,12 +75,3 @@ class FiniteSets:
 def unrestricted(binder: ir.Binder) -> ir.Binder:
     """The name with any value of its type."""
     return replace(binder, type=ty.erased(binder.type), domain=None)
-
-
-def conjuncts(expr: ir.Expr) -> Iterator[ir.Expr]:
-    """The parts of a conjunction, from left to right."""
-    if isinstance(expr, ir.And):
-        for item in expr.items:
-            yield from conjuncts(item)
-    else:
-        yield expr

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 
 from quorate.explore.liveness.assumptions import assumptions, fair_actions
+from quorate.interpret.replay import place as place_of
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.endless import endless_orders
@@ -15,7 +16,7 @@ from quorate.prove.liveness.conditions import obstacle
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.discharge import Discharged
 from quorate.prove.transitions import DEFINEDNESS
-from quorate.verdict import Place, PropertyResult, Status
+from quorate.verdict import PropertyResult, Status
 
 
 def proved_liveness(plan: ProofPlan, good: AbstractSet[str]) -> frozenset[str]:
@@ -39,7 +40,7 @@ def liveness_results(
     """The result of each liveness property. `idle` has those whose assumptions are not true in any small state."""
     known, done = claims(plan.spec), proved_liveness(plan, good - set(idle))
     for p in plan.spec.liveness:
-        place = Place(p.span.source.name, p.span.line, p.span.column, p.span.source.line(p.span.line))
+        place = place_of(p.span)
         message = "" if p.name in done else _why(plan, p, known, results)
         if p.name in idle:
             message = "no small state satisfies its assumptions and the invariants, so a proof would be vacuous"

@@ -5,6 +5,7 @@ Conditions for steps to be enabled have many existential quantifiers with equati
 
 from __future__ import annotations
 
+from functools import reduce
 from typing import Literal
 
 from quorate.language import types as ty
@@ -15,22 +16,13 @@ from quorate.prove.logic.terms import Term
 
 def simplified(formula: Term) -> Term:
     """An equivalent formula in which quantifiers have small scopes. All terms in the formula must be defined."""
-    memo: dict[Term, Term] = {}
+    return t.map_quantified(formula, _narrowed)
 
-    def walk(f: Term) -> Term:
-        if not f.quantified:
-            return f
-        if f not in memo:
-            args = tuple(map(walk, f.args))
-            if f.op in ("forall", "exists"):
-                memo[f] = args[0]
-                for variable in f.bound:
-                    memo[f] = _quantified(f.op == "exists", variable, memo[f])
-            else:
-                memo[f] = t.rebuild(f, args)
-        return memo[f]
 
-    return walk(formula)
+def _narrowed(f: Term, args: tuple[Term, ...]) -> Term:
+    if f.op not in ("forall", "exists"):
+        return t.rebuild(f, args)
+    return reduce(lambda body, variable: _quantified(f.op == "exists", variable, body), f.bound, args[0])
 
 
 def _quantified(exists: bool, v: Term, body: Term) -> Term:

@@ -13,8 +13,8 @@ from typing import TypeAlias, TypeVar, assert_never
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.endless import stepped_orders
 from quorate.language.ir import Binder, Expr
-from quorate.language.traverse import everything
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Element, Sort, Stored, Vocabulary
 from quorate.prove.logic.terms import Term
@@ -73,7 +73,7 @@ class SymbolicEvaluator:
         self.constants = {c.name: self.signature.symbol(c.type, Stored(c.name)) for c in spec.constants}
         nowhere = Environment({}, _no_state)
         self.signature.bound = lambda e: self.scalar(e, nowhere)
-        self.stepped = frozenset(_stepped(spec))
+        self.stepped = stepped_orders(spec)
         self.witnesses: list[Witness] = []
 
     def vocabulary(self) -> Vocabulary:
@@ -515,14 +515,6 @@ def _at_most(a: SymbolicValue, b: SymbolicValue) -> Term:
             return t.or_(t.not_(p), t.and_(q, _at_most(x, y)))
         case _:
             raise TypeError(f"cannot compare {a} and {b}")
-
-
-def _stepped(spec: ir.Spec) -> Iterator[str]:
-    """The orders whose next or previous elements a spec uses, or that index a sequence."""
-    for part in everything(spec):
-        match part:
-            case ir.Next(type=ty.Order(name)) | ir.Previous(type=ty.Order(name)) | ty.Seq(ty.Order(name), _):
-                yield name
 
 
 def _same(value: SymbolicValue) -> SymbolicValue:

@@ -5,7 +5,7 @@ The constructors apply simple simplifications, so later stages need not. The mod
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Literal, TypeAlias
 
@@ -304,3 +304,16 @@ def renamed(term: Term, series: Literal["u", "x"] = "x") -> Term:
         return _make(t.op, t.sort, t.name, tuple([walk(a, names) for a in t.args]))
 
     return walk(term, {})
+
+
+def map_quantified(formula: Term, change: Callable[[Term, tuple[Term, ...]], Term]) -> Term:
+    """Rebuilds each part that contains a quantifier, once. `change` gets the part and its new arguments."""
+
+    memo: dict[Term, Term] = {}
+
+    def walk(f: Term) -> Term:
+        if f.quantified and f not in memo:
+            memo[f] = change(f, tuple(map(walk, f.args)))
+        return memo.get(f, f)
+
+    return walk(formula)

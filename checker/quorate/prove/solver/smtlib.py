@@ -196,17 +196,7 @@ class _Text:
 
     def marked(self, formula: Term) -> Term:
         """The formula with marks in the premises of variables that occur in no other atom, and on witnesses."""
-        memo: dict[Term, Term] = {}
-
-        def walk(f: Term) -> Term:
-            if not f.quantified:
-                return f
-            if f not in memo:
-                args = tuple(map(walk, f.args))
-                memo[f] = self._with_marks(f, args)
-            return memo[f]
-
-        return walk(formula)
+        return t.map_quantified(formula, self._with_marks)
 
     def _with_marks(self, f: Term, args: tuple[Term, ...]) -> Term:
         if f.op == "forall":

@@ -9,7 +9,7 @@ from typing import Any
 
 from quorate.report.formats.json import encode
 from quorate.report.text.exploration import labelled, witnesses
-from quorate.report.text.style import TIED, Look, Tone, printable, seconds, table, wrap
+from quorate.report.text.style import TIED, Look, Tone, count, printable, seconds, table, wrap
 from quorate.report.text.trace import View, render_trace
 from quorate.verdict import (
     Assurance,
@@ -33,7 +33,7 @@ def report(found: Conformance, look: Look, view: View | None = None) -> str:
     """The complete report: the answer, the last accepted steps, the rejected event with the reasons, and statistics."""
     blocks = [_title(found, look), "\n".join(_answer(found, look))]
     if found.trace is not None:
-        earlier = f"after {found.earlier:,} step{'s' * (found.earlier > 1)}, " if found.earlier else ""
+        earlier = f"after {count(found.earlier, 'step')}, " if found.earlier else ""
         last = f"  {earlier}the last accepted steps:"
         blocks.append(look.paint(last, "soft") + "\n\n" + render_trace(found.trace, look, view))
     if found.fault is not None:
@@ -41,7 +41,7 @@ def report(found: Conformance, look: Look, view: View | None = None) -> str:
     if _rejected(found) > 1:
         blocks += _deviations(found, look)
     if found.actions and found.answer is Conforms.YES:
-        rows = [[(name, "plain"), (f"{count:,}", "plain")] for name, count in found.actions]
+        rows = [[(name, "plain"), (f"{taken:,}", "plain")] for name, taken in found.actions]
         blocks.append(table([[("action", "soft"), ("taken", "soft")], *rows], look, right=frozenset({1})))  # type: ignore[list-item]
     blocks.append("\n".join(line for note in _notes(found) for line in wrap(f"  {note}", look.width, indent=4)))
     blocks.append(look.paint(f"  {found.events:,} events, {found.steps:,} steps, {seconds(found.seconds)}", "soft"))
@@ -76,8 +76,8 @@ def sentence(found: Conformance) -> str:
             total = f" of {found.events:,}" if found.finished else ""
             unchecked = found.assumed or (found.deviations and found.deviations[0].doubt)
             first = f"the first {found.accepted:,}{total} events are accepted{' or skipped' * bool(unchecked)}{start}"
-            count = sum(each.count for each in found.deviations if not each.doubt)
-            more = f"; {count:,} events deviate in all" if count > 1 else ""
+            certain = sum(each.count for each in found.deviations if not each.doubt)
+            more = f"; {certain:,} events deviate in all" if certain > 1 else ""
             return f"does not conform: {first}, line {found.fault.line} of {found.fault.file} is not{more}"
         case _:
             return f"inconclusive: {found.reason}"
@@ -144,7 +144,7 @@ def obstacle_lines(obstacle: Obstacle, look: Look) -> Iterator[str]:
         "effect": "has other effects",
         "undefined": "is undefined here",
     }[obstacle.kind]
-    more = f" (and for {obstacle.others:,} other choice{'s' * (obstacle.others > 1)})" if obstacle.others else ""
+    more = f" (and for {count(obstacle.others, 'other choice')})" if obstacle.others else ""
     for i, line in enumerate(wrap(printable(f"{who} {head}{more}"), look.width - 4, indent=2)):
         yield "  " + (look.paint(line, "strong") if i == 0 else line)
     for difference in obstacle.differences:

@@ -131,6 +131,11 @@ def count(number: int, noun: str) -> str:
     return f"{number:,} {noun}{'' if number == 1 else 's'}"
 
 
+def count_or_no(number: int, noun: str) -> str:
+    """`no errors`, `1 error`."""
+    return f"{number or 'no'} {noun}{'' if number == 1 else 's'}"
+
+
 def seconds(duration: float) -> str:
     """A duration with suitable precision: `0.04 s`, `1.2 s`, `12 s`, `3 min 20 s`, `2 h 5 min`."""
     if duration < 0.005:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections import Counter
 
 from quorate.report.results import Report, Result
 from quorate.report.text import exploration, proof
-from quorate.report.text.style import Cell, Look, Tone, printable, seconds, table
+from quorate.report.text.style import Cell, Look, Tone, count_or_no, printable, seconds, table
 from quorate.report.text.trace import View
 from quorate.report.text.verdicts import answer
 from quorate.verdict import Outcome
@@ -82,8 +82,8 @@ def tally(report: Report, look: Look) -> str:
     files = len({r.file for r in results})
     instances = sum(r.kind == "instance" for r in results)
     proofs = sum(r.kind == "proof" for r in results)
-    looked = f"{_count(files, 'spec')}, {_count(instances, 'instance')}, {_count(proofs, 'proof')}"
-    outcomes = _by_outcome(results)
+    looked = f"{count_or_no(files, 'spec')}, {count_or_no(instances, 'instance')}, {count_or_no(proofs, 'proof')}"
+    outcomes = Counter(sorted((r.outcome for r in results), key=list(Outcome).index))
     if not results:
         text, tone = "nothing to check", "warn"
     elif set(outcomes) == {Outcome.PASSED}:
@@ -94,14 +94,3 @@ def tally(report: Report, look: Look) -> str:
     cached = sum(r.cached for r in results)
     known = f"; {cached} from the cache" if cached else ""
     return f"{looked}: {look.paint(text, tone)}{known}"  # type: ignore[arg-type]
-
-
-def _by_outcome(results: Iterable[Result]) -> dict[Outcome, int]:
-    found: dict[Outcome, int] = {}
-    for result in results:
-        found[result.outcome] = found.get(result.outcome, 0) + 1
-    return dict(sorted(found.items(), key=lambda item: list(Outcome).index(item[0])))
-
-
-def _count(number: int, noun: str) -> str:
-    return f"{number or 'no'} {noun}{'' if number == 1 else 's'}"
