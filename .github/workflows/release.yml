@@ -33,7 +33,7 @@ jobs:
         with:
           python-version: "3.13"
       - name: Compare the tag with the version of the package
-        run: grep -Fx "__version__ = \"${GITHUB_REF_NAME#v}\"" checker/quorate/__init__.py
+        run: grep -Fx "__version__ = \"${GITHUB_REF_NAME#v}\"" checker/quorate/support/version.py
       - name: Build
         run: pip install -q build && python -m build
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0

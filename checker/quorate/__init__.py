@@ -10,9 +10,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from quorate.api import Spec, as_text, load, loads
     from quorate.source import Diagnostic, SpecError
+    from quorate.support.version import __version__ as __version__
     from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Step, Trace, Verdict
-
-__version__ = "0.1.0"
 
 __all__ = [
     "Assurance",
@@ -33,6 +32,7 @@ __all__ = [
 _HOMES = {
     "quorate.api": ("Spec", "as_text", "load", "loads"),
     "quorate.source": ("Diagnostic", "SpecError"),
+    "quorate.support.version": ("__version__",),
     "quorate.verdict": ("Assurance", "Outcome", "PropertyResult", "Status", "Step", "Trace", "Verdict"),
 }
 

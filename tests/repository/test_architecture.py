@@ -50,7 +50,7 @@ MAY_IMPORT = {
     | {"native", "conform", "scenarios", "debugger", "history", "explain", "ci", "formatting", "export", "lsp"}
     | {"bundle", "installation", "steering"},
 }
-EVERYWHERE = ("__version__", "support", "bounds", "files")
+EVERYWHERE = ("support", "bounds", "files")
 OUTSIDE = {
     "lark": {"language"},
     "z3": {"prove"},

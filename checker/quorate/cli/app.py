@@ -7,9 +7,9 @@ import os
 
 import click
 
-from quorate import __version__
 from quorate.cli.exit_codes import Exit
 from quorate.source import Diagnostic, SpecError
+from quorate.support.version import __version__
 
 VERBS = {
     "init": "Start a project, with a small spec and settings.",
@@ -50,12 +50,6 @@ class Verbs(click.Group):
             formatter.write_dl(list(VERBS.items()))
 
 
-def _print_version(ctx: click.Context, _: click.Parameter, value: bool) -> None:
-    if value and not ctx.resilient_parsing:
-        click.echo(f"quorate {__version__}")
-        ctx.exit()
-
-
 @click.group(
     cls=Verbs,
     invoke_without_command=True,
@@ -66,9 +60,7 @@ def _print_version(ctx: click.Context, _: click.Parameter, value: bool) -> None:
     Shell completion: eval "$(_QUORATE_COMPLETE=bash_source quorate)"
     """,
 )
-@click.option(
-    "--version", is_flag=True, is_eager=True, expose_value=False, callback=_print_version, help="Print the version."
-)
+@click.version_option(__version__, message="quorate %(version)s", help="Print the version.")
 @click.option("--debug", is_flag=True, expose_value=False, help="Show the details of internal errors.")
 @click.pass_context
 def quorate(ctx: click.Context) -> None:

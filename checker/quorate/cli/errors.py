@@ -11,12 +11,12 @@ from pathlib import Path
 
 import click
 
-from quorate import __version__
 from quorate.cli.app import VERBS
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.explore.resource_limits import Exceeded, is_shortage
 from quorate.source import Diagnostic, SpecError, did_you_mean, has_spec_suffix
+from quorate.support.version import __version__
 
 
 def is_expected(error: Exception) -> bool:

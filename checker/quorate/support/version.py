@@ -1,3 +1,3 @@
-"""The version of Quorate. It is not in the package's `__init__`, which imports the API and so all other packages."""
+"""The version of Quorate. The package's `__init__` cannot own it, because that imports the API, and so everything."""
 
-VERSION = "0.1.0"
+__version__ = "0.1.0"

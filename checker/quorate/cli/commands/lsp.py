@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import click
 
-from quorate import __version__
 from quorate.cli.errors import usage
+from quorate.support.version import __version__
 
 
 @click.command("lsp")

@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from quorate import __version__
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.source import has_spec_suffix
 from quorate.support.frozen import frozen
+from quorate.support.version import __version__
 
 if TYPE_CHECKING:
     from quorate.report.formats.json import JsonObject

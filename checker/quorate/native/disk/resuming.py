@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import fields, is_dataclass, replace
 from functools import partial
-from importlib import import_module
 
 from quorate.explore.problem import Options, Problem
 from quorate.native.compiler.lower.actions import FIRST_GOAL
@@ -28,6 +27,7 @@ from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.merging import FAN_IN, merged
 from quorate.native.disk.shards import Shards
 from quorate.native.library import Settings
+from quorate.support.version import __version__
 
 STATES_IF_IDENTIFIED, STATES_IF_NOT = 100_000, 10_000_000
 """Levels are computed again until they have this many states: if a checkpoint identifies its spec, and if not."""
@@ -60,7 +60,7 @@ def identify(problem: Problem, options: Options, program: Program) -> SearchIden
         source=_digest([source.text for source in (spec.source, *spec.bases)]),
         instance=_digest(values),
         layout=_digest((program.layout, program.sorts, [str(bound) for bound in program.bounds])),
-        version=import_module("quorate").__version__,  # an import statement would make a cycle with the API
+        version=__version__,
     )
 
 
