@@ -45,7 +45,8 @@ MAY_IMPORT = {
     "playground": CHECKING,
     "api": CHECKING | {"steering"},
     "ci": CHECKING,
-    "pytest_plugin": CHECKING | {"api", "ci"},
+    "pytest_items": CHECKING | {"ci"},
+    "pytest_plugin": {"source", "api", "ci", "pytest_items"},
     "cli": CHECKING
     | {"native", "conform", "scenarios", "debugger", "history", "explain", "ci", "formatting", "export", "lsp"}
     | {"bundle", "installation", "steering"},
@@ -62,7 +63,7 @@ OUTSIDE = {
     "pygments": {"highlighting"},
     "pygls": {"lsp"},
     "lsprotocol": {"lsp"},
-    "pytest": {"pytest_plugin"},
+    "pytest": {"pytest_plugin", "pytest_items"},
     "subprocess": {"support"},  # keeps the working directory off the module path
     "multiprocessing": {"ci"},
 }

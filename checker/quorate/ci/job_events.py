@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from quorate.ci.jobs import Job
+from quorate.explore.search import Progress
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Verdict
-
-if TYPE_CHECKING:
-    from quorate.explore.search import Progress
 
 
 @frozen

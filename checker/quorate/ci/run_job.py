@@ -4,17 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING
 
 from quorate.ci.digests import digests
 from quorate.ci.jobs import Job
+from quorate.explore.search import Progress
+from quorate.language.ir import Spec
 from quorate.source import Diagnostic, SpecError
 from quorate.support.machine import cores
 from quorate.verdict import Verdict
-
-if TYPE_CHECKING:
-    from quorate.explore.search import Progress
-    from quorate.language.ir import Spec
 
 MODULES = {
     "proof": ("quorate.language.load", "quorate.prove.prove"),

@@ -70,6 +70,11 @@ class ProjectSettings:
                 limits = replace(limits, **override.values)
         return limits
 
+    def with_limits(self, **given: object) -> ProjectSettings:
+        """The settings, overridden by the limits of a command line that are not None."""
+        values = {name: value for name, value in given.items() if value is not None}
+        return replace(self, overrides=(*self.overrides, Override("*", values))) if values else self
+
     def known_in(self, path: str, name: str) -> tuple[str, ...]:
         """Patterns for the properties of an instance with known violations."""
         entries = [pattern.split(":") for pattern in self.baseline]

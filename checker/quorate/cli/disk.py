@@ -13,13 +13,13 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from quorate.cli.errors import usage
+from quorate.cli.exit_codes import Exit
 from quorate.cli.options import duration, memory
+from quorate.cli.output.console import Console
+from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
-    from quorate.cli.exit_codes import Exit
-    from quorate.cli.output.console import Console
     from quorate.native.disk.storage import Storage
-    from quorate.verdict import Verdict
 
 _FLAGS = {
     "space": "--disk-space",

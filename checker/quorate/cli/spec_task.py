@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
 from quorate.cli.exit_codes import Exit
+from quorate.cli.load_specs import read
 from quorate.cli.options import duration, set_option
 from quorate.cli.output.console import Console
+from quorate.explore.resource_limits import ResourceGuard
+from quorate.language.ir import Spec
 from quorate.support.frozen import frozen
-
-if TYPE_CHECKING:
-    from quorate.language.ir import Spec
 
 
 @frozen
@@ -26,9 +26,6 @@ class SpecTask:
 
     def load(self, console: Console) -> Spec | None:
         """Loads the spec. Prints its errors and returns None if there are any."""
-        from quorate.cli.load_specs import read
-        from quorate.explore.resource_limits import ResourceGuard
-
         with ResourceGuard(self.timeout):
             found = read([self.path])
         console.diagnose([*found.errors, *found.warnings])

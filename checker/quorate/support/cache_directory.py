@@ -66,13 +66,17 @@ def _doubt(place: Path) -> str:
     return ""
 
 
+def work_tree(place: Path) -> Path | None:
+    """The root of the git work tree that contains a directory."""
+    return next((around for around in (place, *place.parents) if (around / ".git").exists()), None)
+
+
 def _is_checked_out(place: Path) -> bool:
     """Whether a directory is in the git work tree that contains the working directory.
 
     Git may not track files in it, because CI systems can restore files of an earlier commit.
     """
-    here = Path.cwd().resolve()
-    root = next((around for around in (here, *here.parents) if (around / ".git").exists()), None)
+    root = work_tree(Path.cwd().resolve())
     return root is not None and place.is_relative_to(root) and not place.is_relative_to(root / ".git")
 
 

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import click
 
 from quorate.cli.exit_codes import Exit
@@ -11,9 +9,8 @@ from quorate.cli.options import console_options
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
 from quorate.cli.spec_task import SpecTask, spec_task
-
-if TYPE_CHECKING:
-    from quorate.verdict import Conformance, Deviation
+from quorate.explore.resource_limits import ResourceGuard
+from quorate.verdict import Conformance, Conforms, Deviation
 
 
 @click.command("conform", cls=JsonCommand)
@@ -83,7 +80,6 @@ def command(
     from quorate.cli.output.progress import CountProgress
     from quorate.conform.conformance import ConformanceOptions, conform
     from quorate.conform.match.map_file import read_map
-    from quorate.explore.resource_limits import ResourceGuard
     from quorate.report.results import of_verdict
     from quorate.report.text.conform import as_verdict, headline, report, to_json
     from quorate.report.text.trace import View
@@ -117,8 +113,6 @@ def command(
 
 
 def _code(answer: Conformance) -> Exit:
-    from quorate.verdict import Conforms
-
     if answer.events == 0 and answer.answer is Conforms.YES:
         return Exit.NOTHING
     if answer.cut == "interrupted" and answer.answer is not Conforms.NO:

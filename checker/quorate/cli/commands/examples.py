@@ -6,22 +6,19 @@ import os
 import shlex
 from itertools import groupby
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
+from quorate.bundle.gallery import Example, examples, find
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
-
-if TYPE_CHECKING:
-    from quorate.bundle.gallery import Example
-    from quorate.report.text.style import Cell, Look
+from quorate.cli.output.output_files import create
+from quorate.report.text.style import Cell, Look, table
+from quorate.source import did_you_mean
 
 
 def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
-    from quorate.bundle.gallery import examples
-
     return [example.name for example in examples() if example.name.startswith(incomplete)]
 
 
@@ -36,8 +33,6 @@ def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
 
     In the directory `specs`, the copies have the paths that the manual uses. No file is overwritten.
     """
-    from quorate.bundle.gallery import examples
-
     console = Console()
     named = [_example(name) for name in names]
     if everything:
@@ -51,9 +46,6 @@ def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
 
 
 def _example(name: str) -> Example:
-    from quorate.bundle.gallery import examples, find
-    from quorate.source import did_you_mean
-
     found = find(name)
     if found is None:
         hint = did_you_mean(name, [example.name for example in examples()]) or "`quorate examples` lists them"
@@ -62,8 +54,6 @@ def _example(name: str) -> Example:
 
 
 def _overview(examples: list[Example], look: Look) -> str:
-    from quorate.report.text.style import table
-
     width = max(len(example.name) for example in examples)
     groups = [
         look.paint(group, "strong")
@@ -77,9 +67,6 @@ def _overview(examples: list[Example], look: Look) -> str:
 
 def _copy(examples: list[Example], directory: Path, look: Look) -> str:
     """Writes the files that are missing, and returns a table of all. Writes nothing if a name has another content."""
-    from quorate.cli.output.new_files import create
-    from quorate.report.text.style import table
-
     texts = {directory / example.file: example.text for example in examples}
     for path, text in texts.items():
         if os.path.lexists(path) and not _contains(path, text):

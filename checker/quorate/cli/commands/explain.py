@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import click
 
+from quorate.bundle import manual
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
-
-if TYPE_CHECKING:
-    from quorate.report.text.style import Cell, Look
+from quorate.explain import names, page
+from quorate.report.text.style import Cell, Look, table
+from quorate.source import did_you_mean
 
 
 def _names() -> list[str]:
-    from quorate.bundle import manual
-    from quorate.explain import names
-
     return [*names(), *(page.name for page in manual.pages())]
 
 
@@ -39,18 +35,11 @@ def command(name: str) -> Exit:
 
 def _contents(look: Look) -> str:
     """The codes, the topics, and the manual. It comes last, so that it stays on the screen."""
-    from quorate.bundle import manual
-    from quorate.explain import names, page
-    from quorate.report.text.style import table
-
     parts = ([(p.code, p.title) for p in map(page, names())], [(p.name, p.title) for p in manual.pages()])
     return "\n\n".join(table([[(name, "name"), (title, "plain")] for name, title in p], look, indent=0) for p in parts)
 
 
 def _text(name: str, look: Look) -> str:
-    from quorate.bundle import manual
-    from quorate.explain import page
-
     try:
         found = page(name)
     except KeyError:
@@ -61,9 +50,6 @@ def _text(name: str, look: Look) -> str:
 
 
 def _manual_page(name: str) -> str:
-    from quorate.bundle import manual
-    from quorate.source import did_you_mean
-
     found = manual.find(name)
     if found is None:
         hint = did_you_mean(name, _names()) or "`quorate explain list` shows all codes, topics and pages"
@@ -76,7 +62,6 @@ def _operations(look: Look) -> str:
     undefined.
     """
     from quorate.prove.logic.operations import OPERATIONS
-    from quorate.report.text.style import table
 
     rows: list[list[Cell]] = [[(head, "strong") for head in ("in a spec", "interpreter", "logic")]]
     for o in OPERATIONS.values():

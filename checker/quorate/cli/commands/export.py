@@ -7,8 +7,11 @@ from pathlib import Path
 import click
 
 from quorate.cli.exit_codes import Exit
+from quorate.cli.load_specs import read
 from quorate.cli.options import SET_IN_ALL, console_options, instance_option, set_option
 from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import make_directory, save_text
+from quorate.interpret.evaluation_errors import shallow
 
 
 @click.command("export")
@@ -26,10 +29,7 @@ def command(
     Instances that check different properties can need different modules. The command prints how to run TLC on each
     instance. It writes no file if a part of the spec cannot be translated.
     """
-    from quorate.cli.load_specs import read
-    from quorate.cli.output.output_files import save_text
     from quorate.export.tla import export
-    from quorate.interpret.evaluation_errors import shallow
     from quorate.interpret.instance import selected_instances
 
     found = read([spec])
@@ -39,21 +39,10 @@ def command(
     loaded = found.loaded[0][1].spec
     with shallow(loaded):
         modules = export(loaded, selected_instances(loaded, instances, overrides))
-    directory = _directory(out)
+    directory = make_directory(Path(out))
     for module in modules:
         for name, text in module.files.items():
             save_text(text, str(directory / name))
         for configuration in module.configurations:
             console.out(f"tlc -config {directory / configuration} {directory / module.name}.tla")
     return Exit.OK
-
-
-def _directory(name: str) -> Path:
-    """The output directory, which is created if it does not exist. Raises SpecError (Q0715) if that fails."""
-    from quorate.cli.errors import usage
-
-    try:
-        Path(name).mkdir(parents=True, exist_ok=True)
-    except OSError as error:
-        raise usage("Q0715", f"`{name}` cannot be a directory: {error.strerror}") from None
-    return Path(name)

@@ -6,7 +6,6 @@ import os
 from collections.abc import Iterator
 from difflib import unified_diff
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
@@ -14,12 +13,10 @@ from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, worst
 from quorate.cli.options import console_options
 from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import save_bytes
 from quorate.files import STANDARD_INPUT, compression, encoding_of, pipe_hint
-from quorate.source import SpecError
-
-if TYPE_CHECKING:
-    from quorate.report.text.style import Tone
-    from quorate.source import Source
+from quorate.report.text.style import Tone
+from quorate.source import Source, SpecError
 
 
 @click.command("fmt")
@@ -71,8 +68,6 @@ def _format(file: str, check: bool, diff: bool, console: Console) -> Exit:
 
 def _save(text: str, file: str) -> None:
     """Writes a file with the encoding and the line ends that it had. A symbolic link remains one."""
-    from quorate.cli.output.output_files import save_bytes
-
     before = Path(file).read_bytes()
     if method := compression(before):
         raise usage("Q0715", f"`{file}` cannot be written: it is compressed", pipe_hint(method, file))

@@ -9,7 +9,9 @@ import click
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import console_options, instance_option
 from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import save_document
 from quorate.cli.spec_task import SpecTask, spec_task
+from quorate.explore.resource_limits import ResourceGuard
 
 if TYPE_CHECKING:
     from quorate.scenarios.generation import CoverageGoal, Scenarios
@@ -32,9 +34,7 @@ def command(task: SpecTask, instances: tuple[str, ...], out: str | None, console
     every limit of the instances. Goals that cannot be covered are reported separately from goals that were not found.
     The exit code is 4 if a goal was not found but may be covered with more states.
     """
-    from quorate.cli.output.output_files import save_document
     from quorate.cli.output.progress import CountProgress
-    from quorate.explore.resource_limits import ResourceGuard
     from quorate.interpret.instance import selected_instances
     from quorate.scenarios.documents import to_json
     from quorate.scenarios.generation import generate_all

@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator
 from itertools import chain
-from typing import TYPE_CHECKING
 
 import click
 
@@ -23,9 +22,7 @@ from quorate.history.transactions.levels import ISOLATION
 from quorate.report.text.style import seconds
 from quorate.source import Diagnostic
 from quorate.support import machine
-
-if TYPE_CHECKING:
-    from quorate.verdict import Consistency
+from quorate.verdict import Consistency
 
 
 @click.command("history", cls=JsonCommand)

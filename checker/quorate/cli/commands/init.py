@@ -8,8 +8,11 @@ from pathlib import Path
 
 import click
 
+from quorate.bundle.manual import ManualPage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import create
+from quorate.report.text.style import Cell, table
 
 _SETTINGS = """\
 # The settings of `quorate ci` and of pytest. `quorate explain ci` describes all of them.
@@ -27,10 +30,6 @@ def command(directory: Path, system: str | None) -> Exit:
 
     Files that exist are not changed.
     """
-    from quorate.bundle.manual import ManualPage
-    from quorate.cli.output.new_files import create
-    from quorate.report.text.style import Cell, table
-
     console = Console()
 
     def add(name: str, text: str, remark: str) -> list[Cell]:

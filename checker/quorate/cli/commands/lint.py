@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import click
 
 from quorate.cli.exit_codes import Exit
+from quorate.cli.load_specs import read
 from quorate.cli.options import console_options, specs_argument
 from quorate.cli.output.console import Console
-from quorate.cli.output.report_files import JsonCommand, format_options, report_of
+from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
 from quorate.report.text.style import count_or_no
-
-if TYPE_CHECKING:
-    from quorate.cli.output.report_files import Formats
 
 
 @click.command("lint", cls=JsonCommand)
@@ -25,8 +21,6 @@ def command(files: tuple[str, ...], formats: Formats, console: Console) -> Exit:
 
     Warnings do not change the exit code.
     """
-    from quorate.cli.load_specs import read
-
     found = read(files)
     code = Exit.USAGE if found.errors else Exit.OK
     console.diagnose((*found.errors, *found.warnings))

@@ -7,8 +7,10 @@ from typing import Literal
 import click
 
 from quorate.cli.exit_codes import Exit
+from quorate.cli.load_specs import read
 from quorate.cli.options import color_option, files_argument
 from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import save_document
 from quorate.cli.output.report_files import JsonCommand, json_option
 
 
@@ -18,9 +20,7 @@ from quorate.cli.output.report_files import JsonCommand, json_option
 @color_option
 def command(files: tuple[str, ...], json_target: str | None, color: Literal["auto", "always", "never"]) -> Exit:
     """Print the outline of specs: all declarations with their types."""
-    from quorate.cli.load_specs import read
     from quorate.cli.output.outline import outline_text, outline_to_json
-    from quorate.cli.output.output_files import save_document
     from quorate.report.formats.json import diagnostic_to_json
 
     console = Console(color)

@@ -8,10 +8,10 @@ import click
 
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import duration, run_options
+from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
     from quorate.cli.exploration import Exploration
-    from quorate.verdict import Verdict
 
 
 @run_options("simulate")

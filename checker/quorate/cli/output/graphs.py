@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from quorate.cli.errors import usage
 from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import save_text
+from quorate.language.ir import InstanceDecl, Spec
 from quorate.source import SpecError, did_you_mean
 from quorate.support.frozen import frozen
-
-if TYPE_CHECKING:
-    from quorate.language.ir import InstanceDecl, Spec
-    from quorate.verdict import StateGraph, Verdict
+from quorate.verdict import Assurance, StateGraph, Verdict
 
 DRAWN = 4_000
 """The maximal number of nodes. Larger drawings are unreadable, and slow in browsers."""
@@ -37,7 +34,6 @@ class Graphs:
         """Writes the graphs of an instance. Raises SpecError for too many states (Q0721) or unknown variables
         (Q0719).
         """
-        from quorate.cli.output.output_files import save_text
         from quorate.cli.output.progress import SearchProgress
         from quorate.explore.problem import Options
         from quorate.explore.state_graph import TooManyStates, state_graph
@@ -79,8 +75,6 @@ class Graphs:
 
 def _counted(verdict: Verdict) -> int | None:
     """The number of states, if the verdict is exhaustive and without symmetry reduction."""
-    from quorate.verdict import Assurance
-
     if verdict.assurance is Assurance.EXHAUSTIVE and not verdict.census.symmetry:
         return verdict.census.states
     return None

@@ -1,4 +1,4 @@
-"""Output files, which are written atomically, and JSON on stdout."""
+"""Output files, and JSON on stdout. Each function raises SpecError (Q0715) if it cannot write."""
 
 from __future__ import annotations
 
@@ -13,12 +13,16 @@ from quorate.cli.output.console import Console
 
 
 def save_document(data: Any, target: str, console: Console) -> None:
-    """Writes JSON to a file, or to stdout if the target is `-`. Raises SpecError (Q0715) if that fails."""
-    text = json.dumps(data, ensure_ascii=True, indent=1)
+    """Writes JSON to a file, or to stdout if the target is `-`."""
+    save_report(json.dumps(data, ensure_ascii=True, indent=1) + "\n", target, console)
+
+
+def save_report(text: str, target: str, console: Console) -> None:
+    """Like `save_document`, for the text of any format."""
     if target == "-":
-        console.document(text)
+        console.document(text.removesuffix("\n"))
     else:
-        save_text(text + "\n", target)
+        save_text(text, target)
 
 
 def save_text(text: str, target: str) -> None:
@@ -27,7 +31,7 @@ def save_text(text: str, target: str) -> None:
 
 
 def save_bytes(content: bytes, target: str) -> None:
-    """Writes a file atomically, and keeps its permissions. Raises SpecError (Q0715) if that fails.
+    """Writes a file atomically, and keeps its permissions.
 
     Pipes and devices such as `/dev/null` are written directly.
     """
@@ -45,3 +49,29 @@ def save_bytes(content: bytes, target: str) -> None:
         if not special:
             draft.unlink(missing_ok=True)
         raise usage("Q0715", f"`{target}` cannot be written: {error.strerror}") from None
+
+
+def create(path: Path, text: str) -> bool:
+    """Writes a new file for the user to edit, and its directories. Returns False if the name is taken."""
+    make_directory(path.parent)
+    created = False
+    try:
+        with path.open("x", encoding="utf-8") as file:
+            created = True
+            file.write(text)
+    except FileExistsError:
+        return False
+    except OSError as error:
+        if created:  # a second attempt would keep the incomplete file
+            path.unlink(missing_ok=True)
+        raise usage("Q0715", f"`{path}` cannot be written: {error.strerror}") from None
+    return True
+
+
+def make_directory(path: Path) -> Path:
+    """Creates a directory and its parents, unless it exists."""
+    try:
+        path.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise usage("Q0715", f"`{path}` cannot be a directory: {error.strerror}", "name another directory") from None
+    return path

@@ -5,7 +5,6 @@ from __future__ import annotations
 import functools
 import os
 from collections.abc import Callable, Iterable
-from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -15,15 +14,16 @@ import click
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
-from quorate.source import has_spec_suffix
+from quorate.cli.output.output_files import make_directory, save_document, save_report, save_text
+from quorate.source import Diagnostic, has_spec_suffix
+from quorate.support.cache_directory import work_tree
 from quorate.support.frozen import frozen
 from quorate.support.version import __version__
+from quorate.verdict import Trace
 
 if TYPE_CHECKING:
     from quorate.report.formats.json import JsonObject
     from quorate.report.results import Report, Result
-    from quorate.source import Diagnostic
-    from quorate.verdict import Trace
 
 STDOUT = "-"
 
@@ -63,9 +63,11 @@ class Formats:
             if name == "itf":
                 self._write_traces(console, report, Path(target))
             elif name == "json":
-                _put(_json(report) if document is None else _dumped(document), target, console)
+                from quorate.report.formats import json
+
+                save_document(json.document(report) if document is None else document, target, console)
             else:
-                _put(_text(name, report), target, console)
+                save_report(getattr(import_module(_TEXTS[name]), name)(report), target, console)
 
     def write_trace(self, console: Console, trace: Trace) -> None:
         """Writes a trace without a verdict as HTML. Raises SpecError (Q0717) for other formats, which need a
@@ -77,11 +79,10 @@ class Formats:
             if name != "html":
                 hint = "this format needs a verdict, written by `quorate check --json=FILE`"
                 raise usage("Q0717", f"`--{name}`: the file contains only a trace", hint)
-            _put(page(trace), target, console)
+            save_report(page(trace), target, console)
 
     def _write_traces(self, console: Console, report: Report, target: Path) -> None:
         """Writes the first trace to a file, or all traces to a directory."""
-        from quorate.cli.output.output_files import save_text
         from quorate.report.formats.itf import itf, traces
 
         found = traces(report, self.witnesses)
@@ -95,38 +96,9 @@ class Formats:
                     f"{target} contains the first of {len(found)} traces; use `--itf DIRECTORY` to write all", "soft"
                 )
             return
-        try:
-            target.mkdir(parents=True, exist_ok=True)
-        except OSError as error:
-            raise usage("Q0715", f"`{target}` cannot be written: {error.strerror}") from None
+        make_directory(target)
         for shown in found:
             save_text(itf(shown, report), str(target / shown.file_name))
-
-
-def _json(report: Report) -> str:
-    from quorate.report.formats.json import document
-
-    return _dumped(document(report))
-
-
-def _dumped(document: JsonObject) -> str:
-    import json
-
-    return json.dumps(document, ensure_ascii=True, indent=1) + "\n"
-
-
-def _text(name: str, report: Report) -> str:
-    text: str = getattr(import_module(_TEXTS[name]), name)(report)
-    return text
-
-
-def _put(text: str, target: str, console: Console) -> None:
-    from quorate.cli.output.output_files import save_text
-
-    if target == STDOUT:
-        console.document(text.removesuffix("\n"))
-    else:
-        save_text(text, target)
 
 
 def report_of(
@@ -135,7 +107,7 @@ def report_of(
     """The report of a command, with the version and the directories of this run."""
     from quorate.report.results import Report
 
-    root = repository()
+    root = work_tree(Path.cwd()) or Path.cwd()
     base = Path.cwd().relative_to(root).as_posix()
     return Report(tuple(results), tuple(warnings), exit_code, __version__, root.as_posix(), base, started or now())
 
@@ -145,12 +117,6 @@ def now() -> str:
     from datetime import UTC, datetime
 
     return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-
-
-def repository() -> Path:
-    """The root of the repository that contains the working directory, or the working directory."""
-    here = Path.cwd()
-    return next((place for place in (here, *here.parents) if (place / ".git").exists()), here)
 
 
 # --- options ----------------------------------------------------------------------------------------
@@ -230,10 +196,7 @@ def format_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
         requested = tuple((name, target) for name, target in where.items() if target is not None)
         if sum(target == STDOUT for _, target in requested) > 1:
             raise usage("Q0714", "only one format can be written to stdout", "name a file for each of the others")
-        formats = Formats(requested)
-        if given.get("witness"):
-            formats = replace(formats, witnesses=frozenset(given["witness"]))
-        return body(formats=formats, **given)
+        return body(formats=Formats(requested, frozenset(given.get("witness", ()))), **given)
 
     for option in reversed(_OPTIONS):
         command = option(command)

@@ -80,4 +80,4 @@ def fair_components(graph: FairGraph, inside: Iterable[int]) -> Iterator[set[int
 def strongly_connected(graph: FairGraph, inside: set[int]) -> Iterator[set[int]]:
     """The strongly connected components of a part of the graph."""
     targets = {state: [step.target for step in graph.steps[state] if step.target in inside] for state in inside}
-    return (set(reversed(component)) for component in components(targets))
+    return map(set, components(targets))

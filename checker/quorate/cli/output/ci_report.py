@@ -1,0 +1,62 @@
+"""The output of `quorate ci`: text, report files, and what the runner of GitHub Actions reads."""
+
+from __future__ import annotations
+
+import os
+from typing import TYPE_CHECKING
+
+from quorate.cli.errors import usage
+from quorate.cli.exit_codes import Exit
+from quorate.cli.output.console import Console
+from quorate.cli.output.report_files import Formats
+from quorate.report.findings import remarks
+from quorate.report.results import Report
+from quorate.report.text.summary import failures, overview, tally
+
+if TYPE_CHECKING:
+    pass
+
+
+def publish(console: Console, report: Report, formats: Formats, github: bool) -> None:
+    """Writes the report in all requested ways."""
+    if not formats.fill_stdout:
+        _print(console, report)
+    formats.write(console, report)
+    if github:
+        _report_to_github(console, report, formats)
+
+
+def _print(console: Console, report: Report) -> None:
+    """Prints the failures with their traces, a table of all results, and a summary line."""
+    look = console.look
+    if not console.quiet:
+        blocks = [*failures(report, look), overview(report, look)]
+        blocks += ["\n".join(f"warning: {f.title} ({f.source}:{f.line})" for f in remarks(report.results))]
+        if text := "\n\n".join(block for block in blocks if block):
+            console.out(text + "\n")
+    console.out(tally(report, look))
+
+
+def _report_to_github(console: Console, report: Report, formats: Formats) -> None:
+    """Prints annotations, and appends the summary and the outcome to the files of the GitHub runner.
+
+    Annotations go to stderr if stdout is used by a report. The runner reads both.
+    """
+    from quorate.report.formats.github import summary, workflow_commands
+
+    console.commands(workflow_commands(report), on_stderr=formats.fill_stdout)
+    _append("GITHUB_STEP_SUMMARY", summary(report))
+    _append("GITHUB_OUTPUT", f"exit-code={report.exit_code}\noutcome={Exit(report.exit_code).name.lower()}\n")
+
+
+def _append(variable: str, text: str) -> None:
+    """Appends to the file in an environment variable of the runner. Raises SpecError (Q0715) if it fails."""
+    if not (path := os.environ.get(variable)):
+        return
+    try:
+        with open(path, "a", encoding="utf-8") as file:
+            file.write(text)
+    except OSError as error:
+        raise usage(
+            "Q0715", f"`{path}` cannot be written: {error.strerror}", f"check the environment variable `{variable}`"
+        ) from None

@@ -1,0 +1,140 @@
+"""The work of `quorate ci`: plans the jobs of a project, and runs those that have no cached verdict."""
+
+from __future__ import annotations
+
+import signal
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from quorate.ci.cache import VerdictCache, distrusted
+from quorate.ci.git_changes import changed_since
+from quorate.ci.job_events import Finished, Interrupted
+from quorate.ci.job_results import denied, is_failure, not_run, result_of, skipped, stale
+from quorate.ci.jobs import Job
+from quorate.ci.plan import JobPlan, find_specs, in_order, plan
+from quorate.ci.settings import ProjectSettings
+from quorate.cli.exit_codes import Exit, of_outcome, worst
+from quorate.cli.output.console import Console
+from quorate.cli.output.report_files import now, report_of
+from quorate.report.results import Report, Result
+from quorate.source import Diagnostic
+from quorate.verdict import Outcome, Verdict
+
+if TYPE_CHECKING:
+    from quorate.ci.pool import Pool
+
+
+class ProjectRun:
+    """Runs the jobs for a set of files, and reuses cached verdicts."""
+
+    def __init__(self, settings: ProjectSettings, cache: bool, console: Console, slots: int, fail_fast: bool) -> None:
+        self.settings, self.console, self.slots, self.fail_fast = settings, console, slots, fail_fast
+        self.cache = VerdictCache.default() if cache else VerdictCache(None)
+        console.diagnose(distrusted() if cache else ())
+
+    def report(self, paths: Sequence[str], revision: str | None) -> Report:
+        """The results for the specs at these paths, or of the project, that differ from a revision."""
+        started, settings = now(), self.settings
+        results, warnings = self._run(find_specs(settings, paths), _changed(settings, revision), whole=not paths)
+        if not results and revision is not None:
+            self.console.note(f"no spec differs from {revision}")
+        return _finished(settings, report_of(results, warnings, started=started), nothing_is_fine=revision is not None)
+
+    def _run(
+        self, files: Iterable[str], changed: frozenset[Path] | None, *, whole: bool
+    ) -> tuple[list[Result], list[Diagnostic]]:
+        """The results in order of files and instances, and all warnings. `whole`: these are all files of the
+        project.
+        """
+        planned = plan(self.settings, files, self.cache, changed)
+        self.console.diagnose([*(d for r in planned.refused for d in r.diagnostics), *planned.warnings])
+        found = {job: skipped(job) for job in planned.jobs if job.skipped}
+        found |= self._cached(planned)
+        rest = [job for job in planned.jobs if job not in found]
+        failed = bool(planned.refused) or any(map(is_failure, found.values()))
+        found |= self._done(rest, stopped=self.fail_fast and failed)
+        results = [*planned.refused, *(found[job] for job in planned.jobs)]
+        unused = list(stale(self.settings, planned.jobs, results, whole and changed is None))
+        self.console.diagnose(unused)
+        return results, [*planned.warnings, *unused]
+
+    def _cached(self, planned: JobPlan) -> dict[Job, Result]:
+        known = {job: self.cache.verdict(job.key) for job in planned.jobs if not job.skipped}
+        return {job: result_of(self.settings, job, v, cached=True) for job, v in known.items() if v is not None}
+
+    def _done(self, jobs: list[Job], *, stopped: bool) -> dict[Job, Result]:
+        """Runs jobs and returns their results. With `--fail-fast`, stops after the first failure."""
+        from quorate.ci.pool import Pool
+
+        found: dict[Job, Result] = {}
+        if jobs and not stopped:
+            ordered = jobs if self.fail_fast else in_order(jobs)
+            pool = Pool(ordered, min(self.slots, len(jobs)))
+            with _interrupts(pool):
+                for job, result in self._results(pool, len(jobs)):
+                    found[job] = result
+                    stopped = self.fail_fast and is_failure(result)
+                    if stopped:
+                        pool.stop()
+            if pool.interrupted:
+                return {job: found.get(job) or result_of(self.settings, job, Interrupted()) for job in jobs}
+        if not stopped:
+            return found
+        why = "another check failed, and `--fail-fast` is set"
+        return {job: found.get(job) or not_run(job, why) for job in jobs}
+
+    def _results(self, pool: Pool, number: int) -> Iterator[tuple[Job, Result]]:
+        """Yields each result when it arrives, after it has been cached and shown."""
+        from quorate.cli.output.ci_progress import Board
+
+        with Board(self.console, number) as board:
+            for event in pool.events():
+                if not isinstance(event, Finished):
+                    board.advance(event)
+                    continue
+                if isinstance(event.answer, Verdict):
+                    self.cache.keep_verdict(event.job.key, event.answer)
+                result = result_of(self.settings, event.job, event.answer)
+                self.console.diagnose(result.diagnostics)
+                board.done(event.job, result)
+                yield event.job, result
+
+
+@contextmanager
+def _interrupts(pool: Pool) -> Iterator[None]:
+    """While the pool runs, the first SIGINT or SIGTERM asks it to stop with partial results. A second one ends the
+    command.
+    """
+
+    def stop(number: int, _: Any) -> None:
+        if pool.interrupted:
+            pool.stop()
+            raise KeyboardInterrupt
+        pool.interrupt()
+
+    before = {each: signal.signal(each, stop) for each in (signal.SIGINT, signal.SIGTERM)}
+    try:
+        yield
+    finally:
+        for each, handler in before.items():
+            signal.signal(each, handler)
+
+
+def _changed(settings: ProjectSettings, revision: str | None) -> frozenset[Path] | None:
+    """The files that differ from a revision, or None to check all, which includes a change of the settings."""
+    if revision is None:
+        return None
+    differing = changed_since(revision, Path.cwd())
+    return None if settings.file is not None and settings.file.resolve() in differing else differing
+
+
+def _finished(settings: ProjectSettings, report: Report, *, nothing_is_fine: bool) -> Report:
+    """The report with its exit code. With `deny-warnings`, each file with warnings is a failure."""
+    if settings.deny_warnings:
+        report = replace(report, results=(*report.results, *denied(report)))
+    codes = [of_outcome(r.outcome) for r in report.results if r.outcome is not Outcome.SKIPPED]
+    code = Exit.OK if not report.results and nothing_is_fine else worst(codes)
+    return replace(report, exit_code=int(code))
