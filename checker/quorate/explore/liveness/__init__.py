@@ -1,1 +1,1 @@
-"""Liveness properties of an instance: whether a fair run violates them, by the interpreter's state graph."""
+"""Liveness properties of an instance: whether a fair run violates them. The entry point is `check`."""
