@@ -20,11 +20,55 @@ from quorate.language.traverse import subterms
 from quorate.prove.instance.unrolling import Seeding
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
-from quorate.prove.logic.operations import OPERATIONS, SETTING
+from quorate.prove.logic.operations import OPERATIONS
 from quorate.prove.logic.symbols import Membership, Stored, Uninterpreted, instance_sorts
 from quorate.prove.obligations import plan
 from quorate.prove.solver.grounding import NO, YES, FiniteScope, Grounder
 from quorate.source import SpecError
+
+SETTING = """
+spec Setting
+
+sort Node
+order Place from zero
+enum Colour = red, green
+quorum Quorum of Node
+record Pair(number: 0..1, node: Node)
+message Note(number: 0..1) from Node
+
+network lossy, duplicating, reordering
+
+state n: -1..3 = any
+state n2: 0..2 = any
+state p: Place = any
+state p2: Place = any
+state a: Node = any
+state b: Node = any
+state o: Node? = any
+state o2: 0..1? = any
+state c: Colour = any
+state t: Bool = any
+state u: Bool = any
+state q: Quorum = any
+state r: Pair = any
+state r2: Pair = any
+state s: Set[Node] = any
+state s2: Set[Node] = any
+state i: Set[0..2] = any
+state m: Map[0..1, Node] = any
+state m2: Map[0..1, Node] = any
+state f: Map[Node, 0..2] = any
+state g: Map[Pair, Bool] = any
+state l: Seq[0..2, Node] = any
+state l2: Seq[0..2, Node] = any
+state k: Seq[Place, Node] = any
+state k2: Seq[Place, Node] = any
+
+define follows(x in Place) = x.next
+define first(x in Node) = x
+"""
+"""A spec with variables of all types, and the definitions that the examples use."""
+"""The declarations that the examples of the operations use."""
 
 SIZES = {"Node": 2, "Place": 3}
 INTEGERS = range(-4, 8)

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.ci.jobs import Outline
+from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.source import Diagnostic, Severity
 from quorate.support.cache_directory import Untrusted, directory, trusted
 from quorate.support.digests import digest, program_digest
@@ -54,15 +55,11 @@ class VerdictCache:
 
     def verdict(self, key: str) -> Verdict | None:
         """The verdict with this key, or None."""
-        from quorate.report.formats.json import verdict_from_json
-
         data = self._read(key)
         return None if data is None else verdict_from_json(data)
 
     def keep_verdict(self, key: str, verdict: Verdict) -> None:
         """Stores a verdict, if it is final."""
-        from quorate.report.formats.json import verdict_to_json
-
         if is_answer(verdict):
             self._write(key, verdict_to_json(verdict))
 

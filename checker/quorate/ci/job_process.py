@@ -25,7 +25,7 @@ _EVERY = 0.5  # seconds between progress messages
 def main(pipe: Connection, job: Job, threads: int) -> None:
     """Runs the job and sends the answer through the pipe."""
     collect_garbage_rarely()
-    with suppress(AttributeError, OSError):
+    with suppress(OSError):
         os.setpgid(0, 0)
     signal.signal(signal.SIGINT, signal.default_int_handler)  # shells disable it for background jobs
     answer = _answer(pipe, job, threads)

@@ -11,12 +11,11 @@ import os
 import signal
 import time
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from multiprocessing.connection import Connection, wait
 from multiprocessing.process import BaseProcess
-from typing import Any
 
 from quorate.ci.job_events import Advanced, Crash, Finished, Interrupted, JobEvent, Overrun, Started
 from quorate.ci.job_process import main
@@ -47,13 +46,10 @@ class Pool:
         self.slots = max(1, slots)
         self.running: list[_Running] = []
         self.interrupted = False
-        # With a fork server, Python starts only once. On other systems, it starts for each job.
-        methods = multiprocessing.get_all_start_methods()
-        self.context: Any = multiprocessing.get_context("forkserver" if "forkserver" in methods else "spawn")
-        if "forkserver" in methods:
-            needed = Counter(module for job in jobs for module in MODULES[job.kind])
-            shared = [module for module, count in needed.items() if count > 1]
-            self.context.set_forkserver_preload(["quorate.ci.job_process", *shared])
+        self.context = multiprocessing.get_context("forkserver")  # so Python starts only once
+        needed = Counter(module for job in jobs for module in MODULES[job.kind])
+        shared = [module for module, count in needed.items() if count > 1]
+        self.context.set_forkserver_preload(["quorate.ci.job_process", *shared])
 
     def events(self) -> Iterator[JobEvent]:
         """The events of all jobs, until they have ended or the pool is interrupted or stopped."""
@@ -139,9 +135,8 @@ class Pool:
 
 def _kill(process: BaseProcess) -> None:
     """Kills a process and all processes in its group."""
-    killer: Callable[[int, int], None] | None = getattr(os, "killpg", None)
-    if killer is not None and process.pid is not None:
+    if process.pid is not None:
         with suppress(OSError):
-            killer(process.pid, signal.SIGKILL)
+            os.killpg(process.pid, signal.SIGKILL)
     process.kill()
     process.join(_GRACE)

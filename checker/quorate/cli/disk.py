@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import functools
 import shlex
-import sys
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -61,8 +60,6 @@ def _storage(directory: str | None, given: dict[str, Any]) -> Storage | None:
         return None
     if not directory:
         raise usage("Q0714", "`--disk`: the name of the directory is empty", "name a new or empty directory")
-    if sys.platform == "win32":
-        raise usage("Q0714", "`--disk` is not available on Windows", "use the Windows Subsystem for Linux")
     if "shards" in given and "cluster" not in given:
         raise usage("Q0713", "`--shards` needs `--cluster`", "add `--cluster local`, or remove `--shards`")
     return Storage(Path(directory), **given)

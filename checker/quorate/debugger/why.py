@@ -14,6 +14,7 @@ from quorate.interpret.evaluate import PICKS
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import State, Taken
 from quorate.interpret.replay import TraceWriter
+from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.traverse import everything
 from quorate.report.text.trace import event
@@ -80,14 +81,7 @@ class _Steps:
 
     def choices(self) -> Iterator[Env]:
         """All choices of the parameters."""
-        return self._choices(self.decl.parameters, {})
-
-    def _choices(self, binders: Sequence[ir.Binder], env: Env) -> Iterator[Env]:
-        if not binders:
-            yield env
-            return
-        for value in self.driver.choices(binders[0], self.state, env):
-            yield from self._choices(binders[1:], {**env, binders[0].uid: value})
+        return bindings(self.driver, self.decl.parameters, self.state, {})
 
     def name(self, choice: Env) -> str:
         """The name of a step that may be disabled, with the values that it has picked."""

@@ -12,6 +12,7 @@ from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine
 from quorate.explore.expectations import expectations, notes
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
+from quorate.explore.liveness.results import of_fault
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.explore.problem import Goal, Options, Problem, problem
 from quorate.explore.reference import INTERPRETER
@@ -238,15 +239,11 @@ def _deadlock(question: Problem, found: Found | None, reach: Extent) -> Property
 def undefined(question: Problem, run: tuple[State, ...]) -> PropertyResult:
     """The result for a run that ends with an undefined operation or a value outside its range."""
     interpreter = question.interpreter
-    trace = trace_from_states(interpreter, run)
     checked = [kind for kind in _CHECKED if len(run) > 1 or kind != "step"]
     fault = fault_at(interpreter, [goal.clauses for goal in question.goals if goal.kind in checked], run)
     if fault is None:
         raise NotARun("the reported run does not end in an undefined operation")
-    name = "Range" if fault.kind == "range" else "Undefined"
-    return PropertyResult(
-        name, fault.kind, Status.VIOLATED, place(fault.span), trace, message=fault.message, code=fault.code
-    )
+    return of_fault(interpreter, run, fault)
 
 
 _CHECKED = ("invariant", "lemma", "step", "reachable")

@@ -33,6 +33,17 @@ def why_false(
     return ()
 
 
+def bindings(
+    interpreter: Interpreter, binders: Sequence[ir.Binder], state: State, names: Env, old: State | None = None
+) -> Iterator[Env]:
+    """The names together with each choice of values for the binders."""
+    if not binders:
+        yield names
+        return
+    for value in interpreter.choices(binders[0], state, names, old):
+        yield from bindings(interpreter, binders[1:], state, {**names, binders[0].uid: value}, old)
+
+
 def why_blocked(interpreter: Interpreter, condition: ir.Expr, state: State, names: Env) -> Clause:
     """A condition that is false in the state for these bound names, with an explanation."""
     is_flag = isinstance(condition.operand if isinstance(condition, ir.Not) else condition, _FLAGS)
@@ -169,7 +180,7 @@ class _Reasons:
 
     def _choice(self, expr: ir.Quantified, env: Env, verdict: bool, found: _Found) -> None:
         """Explain a quantifier by the first choice that makes an `exists` true or a `forall` false."""
-        for chosen in self._choices(expr.binders, env):
+        for chosen in bindings(self.interpreter, expr.binders, self.state, env, self.old):
             if (expr.where is None or self.true(expr.where, chosen)) and self.true(expr.body, chosen) is verdict:
                 domains = self.interpreter.domains(self.state)
                 for binder in expr.binders:
@@ -178,13 +189,6 @@ class _Reasons:
                     self.explain(expr.where, chosen, True, found)
                 self.explain(expr.body, chosen, verdict, found)
                 return
-
-    def _choices(self, binders: Sequence[ir.Binder], env: Env) -> Iterator[Env]:
-        if not binders:
-            yield env
-            return
-        for value in self.interpreter.choices(binders[0], self.state, env, self.old):
-            yield from self._choices(binders[1:], {**env, binders[0].uid: value})
 
     # --- definitions and facts ----------------------------------------------------------------------
 

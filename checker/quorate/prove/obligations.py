@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import field, replace
-from functools import cached_property
 from typing import Literal
 
 from quorate.language import ir
@@ -88,12 +87,6 @@ class ProofPlan:
     state: Mapping[str, SymbolicValue] = field(repr=False)
     start: Mapping[str, SymbolicValue] = field(repr=False)
     assumed: tuple[tuple[str, tuple[Assumption, ...]], ...] = ()
-
-    @cached_property
-    def inductive(self) -> tuple[str, ...]:
-        """The properties that are proved by induction."""
-        derived = {p.name for p in self.spec.proofs}
-        return tuple(p.name for p in stated(self.spec) if p.name not in derived)
 
 
 def stated(spec: ir.Spec) -> tuple[ir.Property, ...]:

@@ -26,8 +26,6 @@ def location() -> Path:
         return Path(home) / "quorate"
     if sys.platform == "darwin":
         return Path.home() / "Library" / "Caches" / "quorate"
-    if sys.platform == "win32" and (home := os.environ.get("LOCALAPPDATA")):
-        return Path(home) / "quorate"
     return Path.home() / ".cache" / "quorate"
 
 

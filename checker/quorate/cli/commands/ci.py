@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -13,9 +13,6 @@ from quorate.cli.options import console_options, duration, memory
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options
 from quorate.support.machine import cores
-
-if TYPE_CHECKING:
-    pass
 
 
 @click.command("ci", cls=JsonCommand)

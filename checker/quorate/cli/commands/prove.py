@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -13,9 +13,6 @@ from quorate.cli.options import console_options, duration, specs_argument
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file, report_of
 from quorate.explore.resource_limits import ResourceGuard
-
-if TYPE_CHECKING:
-    pass
 
 
 @click.command("prove", cls=JsonCommand)

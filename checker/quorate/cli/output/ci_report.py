@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
 
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
@@ -12,9 +11,6 @@ from quorate.cli.output.report_files import Formats
 from quorate.report.findings import remarks
 from quorate.report.results import Report
 from quorate.report.text.summary import failures, overview, tally
-
-if TYPE_CHECKING:
-    pass
 
 
 def publish(console: Console, report: Report, formats: Formats, github: bool) -> None:

@@ -22,13 +22,14 @@ from quorate.explore.liveness.endless.search import ClauseChoice
 from quorate.explore.liveness.endless.within import StepsWithin
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns, FoundRun, OutOfBudget, Question, Undefined
-from quorate.explore.liveness.reference import ReferenceRuns, bindings
+from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.explore.liveness.replay import loop_of, violation_of
-from quorate.explore.liveness.results import beyond_bounds, known, violated
+from quorate.explore.liveness.results import beyond_bounds, known, of_fault, violated
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
-from quorate.interpret.replay import place, text, trace_from_states
+from quorate.interpret.replay import place, text
+from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.fair_loss import for_fair_runs
 from quorate.language.specialise import with_limits
@@ -78,7 +79,7 @@ def check_liveness(
                 vacuous += checker.vacuous
     except Undefined as undefined:
         found += (unknown(property_, "an operation is undefined") for property_ in small.liveness)
-        found.append(_undefined(steps.interpreter, undefined))
+        found.append(of_fault(steps.interpreter, undefined.run, undefined.fault))
     except OutOfBudget as limit:
         cut = limit.cut
     except KeyboardInterrupt:
@@ -119,7 +120,7 @@ class _Checker:
             yield self.result()
         except Undefined as undefined:
             yield unknown(self.property_, "an operation is undefined")
-            yield _undefined(self.steps.interpreter, undefined)
+            yield of_fault(self.steps.interpreter, undefined.run, undefined.fault)
 
     def result(self) -> PropertyResult:
         found = self.violation()
@@ -173,12 +174,3 @@ class _Checker:
             return known(property_, Status.HOLDS, vacuous)
         partly = f"only within the bounds: the search for runs that use up {names} was not complete"
         return replace(known(property_, Status.HOLDS, partly), only_within_bounds=True)
-
-
-def _undefined(interpreter: Interpreter, found: Undefined) -> PropertyResult:
-    """The result for a formula that is undefined in a state."""
-    fault, trace = found.fault, trace_from_states(interpreter, found.run)
-    name = "Range" if fault.kind == "range" else "Undefined"
-    return PropertyResult(
-        name, fault.kind, Status.VIOLATED, place(fault.span), trace, message=fault.message, code=fault.code
-    )

@@ -11,7 +11,8 @@ from quorate.explore.liveness.state_space import SearchBudget, state_space
 from quorate.explore.search import Progress
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluation_errors import Fault
-from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.interpreter import State
+from quorate.interpret.witness import bindings
 from quorate.language import ir
 
 
@@ -83,12 +84,3 @@ class ReferenceRuns:
         initial = self._space.initial
         path = shortest(self._space.graph, initial, Wanted(initial.__contains__, lambda _: True), {number})
         return tuple(self._space.states[each] for each in path)
-
-
-def bindings(interpreter: Interpreter, binders: tuple[ir.Binder, ...], state: State, names: Env) -> Iterator[Env]:
-    """The names together with each choice of values for the binders."""
-    if not binders:
-        yield names
-        return
-    for value in interpreter.choices(binders[0], state, names):
-        yield from bindings(interpreter, binders[1:], state, {**names, binders[0].uid: value})

@@ -9,6 +9,7 @@ from quorate.explore.liveness.endless.confirm import ROUNDS, EndlessRun
 from quorate.explore.liveness.replay import violation_of
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
+from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import place, text, trace_from_states
 from quorate.language import ir
@@ -18,6 +19,14 @@ from quorate.verdict import Clause, PropertyResult, Repetition, Status
 
 def known(property_: ir.Liveness, status: Status, message: str = "") -> PropertyResult:
     return PropertyResult(property_.name, property_.kind, status, place(property_.span), message=message)
+
+
+def of_fault(interpreter: Interpreter, run: Sequence[State], fault: Fault) -> PropertyResult:
+    """The result for a run that ends with an undefined operation or a value outside its range."""
+    name, trace = "Range" if fault.kind == "range" else "Undefined", trace_from_states(interpreter, run)
+    return PropertyResult(
+        name, fault.kind, Status.VIOLATED, place(fault.span), trace, message=fault.message, code=fault.code
+    )
 
 
 def violated(

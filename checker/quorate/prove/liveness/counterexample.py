@@ -8,13 +8,13 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import cached_property
 
-from quorate.explore.liveness.reference import bindings
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import CutOff
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import place, text
+from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.control_paths import paths

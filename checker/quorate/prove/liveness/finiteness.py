@@ -47,10 +47,10 @@ class Finiteness:
         """The expression without calls of definitions."""
         return self.analysis.inlined(expr, self._uids)
 
-    def unbounded(self, binders: Sequence[ir.Binder], where: ir.Expr | None, truth: bool = True) -> list[ir.Binder]:
-        """The names that may have infinitely many values for which `where` has this truth value."""
+    def unbounded(self, binders: Sequence[ir.Binder], where: ir.Expr | None) -> list[ir.Binder]:
+        """The names that may have infinitely many values for which `where` is true."""
         binders = [b if b.domain is None else replace(b, domain=self.inlined(b.domain)) for b in binders]
-        loose = self._loose(binders, [] if where is None else [(self.inlined(where), truth)], frozenset(), frozenset())
+        loose = self._loose(binders, [] if where is None else [(self.inlined(where), True)], frozenset(), frozenset())
         return [binder for binder in binders if binder.uid in loose]
 
     def _loose(

@@ -7,11 +7,11 @@ from itertools import islice
 from random import Random
 
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
-from quorate.explore.liveness.reference import bindings
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.prove.liveness.claim import Claim

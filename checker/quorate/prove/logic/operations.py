@@ -18,7 +18,7 @@ class Meaning:
 
     `written`: the notation in a spec, or the construct that it comes from. `value`: the value in the interpreter.
     `logic`: the translation in proofs, or empty if they do not support it. `undefined`: when it is undefined; the
-    interpreter then reports one of `codes`. `examples`: formulas and assignments over `SETTING`.
+    interpreter then reports one of `codes`. `examples`: formulas and assignments over the spec in the test.
     """
 
     written: str
@@ -28,49 +28,6 @@ class Meaning:
     undefined: str = ""
     codes: tuple[str, ...] = ()
 
-
-SETTING = """
-spec Setting
-
-sort Node
-order Place from zero
-enum Colour = red, green
-quorum Quorum of Node
-record Pair(number: 0..1, node: Node)
-message Note(number: 0..1) from Node
-
-network lossy, duplicating, reordering
-
-state n: -1..3 = any
-state n2: 0..2 = any
-state p: Place = any
-state p2: Place = any
-state a: Node = any
-state b: Node = any
-state o: Node? = any
-state o2: 0..1? = any
-state c: Colour = any
-state t: Bool = any
-state u: Bool = any
-state q: Quorum = any
-state r: Pair = any
-state r2: Pair = any
-state s: Set[Node] = any
-state s2: Set[Node] = any
-state i: Set[0..2] = any
-state m: Map[0..1, Node] = any
-state m2: Map[0..1, Node] = any
-state f: Map[Node, 0..2] = any
-state g: Map[Pair, Bool] = any
-state l: Seq[0..2, Node] = any
-state l2: Seq[0..2, Node] = any
-state k: Seq[Place, Node] = any
-state k2: Seq[Place, Node] = any
-
-define follows(x in Place) = x.next
-define first(x in Node) = x
-"""
-"""A spec with variables of all types, and the definitions that the examples use."""
 
 OPERATIONS: Mapping[str, Meaning] = {
     "Const": Meaning("`true`, `2`, `red`, `zero`", "itself, by position", "a constant",

@@ -165,7 +165,7 @@ def _is_shortage(code: int, last: str) -> bool:
         return True
     if code >= 0:
         return False
-    import resource  # missing on Windows, which has no signals
+    import resource  # a browser does not have it
 
     return resource.getrlimit(resource.RLIMIT_AS)[0] != resource.RLIM_INFINITY
 

@@ -6,7 +6,6 @@ arc. `layout` places the nodes, and `graph.html` is the template of the page.
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
 
 from quorate.report.html.diagram import COLORS
@@ -213,7 +212,7 @@ def graph_page(drawing: Drawing) -> str:
         paths=[_path(places[arc.source], places[arc.target], arc.source == arc.target) for arc in drawing.arcs],
         width=max((p.x for p in places), default=0.0) + 60,
         height=max((p.y for p in places), default=0.0) + 60,
-        data=json.loads(json.dumps(data)),
+        data=data,
         colors=COLORS,
     )
 

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.report.text.exploration import qualified, render_result
+from quorate.report.text.exploration import labelled, qualified, render_result
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, Look, printable, seconds, sentence, table, wrap
 from quorate.report.text.trace import View, render_trace
@@ -109,7 +109,7 @@ def render_failure(o: ObligationResult, look: Look, view: View | None = None) ->
     if failure.relevant:
         parts.append("\n".join(["  In a state that satisfies all assumptions, and", *_facts(failure, look)]))
     if failure.trace.steps:
-        parts.append(render_trace(failure.trace, look, View(view.full, view.only, view.hide)))
+        parts.append(render_trace(failure.trace, look, view))
     parts.append("\n".join(_why(o, failure, look)))
     if run is not None:
         parts.append(_run(run, look, view))
@@ -199,9 +199,7 @@ def _undecided(verdict: Verdict, look: Look, view: View) -> Iterator[str]:
 
 
 def _labelled(label: str, text: str, place: Place | None, look: Look) -> Iterator[str]:
-    pieces = wrap(printable(text), look.width - 11, indent=2)
-    yield f"  {label:<9}" + look.paint(pieces[0], "strong")
-    yield from (" " * 11 + look.paint(piece, "strong") for piece in pieces[1:])
+    yield from labelled(label, text, None, look)
     if place is not None:
         yield " " * 11 + look.paint(f"at {printable(place.file)}:{place.line}", "soft")
 
