@@ -12,7 +12,7 @@ from pathlib import Path
 from zipfile import ZipFile, ZipInfo
 
 BUILD = Path("/build")
-USED = ("quorate.playground.answers", "quorate.prove.prove", "quorate.prove.solver.worker", "jinja2")
+USED = ("quorate.playground.answers", "quorate.prove.prove", "quorate.prove.solver.process.worker", "jinja2")
 
 
 def files(directory: Path) -> dict[str, bytes]:

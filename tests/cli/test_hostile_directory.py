@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from quorate.cli import run
 from quorate.native.build import find_compiler
-from quorate.prove.solver.worker_pool import end_idle_solvers
+from quorate.prove.solver.process.worker_pool import end_idle_solvers
 
 ROOT = Path(__file__).parents[2]
 

@@ -13,8 +13,8 @@ from unittest.mock import patch
 import z3
 from quorate.prove import prove
 from quorate.prove.solver import discharge, worker
+from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.threads import Threads
-from quorate.prove.solver.worker_pool import Child
 
 prover = worker.Prover()
 """One context for all proofs: to make one takes longer than most proofs."""

@@ -23,11 +23,12 @@ from quorate.explore.search import Answer
 from quorate.interpret.overrides import with_overrides
 from quorate.language.load import load
 from quorate.native import engine as native
-from quorate.native.disk import cluster, engine, merging, shard
+from quorate.native.disk import cluster, engine, merging
 from quorate.native.disk.checkpoint import Manifest, decode
-from quorate.native.disk.directory import CHECKPOINT
 from quorate.native.disk.levels import LevelSearch
-from quorate.native.disk.operations import DiskOperations
+from quorate.native.disk.local import shard
+from quorate.native.disk.local.directory import CHECKPOINT
+from quorate.native.disk.local.operations import DiskOperations
 from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
 

@@ -24,9 +24,10 @@ from quorate.cli.output.progress import sentence
 from quorate.explore.search import DiskProgress, End, Progress
 from quorate.native import engine as native
 from quorate.native.build import find_compiler
-from quorate.native.disk import levels, merging, shard
-from quorate.native.disk.directory import CHECKPOINT, DRAFT, LOCK, SearchDirectory, file_names
+from quorate.native.disk import levels, merging
 from quorate.native.disk.errors import ShardLost
+from quorate.native.disk.local import shard
+from quorate.native.disk.local.directory import CHECKPOINT, DRAFT, LOCK, SearchDirectory, file_names
 from quorate.native.disk.progress import states_to_come
 from quorate.native.disk.shards import Shards
 from quorate.source import SpecError

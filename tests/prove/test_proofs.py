@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from catalogue import one_in
 from proving import SPECS, until_refuted, verdict, without_lemma
-from quorate.prove.solver.worker_pool import Child
+from quorate.prove.solver.process.worker_pool import Child
 from quorate.verdict import Assurance
 
 LONG = {"raft", "raft_pre_vote", "raft_read_index", "raft_snapshots", "zab", "zab_election"}

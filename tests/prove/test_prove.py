@@ -22,8 +22,8 @@ from quorate.prove.prove import growing, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import Hint, HintCache
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
+from quorate.prove.solver.process.worker_pool import CannotStart, Child, end_idle_solvers
 from quorate.prove.solver.queries import QuerySession
-from quorate.prove.solver.worker_pool import CannotStart, Child, end_idle_solvers
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 
@@ -537,7 +537,7 @@ def test_closed_solver_is_not_restarted() -> None:
 
 _ASKING = """
 import json, sys
-from quorate.prove.solver.worker_pool import Child
+from quorate.prove.solver.process.worker_pool import Child
 child = Child()
 print(child.start().pid, flush=True)
 child.ask(json.loads(sys.argv[1]), 600)

@@ -173,7 +173,7 @@ def _does_io(node: ast.AST) -> bool:
 ALLOWED_IO = (
     "cli",
     "__main__",
-    "prove/solver/worker.py",  # a separate process, which returns results through its stdout
+    "prove/solver/process/worker.py",  # a separate process, which returns results through its stdout
 )
 
 

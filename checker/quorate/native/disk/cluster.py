@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any, cast
 
 from quorate.native.disk.errors import ShardLost, no_cluster
-from quorate.native.disk.shard import Shard, ShardSettings
+from quorate.native.disk.local.shard import Shard, ShardSettings
 from quorate.support.processes import environment
 
 OLDEST_RAY = (2, 61)

@@ -16,8 +16,8 @@ from quorate.native.build import BuildError
 from quorate.native.disk import cluster
 from quorate.native.disk.checkpoint import Manifest, engine_digest
 from quorate.native.disk.errors import DiskError, ShardLost, Suspended, no_cluster, unusable
+from quorate.native.disk.local.shard import Shard, ShardSettings
 from quorate.native.disk.session import DiskSession
-from quorate.native.disk.shard import Shard, ShardSettings
 from quorate.native.disk.shards import Member, Shards
 from quorate.native.disk.storage import Storage
 from quorate.source import Diagnostic, SpecError

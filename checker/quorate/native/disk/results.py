@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from quorate.native.disk.checkpoint import Manifest, Sighting, StateFile, rows_of, sums
-from quorate.native.disk.operations import StoredState, packed
+from quorate.native.disk.local.operations import StoredState, packed
 from quorate.native.disk.shards import Member, Shards
 from quorate.native.library import Counts, Library
 

@@ -15,9 +15,9 @@ from typing import TypeVar
 
 from quorate.explore.search import End
 from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, StateFile, rows_of
-from quorate.native.disk.directory import file_names
 from quorate.native.disk.errors import DamagedFile, ShardLost, Suspended, damaged
-from quorate.native.disk.shard import Shard, ShardSettings
+from quorate.native.disk.local.directory import file_names
+from quorate.native.disk.local.shard import Shard, ShardSettings
 
 CHUNK = 4 << 20
 """The bytes of a file that are sent at once."""

@@ -23,11 +23,11 @@ from quorate.prove.solver.cache import CachedProofs, HintCache
 from quorate.prove.solver.finite_scope import Core, FiniteCheck, FiniteModel, further_scopes, scope
 from quorate.prove.solver.grounding import instances
 from quorate.prove.solver.phases import Action, Phase, Query
+from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.queries import ObligationWork, Proof, QuerySession, QueryWriter
 from quorate.prove.solver.smtlib import Script
 from quorate.prove.solver.threads import Threads, once, turns
-from quorate.prove.solver.worker_pool import Child
 from quorate.support.frozen import frozen
 from quorate.verdict import Cut, InductionFailure
 

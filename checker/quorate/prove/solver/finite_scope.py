@@ -19,9 +19,9 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.grounding import FiniteScope, Grounder, instances
+from quorate.prove.solver.process.requests import Shrink, Solve, SolverAnswer
+from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.profile import Profile
-from quorate.prove.solver.requests import Shrink, Solve, SolverAnswer
-from quorate.prove.solver.worker_pool import Child
 from quorate.prove.transitions import Assumption
 from quorate.support.frozen import frozen
 

@@ -15,11 +15,11 @@ from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.premise_selection import Relevance
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.phases import Query
+from quorate.prove.solver.process.requests import Prove
+from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.profile import Profile
-from quorate.prove.solver.requests import Prove
 from quorate.prove.solver.smtlib import Script, Style, Writer
 from quorate.prove.solver.strategies import ENCODINGS, Premises
-from quorate.prove.solver.worker_pool import Child
 from quorate.prove.transitions import Assumption
 from quorate.support.frozen import frozen
 

@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator
 from functools import partial
 
 from quorate.prove.solver.discharge import Discharged
+from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.smtlib import comment
 from quorate.prove.solver.threads import Threads
-from quorate.prove.solver.worker_pool import Child
 from quorate.support.frozen import frozen
 
 

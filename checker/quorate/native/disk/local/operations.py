@@ -12,8 +12,8 @@ from functools import cache
 from quorate.explore.search import End
 from quorate.native.build import Work, build
 from quorate.native.disk.checkpoint import RowRange, Sighting, StateFile, StepTotals, engine_digest
-from quorate.native.disk.directory import SearchDirectory, file_names
 from quorate.native.disk.errors import ListsTooShort, Suspended, damaged
+from quorate.native.disk.local.directory import SearchDirectory, file_names
 from quorate.native.library import Library, Search
 
 _DAMAGED, _CANCELLED, _OVER_QUOTA, _LISTS_TOO_SHORT = -1, -2, -3, -4

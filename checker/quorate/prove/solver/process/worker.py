@@ -16,7 +16,7 @@ from typing import assert_never
 
 import z3  # type: ignore[import-untyped]
 
-from quorate.prove.solver.requests import Prove, Recheck, Request, SolverAnswer
+from quorate.prove.solver.process.requests import Prove, Recheck, Request, SolverAnswer
 from quorate.support.host import thread_time
 from quorate.support.processes import READY
 

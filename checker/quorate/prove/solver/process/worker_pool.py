@@ -16,8 +16,8 @@ from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
 
+from quorate.prove.solver.process.requests import Request, SolverAnswer
 from quorate.prove.solver.profile import Profile
-from quorate.prove.solver.requests import Request, SolverAnswer
 from quorate.support import host, processes
 
 _PHASES = {"prove": "solver queries", "recheck": "second solver"}
@@ -40,7 +40,9 @@ if hasattr(os, "register_at_fork"):
 
 def _new_process() -> processes.Process:
     pipe = processes.PIPE
-    return processes.start(processes.module("quorate.prove.solver.worker"), stdin=pipe, stdout=pipe, stderr=pipe)
+    return processes.start(
+        processes.module("quorate.prove.solver.process.worker"), stdin=pipe, stdout=pipe, stderr=pipe
+    )
 
 
 def _idle_process() -> processes.Process | None:
@@ -115,7 +117,7 @@ class Child:
 
     def _ask_here(self, request: Request) -> SolverAnswer:
         """The answer of a solver in this process."""
-        from quorate.prove.solver.worker import Solvers
+        from quorate.prove.solver.process.worker import Solvers
 
         self.here = self.here or Solvers().answer
         return self.here(request)

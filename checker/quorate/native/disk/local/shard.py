@@ -16,9 +16,9 @@ from pathlib import Path
 from quorate.explore.search import End, memory_used
 from quorate.native.build import BuildError, Work, build
 from quorate.native.disk.checkpoint import Manifest, OpenLevel, RowRange, StateFile, engine_digest, rows_of
-from quorate.native.disk.directory import SearchDirectory
 from quorate.native.disk.errors import DamagedFile, Suspended, no_cluster
-from quorate.native.disk.operations import DiskOperations, ShardControl, StoredState
+from quorate.native.disk.local.directory import SearchDirectory
+from quorate.native.disk.local.operations import DiskOperations, ShardControl, StoredState
 from quorate.native.engine import PATIENCE, THOROUGH, libraries
 from quorate.native.library import Library, OutOfMemory, Search, Settings
 from quorate.support import machine
