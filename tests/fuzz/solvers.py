@@ -12,7 +12,8 @@ from unittest.mock import patch
 
 import z3
 from quorate.prove import prove
-from quorate.prove.solver import discharge, worker
+from quorate.prove.solver import discharge
+from quorate.prove.solver.process import worker
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.threads import Threads
 

@@ -94,7 +94,7 @@ def _jobs(settings: ProjectSettings, file: str, outline: Outline, cache: Verdict
         known = settings.known_in(path, name)
         key = cache.key("verdict", file, kind, name, limits.depth, known, outline.digest)
         skipped = any(matches(pattern, path, name) for pattern in settings.skip)
-        return Job(file, name, kind, limits, outline, key, known, place, skipped)
+        return Job(file, name, kind, limits, outline, key, known=known, place=place, skipped=skipped)
 
     yield from (job(name, "instance", place) for name, place in outline.instances)
     if outline.proves or settings.limits_of(path, PROOF).assurance == "proved":

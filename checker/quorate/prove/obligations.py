@@ -146,17 +146,17 @@ class _Planner:
         self.derivations()
         self.clause_definedness()
         return ProofPlan(
-            self.spec,
-            self.e.vocabulary(),
-            self.axioms,
-            tuple(self.found),
-            transitions,
-            self.initial,
-            self.invariants,
-            self.ranges,
-            self.e,
-            self.state,
-            self.start,
+            spec=self.spec,
+            vocabulary=self.e.vocabulary(),
+            axioms=self.axioms,
+            obligations=tuple(self.found),
+            transitions=transitions,
+            initial=self.initial,
+            invariants=self.invariants,
+            ranges=self.ranges,
+            evaluator=self.e,
+            state=self.state,
+            start=self.start,
         )
 
     # --- facts

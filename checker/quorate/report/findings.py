@@ -213,9 +213,9 @@ def _of_diagnostic(diagnostic: Diagnostic, file: str) -> Finding:
         file if place is None else place.file,
         diagnostic.message,
         diagnostic.render(),
-        "" if span is None else span.text,
-        place,
-        None if span is None else (span.end_line, span.end_column),
+        about="" if span is None else span.text,
+        place=place,
+        end=None if span is None else (span.end_line, span.end_column),
     )
 
 

@@ -88,7 +88,16 @@ def generate(
         interrupted = True
     missed = tuple(goal for goal in search.wanted if goal not in search.found)
     scenarios = tuple(search.scenarios())
-    return Suite(driver, search.labels, decl.name, scenarios, missed, len(search.links), exhausted, interrupted)
+    return Suite(
+        driver,
+        search.labels,
+        decl.name,
+        scenarios,
+        missed,
+        states=len(search.links),
+        exhausted=exhausted,
+        interrupted=interrupted,
+    )
 
 
 @frozen

@@ -151,14 +151,14 @@ class Header:
             nodes[sort] = tuple(dict.fromkeys((*nodes.get(sort, ()), *names)))
         continues = any(a.node is not None and a.node == b.node for a in self.start for b in other.start)
         return Header(
-            self.spec or other.spec,
-            nodes,
-            self.complete | other.complete,
-            self.messages and other.messages,
-            False,
-            {**self.constants, **other.constants},
-            other.where,
-            self.start if continues else (*self.start, *other.start),
+            spec=self.spec or other.spec,
+            nodes=nodes,
+            complete=self.complete | other.complete,
+            messages=self.messages and other.messages,
+            ordered=False,
+            constants={**self.constants, **other.constants},
+            where=other.where,
+            start=self.start if continues else (*self.start, *other.start),
         )
 
 
@@ -225,7 +225,9 @@ def open_trace(
     translations = {file: adapter.read(filter(None, lines(file))) for file in logs if adapter}
     headers = {file: _first_header(_translated(lines(file), translations.get(file))) for file in logs}
     header = reduce(Header.with_, headers.values()) if headers else Header()
-    return TraceFiles(tuple(logs), header, headers, logs, follow, translations, adapter, skipped)
+    return TraceFiles(
+        tuple(logs), header, headers, logs, follow=follow, translations=translations, adapter=adapter, ignored=skipped
+    )
 
 
 def _first_header(lines: Iterable[JsonLine | None]) -> Header:
@@ -328,14 +330,14 @@ def _header(where: TraceLine, data: dict[str, Json]) -> Header:
     if not all(isinstance(name, str) for name in complete):
         raise where.error("Q1001", "`complete` must be an array of field names")
     return Header(
-        _expect(where, data, "spec", str, None),
-        {sort: tuple(names) for sort, names in nodes.items()},
-        frozenset(complete),
-        _expect(where, data, "messages", bool, False),
-        _expect(where, data, "ordered", bool, False),
-        _expect(where, data, "constants", dict, {}),
-        where,
-        _start(where, data, [name for names in nodes.values() for name in names]),
+        spec=_expect(where, data, "spec", str, None),
+        nodes={sort: tuple(names) for sort, names in nodes.items()},
+        complete=frozenset(complete),
+        messages=_expect(where, data, "messages", bool, False),
+        ordered=_expect(where, data, "ordered", bool, False),
+        constants=_expect(where, data, "constants", dict, {}),
+        where=where,
+        start=_start(where, data, [name for names in nodes.values() for name in names]),
     )
 
 

@@ -373,15 +373,15 @@ class _Slices:
     def _add(self, number: int, way: Journey, row: int, line: tuple[float, str, float, str], head: bool) -> None:
         x1, y1, x2, y2 = line
         strand = Strand(
-            self._percent(x1),
-            y1,
-            self._percent(x2),
-            y2,
-            self.colors[way.message.name],
-            way.fate,
-            head,
-            _title(way),
-            number,
+            x1=self._percent(x1),
+            y1=y1,
+            x2=self._percent(x2),
+            y2=y2,
+            color=self.colors[way.message.name],
+            fate=way.fate,
+            head=head,
+            title=_title(way),
+            journey=number,
         )
         self.strands[row].append(strand)
 

@@ -87,25 +87,25 @@ def draw(graph: StateGraph, by: Sequence[str] | None = None) -> Drawing:
     nodes = tuple(
         GraphNode(
             number,
-            tuple(printable(brief(graph.states[states[0]][i])) for i in chosen),
-            len(states),
-            graph.depths[states[0]],
-            states[0] < graph.initial,
-            tuple(sorted({printable(name) for s in states for name in graph.violated[s]})),
-            any(s in graph.unexplored for s in states),
-            inner[number],
+            values=tuple(printable(brief(graph.states[states[0]][i])) for i in chosen),
+            states=len(states),
+            depth=graph.depths[states[0]],
+            initial=states[0] < graph.initial,
+            violated=tuple(sorted({printable(name) for s in states for name in graph.violated[s]})),
+            unexplored=any(s in graph.unexplored for s in states),
+            inner=inner[number],
         )
         for number, states in enumerate(members)
     )
     return Drawing(
-        printable(f"{graph.spec}, instance {graph.instance}"),
-        tuple(printable(graph.variables[i].full_name) for i in chosen),
-        by is not None,
-        len(graph.states),
-        len(graph.edges),
-        nodes,
-        tuple(Arc(*key, tuple(words), tuple(sorted(violates[key]))) for key, words in events.items()),
-        tuple(map(printable, actions)),
+        title=printable(f"{graph.spec}, instance {graph.instance}"),
+        names=tuple(printable(graph.variables[i].full_name) for i in chosen),
+        merged=by is not None,
+        states=len(graph.states),
+        steps=len(graph.edges),
+        nodes=nodes,
+        arcs=tuple(Arc(*key, tuple(words), tuple(sorted(violates[key]))) for key, words in events.items()),
+        actions=tuple(map(printable, actions)),
     )
 
 

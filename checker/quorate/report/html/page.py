@@ -11,6 +11,7 @@ import hashlib
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -215,19 +216,8 @@ def _of_property(result: PropertyResult, trace: Trace, verdict: Verdict, about: 
     title = exploration.headline(result, verdict) + (", as expected" if expected else "")
     error = result.message + (f" [{result.code}]" if result.code else "")
     tone = "good" if reached else "expected" if expected else "warn" if result in verdict.doubts else "bad"
-    verb = "reached" if reached else "fails"
-    return _Run(
-        printable(title),
-        about,
-        tone,
-        trace,
-        result.clauses,
-        verb,
-        printable(error),
-        result.place,
-        (),
-        _handled(verdict),
-    )
+    run = _Run(printable(title), about, tone, trace, result.clauses, handled=_handled(verdict))
+    return replace(run, verb="reached" if reached else "fails", error=printable(error), place=result.place)
 
 
 def _handled(verdict: Verdict) -> frozenset[str] | None:
@@ -244,7 +234,8 @@ def _of_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verd
     tone = "bad" if failure.reachable else "warn"
     title, section, handled = printable(proof.headline(o)), tuple(map(printable, remarks)), _handled(verdict)
     start, given = "a state that satisfies all assumptions", tuple(map(printable, failure.relevant))
-    yield _Run(title, about, tone, failure.trace, why, "fails", "", o.place, section, handled, start, given)
+    run = _Run(title, about, tone, failure.trace, why, handled=handled)
+    yield replace(run, place=o.place, remarks=section, start=start, given=given)
     if failure.run is not None and failure.run.steps:
         title += ": a run from an initial state that violates it"
         yield _Run(title, about, "bad", failure.run, why, handled=handled)
