@@ -6,7 +6,7 @@ A Python traceback is shown only with `--debug`.
 from __future__ import annotations
 
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 import click
@@ -17,6 +17,7 @@ from quorate.cli.output.console import Console
 from quorate.explore.resource_limits import Exceeded, is_shortage
 from quorate.source import Diagnostic, SpecError, did_you_mean, has_spec_suffix
 from quorate.support.version import __version__
+from quorate.verdict import Variable
 
 
 def is_expected(error: Exception) -> bool:
@@ -52,6 +53,15 @@ def explain(error: Exception, arguments: Sequence[str]) -> Exit:
 def usage(code: str, message: str, hint: str | None = None) -> SpecError:
     """An exception for an error on the command line."""
     return SpecError([Diagnostic(code, message, hint=hint)])
+
+
+def check_variables(names: Iterable[str], variables: Iterable[Variable], complaint: str) -> None:
+    """Raises SpecError (Q0719) for a name that is not the short or the full name of one of the variables."""
+    known = {name for v in variables for name in (v.short_name, v.full_name)}
+    for name in names:
+        if name not in known:
+            hint = did_you_mean(name, known) or (f"the variables are {', '.join(sorted(known))}" if known else None)
+            raise usage("Q0719", f"{complaint} `{name}`", hint)
 
 
 def exceeded(error: Exceeded) -> Diagnostic:

@@ -6,12 +6,12 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
+from quorate.report.results import Result, invalid
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
 
 if TYPE_CHECKING:
     from quorate.language.load import Loaded
-    from quorate.report.results import Result
 
 
 @frozen
@@ -28,8 +28,6 @@ class LoadedSpecs:
     @property
     def results(self) -> list[Result]:
         """The results for files with errors."""
-        from quorate.report.results import invalid
-
         return [invalid(diagnostics, path) for path, diagnostics in self.refused]
 
     @property

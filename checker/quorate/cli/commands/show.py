@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 import click
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import check_variables
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import color_option, witness_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
-
-if TYPE_CHECKING:
-    from quorate.verdict import Trace, Verdict
+from quorate.report.formats.json import read_results
+from quorate.report.formats.saved import read_json, saved_results
+from quorate.report.text.trace import View, render_trace
+from quorate.report.text.verdicts import report
+from quorate.verdict import Trace, Verdict
 
 
 @click.command("show", cls=JsonCommand)
@@ -35,16 +36,10 @@ def command(
     color: Literal["auto", "always", "never"],
 ) -> Exit:
     """Print a verdict or trace that `quorate check --json=FILE.json` has saved."""
-    from quorate.report.formats.json import read_results
-    from quorate.report.formats.saved import read_json, saved_results
-    from quorate.report.text.trace import View, render_trace
-    from quorate.report.text.verdicts import report
-    from quorate.verdict import Trace
-
     console = Console(color)
     data = read_json(file)
     found = saved_results(file, data)
-    _check_names((*only, *hide), found)
+    check_variables((*only, *hide), [v for trace in _traces(found) for v in trace.variables], "no trace has a variable")
     view = View(full, frozenset(only), frozenset(hide))
     if isinstance(found, Trace):
         formats.write_trace(console, found)
@@ -57,20 +52,7 @@ def command(
 
 
 def _traces(found: tuple[Verdict, ...] | Trace) -> list[Trace]:
-    from quorate.verdict import Trace
-
     if isinstance(found, Trace):
         return [found]
     shown = [p.trace for v in found for p in v.properties if p.trace]
     return shown + [o.failure.trace for v in found for o in v.obligations if o.failure]
-
-
-def _check_names(names: Iterable[str], found: tuple[Verdict, ...] | Trace) -> None:
-    """Raises SpecError (Q0719) for a name that is not a variable of any trace."""
-    from quorate.source import did_you_mean
-
-    known = {name for trace in _traces(found) for v in trace.variables for name in (v.short_name, v.full_name)}
-    for name in names:
-        if name not in known:
-            hint = did_you_mean(name, known) or (f"the variables are {', '.join(sorted(known))}" if known else None)
-            raise usage("Q0719", f"no trace has a variable `{name}`", hint)

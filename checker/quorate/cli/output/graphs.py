@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from quorate.cli.errors import usage
+from quorate.cli.errors import check_variables, usage
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_text
 from quorate.language.ir import InstanceDecl, Spec
-from quorate.source import SpecError, did_you_mean
+from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, StateGraph, Verdict
 
@@ -59,12 +59,8 @@ class Graphs:
     def _names(self, graph: StateGraph) -> list[str] | None:
         if self.by is None:
             return None
-        known = {name for v in graph.variables for name in (v.short_name, v.full_name)}
         names = [name.strip() for name in self.by.split(",") if name.strip()]
-        for name in names:
-            if name not in known:
-                hint = did_you_mean(name, known) or f"the variables are {', '.join(sorted(known))}"
-                raise usage("Q0719", f"`--by`: there is no variable `{name}`", hint)
+        check_variables(names, graph.variables, "`--by`: there is no variable")
         return names
 
     def _too_many(self, instance: str, found: str, most: int) -> SpecError:

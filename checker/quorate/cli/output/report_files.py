@@ -15,6 +15,7 @@ from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import make_directory, save_document, save_report, save_text
+from quorate.report.results import Report, Result
 from quorate.source import Diagnostic, has_spec_suffix
 from quorate.support.cache_directory import work_tree
 from quorate.support.frozen import frozen
@@ -23,7 +24,6 @@ from quorate.verdict import Trace
 
 if TYPE_CHECKING:
     from quorate.report.formats.json import JsonObject
-    from quorate.report.results import Report, Result
 
 STDOUT = "-"
 
@@ -105,8 +105,6 @@ def report_of(
     results: Iterable[Result], warnings: Iterable[Diagnostic] = (), exit_code: int = 0, started: str = ""
 ) -> Report:
     """The report of a command, with the version and the directories of this run."""
-    from quorate.report.results import Report
-
     root = work_tree(Path.cwd()) or Path.cwd()
     base = Path.cwd().relative_to(root).as_posix()
     return Report(tuple(results), tuple(warnings), exit_code, __version__, root.as_posix(), base, started or now())
