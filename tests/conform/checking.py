@@ -12,7 +12,7 @@ from typing import Any
 
 from catalogue import loaded
 from quorate.conform.conformance import ConformanceOptions, conform
-from quorate.conform.match.map_file import Renaming
+from quorate.conform.resolve.map_file import Renaming
 from quorate.language.ir import Spec
 from quorate.language.load import load_source
 from quorate.source import Source

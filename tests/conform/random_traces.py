@@ -20,7 +20,7 @@ from typing import Any
 
 from oracle import Oracle
 from quorate.conform.conformance import ConformanceOptions, conform
-from quorate.conform.match.map_file import Renaming
+from quorate.conform.resolve.map_file import Renaming
 from quorate.language.load import load_source
 from quorate.source import Source
 from quorate.verdict import Conformance, Conforms

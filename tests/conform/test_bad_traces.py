@@ -12,8 +12,8 @@ from typing import Any
 import pytest
 from catalogue import loaded, one_in
 from quorate.conform.conformance import ConformanceOptions, conform
-from quorate.conform.match.map_file import read_map
 from quorate.conform.read.events import TraceFiles
+from quorate.conform.resolve.map_file import read_map
 from quorate.source import SpecError
 from quorate.verdict import Conformance, Conforms
 from walks import walk, writer_for

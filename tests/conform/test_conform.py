@@ -16,8 +16,8 @@ from click.testing import CliRunner
 from quorate.cli.app import quorate
 from quorate.cli.exit_codes import Exit
 from quorate.conform.conformance import ConformanceOptions, conform
-from quorate.conform.match.map_file import read_map
 from quorate.conform.match.messages import Hypothesis, MessageMatcher
+from quorate.conform.resolve.map_file import read_map
 from quorate.conform.stepping.single_step import Blocked, Done, Driver
 from quorate.language.ir import Spec
 from quorate.language.load import load_source

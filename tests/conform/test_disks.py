@@ -9,8 +9,8 @@ from pathlib import Path
 import checking
 import pytest
 from checking import JOURNAL, ROOT, Json, apart, check
-from quorate.conform.match.map_file import Renaming
 from quorate.conform.read.events import TraceFiles
+from quorate.conform.resolve.map_file import Renaming
 from quorate.language.ir import Spec
 from quorate.language.load import load_source
 from quorate.source import Source

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from checking import HEAD, Json, apart, check, journal, raft, raft_log, share, write
-from quorate.conform.match.map_file import Renaming
+from quorate.conform.resolve.map_file import Renaming
 from quorate.verdict import Conforms
 
 

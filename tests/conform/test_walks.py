@@ -15,7 +15,7 @@ import pytest
 from catalogue import by_spec
 from oracle import Oracle
 from quorate.conform.conformance import ConformanceOptions, conform
-from quorate.conform.match.map_file import Renaming
+from quorate.conform.resolve.map_file import Renaming
 from quorate.verdict import Conformance, Conforms
 from random_traces import differs
 from random_traces import observed as random_trace

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from catalogue import loaded
 from quorate.conform.conformance import conform
-from quorate.conform.match.map_file import read_map
+from quorate.conform.resolve.map_file import read_map
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 from quorate.verdict import Conformance, Conforms

@@ -10,14 +10,15 @@ from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 
-from quorate.conform.match.candidate_steps import crashes_at_restart
-from quorate.conform.match.map_file import Renaming
-from quorate.conform.match.search import GivenUp
+from quorate.conform.match.successors import GivenUp
 from quorate.conform.match.trace_instance import without_properties
-from quorate.conform.pieces.piece_check import CUT_OFF, MOST_UNNAMED, Findings, PieceJob, TooLarge, check_piece
+from quorate.conform.pieces.doubts import CUT_OFF
+from quorate.conform.pieces.piece_check import MOST_UNNAMED, Findings, PieceJob, TooLarge, check_piece
 from quorate.conform.pieces.splitting import Pieces
 from quorate.conform.read.events import Event, open_trace
 from quorate.conform.read.formats import adapter_for
+from quorate.conform.resolve.events import crashes_at_restart
+from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.stepping.foldable import Foldable
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir

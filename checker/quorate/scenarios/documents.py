@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import assert_never
 
-from quorate.conform.match.candidate_steps import message_parameter
 from quorate.conform.read.events import Json
+from quorate.conform.resolve.actions import message_parameter
 from quorate.conform.stepping.single_step import Done, Driver
 from quorate.conform.stepping.trace_values import InvalidValue, blank
 from quorate.interpret.display import element

@@ -79,7 +79,7 @@ def command(
     """
     from quorate.cli.output.progress import CountProgress
     from quorate.conform.conformance import ConformanceOptions, conform
-    from quorate.conform.match.map_file import read_map
+    from quorate.conform.resolve.map_file import read_map
     from quorate.report.results import of_verdict
     from quorate.report.text.conform import as_verdict, headline, report, to_json
     from quorate.report.text.trace import View

@@ -3,21 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from contextlib import suppress
 from functools import cached_property
 
-from quorate.conform.match.candidate_steps import (
-    END,
-    Candidate,
-    EventResolver,
-    KnownValue,
-    Pattern,
-    ResolvedEvent,
-    get,
-    put,
-)
+from quorate.conform.resolve.actions import Candidate
+from quorate.conform.resolve.events import EventResolver, ResolvedEvent
+from quorate.conform.resolve.patterns import Pattern
+from quorate.conform.resolve.places import END, KnownValue, get, put
 from quorate.conform.stepping.action_bodies import sends, writes
-from quorate.conform.stepping.folding import Undecided, same
+from quorate.conform.stepping.folding import Undecided
 from quorate.conform.stepping.single_step import Done, Driver
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
@@ -25,14 +18,11 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import TraceWriter
 from quorate.language import types as ty
 from quorate.support.frozen import frozen
-from quorate.verdict import MapValue, ShownValue, show
-
-_LONGEST = 120  # characters of a value in a sentence
-_MOST_DIFFERENCES = 8  # that a report shows for one step
+from quorate.verdict import show
 
 SentMessages = tuple[tuple[str, Value], ...]
 
-_Difference = tuple[str, Value, Value, ty.Type]
+Difference = tuple[str, Value, Value, ty.Type]
 """The name of a part of the state, its value in the spec, its value in the trace, and its type."""
 
 
@@ -68,19 +58,19 @@ class EventMatcher:
     def required(self, resolved: ResolvedEvent, state: State) -> tuple[set[int], set[str]]:
         """The variables that the step of an event must change, and the kinds of messages that it must send."""
         changed = {c.variable for c in (*resolved.set, *resolved.present) if _differs(state, c)}
-        return changed, {pattern.kind for _, pattern in resolved.sent or ()} & self._stored
+        return changed, {pattern.kind for _, pattern in resolved.sent or ()} & self.stored
 
     def fits(self, resolved: ResolvedEvent, before: State, done: Done, sent: SentMessages) -> bool:
         """Whether the step agrees with the event."""
         after = done.taken.state
         return (
-            next(self._differing_fields(resolved, before, after), None) is None
+            next(self.differing_fields(resolved, before, after), None) is None
             and (
                 resolved.sent is None
                 or not (resolved.sent or sent)
                 or next(self.assignments(resolved, sent), None) is not None
             )
-            and not (resolved.event.args and self._other_picks(resolved, done))
+            and not (resolved.event.args and self.other_picks(resolved, done))
         )
 
     def sent(self, before: State, done: Done) -> SentMessages:
@@ -107,7 +97,7 @@ class EventMatcher:
         return frozenset(a.message for a in self.driver.spec.actions if a.kind == "on" and a.message is not None)
 
     @cached_property
-    def _stored(self) -> frozenset[str]:
+    def stored(self) -> frozenset[str]:
         """The kinds of messages that a state contains. Sending any other message has no effect in the spec."""
         return self.handled | {v.message for v in self.driver.spec.variables if v.message is not None}
 
@@ -129,7 +119,7 @@ class EventMatcher:
                 yield ()
             return
         pattern, rest = patterns[0], patterns[1:]
-        if pattern.kind not in self._stored:
+        if pattern.kind not in self.stored:
             yield from (((), *others) for others in self._assignments(rest, left))
             return
         network = self.driver.spec.network
@@ -150,7 +140,7 @@ class EventMatcher:
     def _to_all(self, left: SentMessages, i: int) -> SentMessages:
         """The copies of a message to all nodes; none if a possible receiver other than the sender has no copy."""
         kind, message = left[i]
-        copies = tuple(dict.fromkeys(each for each in left if _alike(each, left[i])))
+        copies = tuple(dict.fromkeys(each for each in left if are_copies(each, left[i])))
         (*_, (_, receiver)) = layout = self.resolver.reader.fields(ty.Message(kind))
         if receiver not in self.resolver.roles.values():
             return copies  # the receivers are not nodes of a role, so it is not known how many there are
@@ -167,13 +157,13 @@ class EventMatcher:
 
     def unchanged(self, resolved: ResolvedEvent, state: State) -> bool:
         """Whether the state already has all values of the event, so that the event does not have to be a step."""
-        return not any(True for _ in self._differing_fields(resolved, state, state))
+        return not any(True for _ in self.differing_fields(resolved, state, state))
 
     def count_differing(self, resolved: ResolvedEvent, state: State) -> int:
         """How much a state differs from the event; 0 if it has all of its values."""
-        return sum(_distance(type_, new, old) for _, new, old, type_ in self._differing_fields(resolved, state, state))
+        return sum(_distance(type_, new, old) for _, new, old, type_ in self.differing_fields(resolved, state, state))
 
-    def _differing_fields(self, resolved: ResolvedEvent, before: State, after: State) -> Iterator[_Difference]:
+    def differing_fields(self, resolved: ResolvedEvent, before: State, after: State) -> Iterator[Difference]:
         """Each part of the state after a step that differs from the event.
 
         If `set` mentions a variable, exactly the given parts of it must change. A variable that is `complete`, and that
@@ -234,113 +224,27 @@ class EventMatcher:
                 return range(any(o.name == name and o.from_zero for o in self.driver.spec.orders), base + 1)
         return range(0)
 
-    def _differing(self, i: int, expected: Value, found: Value, nodes: Collection[int] | None) -> Iterator[_Difference]:
+    def _differing(self, i: int, expected: Value, found: Value, nodes: Collection[int] | None) -> Iterator[Difference]:
         """The smallest parts of a variable that differ, for these nodes only."""
         variable, domains = self.driver.spec.variables[i], self.domains
         if variable.role is None or not isinstance(variable.type, ty.Map):
-            yield from _parts(domains, variable.name, variable.type, found, expected)
+            yield from differing_parts(domains, variable.name, variable.type, found, expected)
             return
         keys = domains.values(variable.type.key, variable.span)
         for number, (key, new, old) in enumerate(zip(keys, found, expected, strict=True)):
             if new != old and (nodes is None or number in nodes):
                 name = f"{show(to_value(domains, variable.type.key, key))}.{variable.short_name}"
-                yield from _parts(domains, name, variable.type.value, new, old)
-
-    def _shown(self, type_: ty.Type, value: Value) -> str:
-        if value is END:
-            return "none"
-        text = show(_without_none(to_value(self.domains, type_, value)))
-        return text if len(text) <= _LONGEST else text[: _LONGEST - 3] + "..."
+                yield from differing_parts(domains, name, variable.type.value, new, old)
 
     # --- picks --------------------------------------------------------------------------------------
 
-    def _other_picks(self, resolved: ResolvedEvent, done: Done) -> list[str]:
+    def other_picks(self, resolved: ResolvedEvent, done: Done) -> list[str]:
         """The names for which the step picked another value than the event."""
         picks = [each for c in resolved.candidates if c.action == done.taken.action for each in c.picks.items()]
         return [name for name, value in picks if self._picked(done, name) != value]
 
     def _picked(self, done: Done, name: str) -> Value:
         return next((value for binder, value in reversed(done.taken.choices) if binder.name == name), None)
-
-    # --- words --------------------------------------------------------------------------------------
-
-    def distance(self, resolved: ResolvedEvent, before: State, done: Done) -> int:
-        """The number of differences between the step and the event."""
-        return len(self._differences(resolved, before, done))
-
-    def differences(
-        self, resolved: ResolvedEvent, before: State, done: Done | None
-    ) -> tuple[tuple[str, ...], tuple[str, ...]]:
-        """The names of the fields and messages in which a step differs from the event, and the differences as
-        sentences. Without a step, the event is compared with the state."""
-        found = self._differences(resolved, before, done)
-        sentences = [sentence for _, sentence in found[:_MOST_DIFFERENCES]]
-        if len(found) > _MOST_DIFFERENCES:
-            sentences.append(f"and {len(found) - _MOST_DIFFERENCES:,} more")
-        return tuple(sorted({name for name, _ in found})), tuple(sentences)
-
-    def _differences(self, resolved: ResolvedEvent, before: State, done: Done | None) -> list[tuple[str, str]]:
-        after, verb = (before, "was") if done is None else (done.taken.state, "would be")
-        found: list[tuple[str, str]] = []
-        with suppress(Undecided):
-            for each in self._differing_fields(resolved, before, after):
-                found.append((each[0].partition("[")[0].rpartition(".")[2], self._sentence(each, verb)))
-            if done is not None and resolved.sent is not None:
-                found += self._unlike(resolved, self.sent(before, done))
-            if done is not None:
-                picks = self._other_picks(resolved, done)
-                found += [(name, f"it would pick another value for `{name}`") for name in picks]
-        return found
-
-    def _sentence(self, difference: _Difference, verb: str) -> str:
-        place, new, traced, type_ = difference
-        return f"{place} {verb} {self._shown(type_, new)}; the trace has {self._shown(type_, traced)}"
-
-    def _unlike(self, resolved: ResolvedEvent, sent: SentMessages) -> Iterator[tuple[str, str]]:
-        """The differences between the messages that a step sends and those of the event."""
-        if next(self.assignments(resolved, sent), None) is not None:
-            return
-        left, missing = list(sent), []
-        for _, pattern in resolved.sent or ():
-            equal = next((m for kind, m in left if pattern.kind == kind and pattern.fits(m)), None)
-            if equal is not None:
-                _remove(left, pattern, equal)
-            elif pattern.kind in self._stored:
-                missing.append(pattern)
-        if not left and not missing:
-            yield "the messages", "it would send these messages in another order, or to other nodes"
-        for pattern in missing:
-            if (similar := pattern.closest(left)) is None:
-                yield pattern.kind, f"it would not send {self.describe(pattern)}, which the trace has"
-            else:
-                _remove(left, pattern, similar)
-                yield from self._unlike_fields(pattern, similar)
-        for kind, message in left:
-            text = self.describe(Pattern(kind, tuple(enumerate(message))))
-            yield kind, f"it would send {text}, which the trace does not have"
-
-    def _unlike_fields(self, pattern: Pattern, message: Value) -> Iterator[tuple[str, str]]:
-        layout = self.resolver.reader.fields(ty.Message(pattern.kind))
-        for i, value in pattern.places:
-            if not same(message[i], value):
-                name = f"{pattern.kind}.{layout[i][0]}"
-                for each in _parts(self.domains, name, layout[i][1], message[i], value):
-                    yield name, self._sentence(each, "would be")
-
-    def describe(self, pattern: Pattern) -> str:
-        """The known fields of a message, as text."""
-        layout = self.resolver.reader.fields(ty.Message(pattern.kind))
-        given = [(layout[i][0], self._shown(layout[i][1], value)) for i, value in pattern.places]
-        inside = ", ".join(f"{name}: {value}" for name, value in given if name not in ("from", "to"))
-        to = "".join(f" to {value}" for name, value in given if name == "to")
-        return pattern.kind + (f"({inside})" if inside else "") + to
-
-
-def _without_none(value: ShownValue) -> ShownValue:
-    """A map without the keys whose value is `none`."""
-    return (
-        MapValue(tuple(each for each in value.entries if each[1] is not None)) if isinstance(value, MapValue) else value
-    )
 
 
 def _differs(state: State, change: KnownValue) -> bool:
@@ -365,19 +269,12 @@ def _distance(type_: ty.Type, new: Value, old: Value) -> int:
             return 1
 
 
-def _remove(left: list[tuple[str, Value]], pattern: Pattern, message: Value) -> None:
-    """Remove a message, and its other copies if it goes to all nodes."""
-    left.remove((pattern.kind, message))
-    if pattern.to_all:
-        left[:] = [each for each in left if not _alike(each, (pattern.kind, message))]
-
-
-def _alike(one: tuple[str, Value], other: tuple[str, Value]) -> bool:
+def are_copies(one: tuple[str, Value], other: tuple[str, Value]) -> bool:
     """Whether two messages are equal except for the receiver, which is the last value."""
     return one[0] == other[0] and one[1][:-1] == other[1][:-1]
 
 
-def _parts(domains: Domains, name: str, type_: ty.Type, new: Value, old: Value) -> Iterator[_Difference]:
+def differing_parts(domains: Domains, name: str, type_: ty.Type, new: Value, old: Value) -> Iterator[Difference]:
     """The parts of a value that differ. A map is compared key by key."""
     if not isinstance(type_, ty.Map):
         yield name, new, old, type_

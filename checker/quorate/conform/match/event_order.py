@@ -7,9 +7,9 @@ from collections import deque
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
-from quorate.conform.match.candidate_steps import ResolvedEvent
-from quorate.conform.match.map_file import Renaming
 from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
+from quorate.conform.resolve.events import ResolvedEvent
+from quorate.conform.resolve.map_file import Renaming
 from quorate.support.frozen import frozen
 
 

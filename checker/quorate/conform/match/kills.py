@@ -9,8 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import TypeAlias
 
-from quorate.conform.match.candidate_steps import Candidate, ResolvedEvent, message_parameter
 from quorate.conform.match.messages import Hypothesis, MessageMatcher
+from quorate.conform.resolve.actions import Candidate, message_parameter
+from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.stepping.single_step import Done
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
@@ -69,4 +70,7 @@ class LostSteps:
         yield state, given
         if (binder := message_parameter(action)) is not None and action.message is not None:
             for message in mail.get(action.message, ()):
-                yield self._messages.with_message(state, action.message, message), {**given, binder.uid: message}
+                yield (
+                    self._messages.transit.with_message(state, action.message, message),
+                    {**given, binder.uid: message},
+                )

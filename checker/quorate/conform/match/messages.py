@@ -5,27 +5,20 @@ If the network duplicates messages, a message can be received many times. Otherw
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
-from itertools import combinations, islice
-from typing import Final, NamedTuple, TypeAlias, TypeVar
+from itertools import islice
+from typing import Final, NamedTuple, TypeVar
 
-from quorate.conform.match.candidate_steps import (
-    Candidate,
-    EventResolver,
-    Pattern,
-    ResolvedEvent,
-    Selector,
-    message_parameter,
-    put,
-)
 from quorate.conform.match.event_matching import EventMatcher, SentMessages
 from quorate.conform.match.partial_order_reduction import looked_up
 from quorate.conform.match.trace_instance import Survey
+from quorate.conform.match.transit import GONE, AwaitedMessages, Copy, Transit, marked_gone
+from quorate.conform.resolve.actions import Candidate, message_parameter
+from quorate.conform.resolve.events import ResolvedEvent
+from quorate.conform.resolve.patterns import Pattern
 from quorate.conform.stepping.folding import same
-from quorate.conform.stepping.single_step import Done, Driver
-from quorate.interpret.bags_and_queues import without
+from quorate.conform.stepping.single_step import Done
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import consumed
@@ -42,21 +35,9 @@ MOST_ASSIGNMENTS = 256
 
 T = TypeVar("T")
 
-GONE: Final = -1
-
-Copy: TypeAlias = tuple[str, Value, int]
-"""A sent message: its kind, its value, and its position in its queue. The position is 0 if the network has no queues,
-and GONE if the message is no longer in transit."""
 
 UNKNOWN_CONTENT: Final[tuple[Copy, ...]] = (("", (), GONE),)
 """The copies of a message that an unchecked event sent, if the trace does not give its fields."""
-
-
-class AwaitedMessages(dict[str, tuple[int, tuple[Copy, ...]]]):
-    """By id, the messages that later events receive: the number of remaining receipts, and the copies. Immutable."""
-
-    def __hash__(self) -> int:  # type: ignore[override]
-        return hash(frozenset(self.items()))
 
 
 _NOTHING = AwaitedMessages()
@@ -113,13 +94,10 @@ class MessageMatcher:
         self, matcher: EventMatcher, survey: Survey, all_sent: frozenset[str], unseen: Collection[str]
     ) -> None:
         self.matcher, self.survey, self.all_sent = matcher, survey, all_sent
-        self.driver: Driver = matcher.driver
-        self.resolver: EventResolver = matcher.resolver
-        network = self.driver.spec.network
-        self._kind = "set" if network is None else network.kind
-        self.consumes = self._kind != "set"
+        self.driver, self.resolver = matcher.driver, matcher.resolver
+        self.transit = Transit(matcher)
+        self.consumes = self.transit.kind != "set"
         self.forgetful = {} if self.consumes else {k: i for k, i in self._unread().items() if k not in unseen}
-        self.places = {m.name: self._place(m) for m in self.driver.spec.messages}
         self.cut = False
         self.open_ids: set[str] = set()
         self._contents: dict[str, tuple[Copy, ...]] = {}
@@ -187,7 +165,7 @@ class MessageMatcher:
 
     def _takes(self, action: int) -> bool:
         """Whether the action removes the message that it receives from the network."""
-        return self._kind != "set" and self.driver.spec.actions[action].handles
+        return self.transit.kind != "set" and self.driver.spec.actions[action].handles
 
     def _any_to(self, resolved: ResolvedEvent, candidate: Candidate, kind: str) -> Pattern:
         """The pattern of all messages that the node can receive with this action."""
@@ -199,7 +177,7 @@ class MessageMatcher:
     def _addressed(self, resolved: ResolvedEvent, candidate: Candidate, pattern: Pattern) -> Pattern:
         if resolved.node is None or self.driver.spec.actions[candidate.action].role is None:
             return pattern
-        return self.resolver.addressed(pattern, resolved.node)
+        return self.resolver.patterns.addressed(pattern, resolved.node)
 
     # --- after a step -------------------------------------------------------------------------------
 
@@ -221,7 +199,7 @@ class MessageMatcher:
             self.cut |= len(found) > MOST_ASSIGNMENTS
             named = distinct(self._named(resolved, each, awaited, sent, done) for each in found[:MOST_ASSIGNMENTS])
         past = () if name is None else hypothesis.copies(name) or ()
-        for left in self._left(known, hypothesis.state, done, sent):
+        for left in self.transit.left(known, hypothesis.state, done, sent):
             for new in named:
                 awaiting = _with_awaited(left, new)
                 state = self._forgotten(done.taken.state, awaiting, past, sent)
@@ -239,7 +217,7 @@ class MessageMatcher:
     def unseen(self, hypothesis: Hypothesis, done: Done, count: bool) -> Iterator[Hypothesis]:
         """The hypotheses after a step without an event; `count`: the report counts it as added."""
         sent = self.matcher.sent(hypothesis.state, done)
-        for left in self._left(hypothesis.known, hypothesis.state, done, sent):
+        for left in self.transit.left(hypothesis.known, hypothesis.state, done, sent):
             yield hypothesis.after(done, done.taken.state, left, hypothesis.posted, count)
 
     def lost(self, hypothesis: Hypothesis, done: Done) -> Iterator[Hypothesis]:
@@ -257,7 +235,7 @@ class MessageMatcher:
         copy = (binder.type.name, next(value for chosen, value in done.taken.choices if chosen is binder), 0)
         left, copies = known.get(name, (self.receipts(name), (copy,)))
         if self._takes(done.taken.action) and copy in copies:
-            copies = _gone(copies, copy)
+            copies = marked_gone(copies, copy)
         found = AwaitedMessages(known)
         found[name] = (left - 1, copies)
         if left == 1:
@@ -273,7 +251,7 @@ class MessageMatcher:
         done: Done,
     ) -> AwaitedMessages:
         """The messages of the event that later events receive, for one assignment to those that the step sent."""
-        places = self._places_of(assigned, sent, done) if self._kind == "fifo" else {}
+        places = self.transit.positions(assigned, sent, done) if self.transit.kind == "fifo" else {}
         found = AwaitedMessages()
         for i in awaited:
             name = (resolved.sent or ())[i][0]
@@ -282,94 +260,15 @@ class MessageMatcher:
             found[name] = (self.receipts(name), copies)
         return found
 
-    def _places_of(
-        self, assigned: Sequence[SentMessages], sent: SentMessages, done: Done
-    ) -> dict[tuple[int, int], int]:
-        """The positions of the new messages in their queues, which are in the order of sending."""
-        behind = Counter(message[-2:] for _, message in sent)
-        found = {}
-        for i, copies in enumerate(assigned):
-            for j, (kind, message) in enumerate(copies):
-                found[i, j] = len(self._queue(done.taken.state, kind, message)) - behind[message[-2:]]
-                behind[message[-2:]] -= 1
-        return found
-
-    # --- messages that a step removes from the network ----------------------------------------------
-
-    def _left(self, known: AwaitedMessages, before: State, done: Done, sent: SentMessages) -> Iterator[AwaitedMessages]:
-        """The known messages, without the copies that the step removed from the network."""
-        if self._kind == "set" or not known:
-            yield known
-        elif self._kind == "fifo":
-            yield self._left_in_queues(known, before, done, sent)
-        else:
-            yield from self._left_in_bag(known, done.taken.state)
-
-    def _left_in_queues(self, known: AwaitedMessages, before: State, done: Done, sent: SentMessages) -> AwaitedMessages:
-        off = consumed(self.driver.spec.actions[done.taken.action], done.taken)
-        new = Counter(message[-2:] for _, message in sent)
-
-        def moved(copy: Copy) -> Copy:
-            kind, message, place = copy
-            if place == GONE:
-                return copy
-            old, now = (self._queue(state, kind, message) for state in (before, done.taken.state))
-            if old is not now:
-                place -= off is not None and off[1][-2:] == message[-2:] and old[:1] == (off,)
-            return kind, message, place if 0 <= place < len(now) - new[message[-2:]] else GONE
-
-        return AwaitedMessages((name, (left, tuple(map(moved, copies)))) for name, (left, copies) in known.items())
-
-    def _left_in_bag(self, known: AwaitedMessages, after: State) -> Iterator[AwaitedMessages]:
-        """Try each of several equal messages as the one that was removed."""
-        named = [(name, copy) for name, (_, copies) in known.items() for copy in copies if copy[2] != GONE]
-        for copy, count in Counter(copy for _, copy in named).items():
-            there = dict(after[self.places[copy[0]]]).get(copy[1], 0)
-            if count > there:
-                owners = [name for name, each in named if each == copy]
-                for gone in dict.fromkeys(combinations(owners, count - there)):
-                    yield from self._left_in_bag(_taken_away(known, copy, gone), after)
-                return
-        yield known
-
-    def _queue(self, state: State, kind: str, message: Value) -> Value:
-        return state[self.places[kind]][message[-2]][message[-1]]
-
-    def _place(self, message: ir.MessageDecl) -> int:
-        """The variable that holds the messages of a kind in transit; -1 if there is none."""
-        for i, variable in enumerate(self.driver.spec.variables):
-            match variable.type if variable.of_network else None:
-                case ty.Bag(ty.Message(name)) if name == message.name:
-                    return i
-                case ty.Map(sender, ty.Map(receiver, ty.Queue())) if (sender, receiver) == (
-                    message.sender,
-                    message.receiver,
-                ):
-                    return i
-        return -1
-
     # --- changes without a step ---------------------------------------------------------------------
-
-    def with_message(self, state: State, kind: str, message: Value) -> State:
-        """The state in which this message was also sent."""
-        work = list(state)
-        for i, variable in enumerate(self.driver.spec.variables):
-            if variable.message == kind and isinstance(variable.type, ty.Set):
-                work[i] = work[i] | {message}
-            elif i == self.places[kind] and self._kind == "bag":
-                counts = Counter(dict(work[i])) + Counter([message])
-                work[i] = tuple((m, counts[m]) for m in sorted(counts, key=self.matcher.domains.key(ty.Message(kind))))
-            elif i == self.places[kind] and kind in self.matcher.handled:
-                work[i] = _with_queue(work[i], message, (*self._queue(state, kind, message), (kind, message)))
-        return tuple(work)
 
     def with_sent(self, run: Hypothesis, name: str | None, sent: SentMessages) -> Hypothesis:
         """The run with these copies of a message. An id without copies belongs to a message of unknown content."""
         state, copies = run.state, []
         for kind, message in sent:
-            queued = self._kind == "fifo" and self.places[kind] >= 0
-            copies.append((kind, message, len(self._queue(state, kind, message)) if queued else 0))
-            state = self.with_message(state, kind, message)
+            queued = self.transit.kind == "fifo" and self.transit.places[kind] >= 0
+            copies.append((kind, message, len(self.transit.queue(state, kind, message)) if queued else 0))
+            state = self.transit.with_message(state, kind, message)
         named = AwaitedMessages({} if name is None else {name: (self.receipts(name), tuple(copies) or UNKNOWN_CONTENT)})
         known = _with_awaited(run.known, named)
         state = self._forgotten(state, known, (), sent)
@@ -385,29 +284,19 @@ class MessageMatcher:
         own = None
         if resolved.node is not None and any(self._takes(c.action) for c in resolved.candidates):
             there = (c for c in copies if c[2] != GONE and c[0] in self.matcher.handled)
-            own = next((c for c in there if self.resolver.addressed(Pattern(c[0], ()), resolved.node).fits(c[1])), None)
-        known[name] = (left - 1, copies if own is None else _gone(copies, own))
+            own = next(
+                (c for c in there if self.resolver.patterns.addressed(Pattern(c[0], ()), resolved.node).fits(c[1])),
+                None,
+            )
+        known[name] = (left - 1, copies if own is None else marked_gone(copies, own))
         if left == 1:
             del known[name]
         run = replace(run, state=self._forgotten(run.state, known, copies, ()), known=known)
         return run if own is None else self._without_copy(run, own)
 
     def _without_copy(self, run: Hypothesis, copy: Copy) -> Hypothesis:
-        kind, message, place = copy
-        work, i = list(run.state), self.places[kind]
-        if self._kind == "bag":
-            work[i] = without(work[i], message)
-            return replace(run, state=tuple(work), known=next(self._left_in_bag(run.known, tuple(work))))
-        queue = self._queue(run.state, kind, message)
-        work[i] = _with_queue(work[i], message, queue[:place] + queue[place + 1 :])
-
-        def moved(other: Copy) -> Copy:
-            if other[2] < place or self.places[other[0]] != i or other[1][-2:] != message[-2:]:
-                return other
-            return *other[:2], GONE if other[2] == place else other[2] - 1
-
-        known = AwaitedMessages((name, (left, tuple(map(moved, each)))) for name, (left, each) in run.known.items())
-        return replace(run, state=tuple(work), known=known)
+        state, known = self.transit.without_copy(run.state, run.known, copy)
+        return replace(run, state=state, known=known)
 
     # --- forgetting ---------------------------------------------------------------------------------
 
@@ -425,7 +314,7 @@ class MessageMatcher:
 
     def forgotten_for(self, run: Hypothesis, node: tuple[str, int]) -> dict[str, list[Value]]:
         """By kind, the messages to a node that can have been removed from the state."""
-        patterns = {kind: self.resolver.addressed(Pattern(kind, ()), node) for kind in self.forgetful}
+        patterns = {kind: self.resolver.patterns.addressed(Pattern(kind, ()), node) for kind in self.forgetful}
         found: dict[str, list[Value]] = {}
         for kind, message in (each for posted in run.mail() for each in posted.sent):
             if kind in patterns and patterns[kind].fits(message):
@@ -455,28 +344,9 @@ def _with_awaited(known: AwaitedMessages, new: AwaitedMessages) -> AwaitedMessag
     return AwaitedMessages(known | awaited) if awaited else known
 
 
-def _with_queue(channels: Value, message: Value, queue: Value) -> Value:
-    """The channels with another queue from the sender of the message to its receiver."""
-    return put(channels, (Selector("place", message[-2]), Selector("place", message[-1])), queue)
-
-
 def _is_awaited(known: AwaitedMessages, kind: str, message: Value) -> bool:
     for _, copies in known.values():
         for copy in copies:
             if copy[0] == kind and (copy[1] is message or same(copy[1], message)):
                 return True
     return False
-
-
-def _taken_away(known: AwaitedMessages, copy: Copy, owners: Iterable[str]) -> AwaitedMessages:
-    """The known messages after one copy of each of these was removed from the network."""
-    found = AwaitedMessages(known)
-    for name in owners:
-        found[name] = (found[name][0], _gone(found[name][1], copy))
-    return found
-
-
-def _gone(copies: tuple[Copy, ...], copy: Copy) -> tuple[Copy, ...]:
-    """The copies, one of them marked as no longer in transit."""
-    at = copies.index(copy)
-    return (*copies[:at], (*copy[:2], GONE), *copies[at + 1 :])

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from typing import TypeAlias
 
-from quorate.conform.match.candidate_steps import ResolvedEvent, message_parameter
 from quorate.conform.match.trace_instance import EventKind, Survey, kind_of
 from quorate.conform.read.events import EventSource
+from quorate.conform.resolve.actions import message_parameter
+from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.stepping.action_bodies import statements
 from quorate.language import ir
 from quorate.language import types as ty

@@ -3,23 +3,45 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
 
-from quorate.conform.match.candidate_steps import Pattern, ResolvedEvent
+from quorate.conform.match.differences import describe, differences, distance
 from quorate.conform.match.event_matching import EventMatcher
+from quorate.conform.match.search import Rejection
+from quorate.conform.match.successors import Successors
+from quorate.conform.resolve.events import ResolvedEvent
+from quorate.conform.resolve.patterns import Pattern
+from quorate.conform.stepping.folding import Undecided
 from quorate.conform.stepping.obstacles import arguments, obstacle
 from quorate.conform.stepping.single_step import Blocked, Done
 from quorate.interpret.closures import Env
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import place
 from quorate.language import types as ty
-from quorate.verdict import Obstacle
+from quorate.verdict import EventAtFault, Obstacle
 
 _MOST = 12  # obstacles in a report
 
 
-def explain(
+def rejected_event(steps: Successors, fault: Rejection) -> EventAtFault:
+    """The event at which a search ended, with its obstacles."""
+    resolved, event = fault.ordered.resolved, fault.ordered.resolved.event
+    names = ", ".join(steps.driver.spec.actions[c.action].qualified for c in resolved.candidates)
+    action = names or event.action or "no step"
+    obstacles: tuple[Obstacle, ...] = (Obstacle(action, "undefined", differences=tuple(steps.undecided.values())),)
+    if fault.ordered.order_error:
+        obstacles = (Obstacle(action, "message", differences=(fault.ordered.order_error,)),)
+    else:
+        states, why_not = [run.state for run in fault.runs], steps.messages.why_not(fault.runs, resolved)
+        with suppress(Undecided):
+            obstacles = _obstacles(steps.matcher, resolved, states, fault.tried, why_not)
+    where, node = event.where, None if event.node is None else str(event.node)
+    return EventAtFault(where.file, where.line, where.text, node, event.action, obstacles, event.code)
+
+
+def _obstacles(
     matcher: EventMatcher,
     resolved: ResolvedEvent,
     states: Sequence[State],
@@ -60,7 +82,7 @@ def _obstacle(
         found = obstacle(matcher.driver, result, _absent(matcher, resolved, result))
     else:
         steps = [(state, done) for state, done in attempts if isinstance(done, Done)]
-        found = _unlike(matcher, resolved, *min(steps, key=lambda step: matcher.distance(resolved, *step)))
+        found = _unlike(matcher, resolved, *min(steps, key=lambda step: distance(matcher, resolved, *step)))
     return replace(found, others=len(attempts) - 1)
 
 
@@ -72,13 +94,13 @@ def _key(result: Done | Blocked) -> tuple[object, ...]:
 
 def _unlike(matcher: EventMatcher, resolved: ResolvedEvent, state: State, done: Done) -> Obstacle:
     action = matcher.driver.spec.actions[done.taken.action]
-    fields, differences = matcher.differences(resolved, state, done)
+    fields, sentences = differences(matcher, resolved, state, done)
     names: Env = {binder.uid: value for binder, value in done.taken.choices}
     return Obstacle(
         action.qualified,
         "effect",
         arguments(matcher.driver, state, done.taken.action, names),
-        differences=differences,
+        differences=sentences,
         place=place(action.span),
         fields=fields,
     )
@@ -89,7 +111,7 @@ def _absent(matcher: EventMatcher, resolved: ResolvedEvent, blocked: Blocked) ->
     binder = blocked.binder
     if binder is None or not isinstance(binder.type, ty.Message) or binder.uid not in blocked.env:
         return ""
-    message = matcher.describe(Pattern(binder.type.name, tuple(enumerate(blocked.env[binder.uid]))))
+    message = describe(matcher, Pattern(binder.type.name, tuple(enumerate(blocked.env[binder.uid]))))
     name = f" ({resolved.received})" if isinstance(resolved.received, str) else ""
     return f"{message}{name} is not in transit"
 
@@ -98,8 +120,8 @@ def _nothing(matcher: EventMatcher, resolved: ResolvedEvent, states: Sequence[St
     """The obstacle if no step could be tried: there is no candidate action, or no such message."""
     names = [matcher.driver.spec.actions[c.action].qualified for c in resolved.candidates]
     if resolved.idle:
-        fields, differences = matcher.differences(resolved, states[0], None)
-        return Obstacle(resolved.event.action or "no step", "effect", differences=differences, fields=fields)
+        fields, sentences = differences(matcher, resolved, states[0], None)
+        return Obstacle(resolved.event.action or "no step", "effect", differences=sentences, fields=fields)
     if resolved.candidates and not matcher.possible(resolved, states[0]):
         changed, kinds = matcher.required(resolved, states[0])
         fields = tuple(matcher.driver.spec.variables[i].short_name for i in sorted(changed))
@@ -109,7 +131,7 @@ def _nothing(matcher: EventMatcher, resolved: ResolvedEvent, states: Sequence[St
     if isinstance(resolved.received, str):
         reason = received
     elif resolved.received is not None:
-        reason = f"{matcher.describe(resolved.received)} is not in transit"
+        reason = f"{describe(matcher, resolved.received)} is not in transit"
     else:
         reason = "no step of the spec matches the event"
     return Obstacle(", ".join(names) or (resolved.event.action or "no step"), "message", differences=(reason,))

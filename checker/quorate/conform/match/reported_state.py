@@ -7,9 +7,12 @@ from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
 
-from quorate.conform.match.candidate_steps import Pattern, ResolvedEvent, put
+from quorate.conform.match.differences import distance
 from quorate.conform.match.event_matching import SentMessages
 from quorate.conform.match.messages import Hypothesis, MessageMatcher
+from quorate.conform.resolve.events import ResolvedEvent
+from quorate.conform.resolve.patterns import Pattern
+from quorate.conform.resolve.places import put
 from quorate.conform.stepping.folding import Undecided, Unknown
 from quorate.conform.stepping.single_step import Done
 from quorate.interpret.domains import Value
@@ -91,7 +94,7 @@ class Reported:
         found: list[tuple[int, Done]] = []
         with suppress(Undecided):
             for done in islice(self._unguarded(run, resolved), _MOST_COMPARED):
-                found.append((self.matcher.distance(resolved, run.state, done), done))
+                found.append((distance(self.matcher, resolved, run.state, done), done))
                 if found[-1][0] == 0:
                     break
         return min(found, key=lambda each: each[0])[1] if found else None

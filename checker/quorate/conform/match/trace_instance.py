@@ -8,10 +8,12 @@ from dataclasses import dataclass, field, replace
 from itertools import count, islice
 from typing import TypeAlias
 
-from quorate.conform.match.candidate_steps import EventResolver, Pattern, ResolvedEvent, message_parameter
 from quorate.conform.match.event_order import Breaks
-from quorate.conform.match.map_file import Renaming
 from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
+from quorate.conform.resolve.actions import message_parameter
+from quorate.conform.resolve.events import EventResolver, ResolvedEvent
+from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.resolve.patterns import Pattern
 from quorate.conform.stepping.foldable import Foldable
 from quorate.conform.stepping.trace_values import ElementNames, InvalidValue, ValueReader, as_integer, sorts_in
 from quorate.interpret.domains import Value

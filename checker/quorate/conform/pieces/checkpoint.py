@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import field, replace
 
-from quorate.conform.match.messages import GONE, AwaitedMessages, Copy, Hypothesis, MessageMatcher, Posted
+from quorate.conform.match.messages import Hypothesis, MessageMatcher, Posted
 from quorate.conform.match.trace_instance import Earlier, Survey
+from quorate.conform.match.transit import GONE, AwaitedMessages, Copy
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import EventSource
 from quorate.interpret.bags_and_queues import without
@@ -77,7 +78,7 @@ class Arrival:
         state = tuple(work)
         if not messages.consumes:
             for kind, message, _ in (copy for copies in self.named.values() for copy in copies if copy[0]):
-                state = messages.with_message(state, kind, message)
+                state = messages.transit.with_message(state, kind, message)
         known = AwaitedMessages((name, (messages.receipts(name), copies)) for name, copies in self.named.items())
         return Hypothesis(state, known, posted=Posted(None, AwaitedMessages(), tuple(self.unread)))
 
@@ -144,7 +145,7 @@ def _without_expired(run: Hypothesis, messages: MessageMatcher, earlier: Earlier
     work, known, kinds = list(run.state), AwaitedMessages(run.known), set()
     for name in run.known.keys() - earlier.sent(run.known).keys():
         for kind, message, place in known.pop(name)[1]:
-            if place != GONE and (i := messages.places[kind]) >= 0:
+            if place != GONE and (i := messages.transit.places[kind]) >= 0:
                 work[i] = without(work[i], message)
                 kinds.add(kind)
     return replace(run, state=tuple(work), known=known), kinds

@@ -10,16 +10,15 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from dataclasses import field, replace
 
-from quorate.conform.match.candidate_steps import EventResolver, Pattern
 from quorate.conform.match.deviations import grouped
 from quorate.conform.match.event_matching import EventMatcher
 from quorate.conform.match.event_order import Tape, in_order, piece_in_order, read
 from quorate.conform.match.last_steps import last_steps
-from quorate.conform.match.map_file import Renaming
 from quorate.conform.match.messages import Hypothesis, MessageMatcher, distinct
 from quorate.conform.match.partial_order_reduction import Commuting
-from quorate.conform.match.rejection import cause, explain
-from quorate.conform.match.search import BehaviourSearch, GivenUp, Rejection, TimeIsUp, Unseen
+from quorate.conform.match.rejection import cause, rejected_event
+from quorate.conform.match.search import BehaviourSearch, Rejection, Unseen
+from quorate.conform.match.successors import GivenUp, Successors, TimeIsUp
 from quorate.conform.match.trace_instance import (
     Earlier,
     Survey,
@@ -30,17 +29,20 @@ from quorate.conform.match.trace_instance import (
     received_by,
 )
 from quorate.conform.pieces.checkpoint import Arrival, Checkpoint, arrival, checkpoint
+from quorate.conform.pieces.doubts import CUT_OFF, UNCHECKED, Doubts, of_division
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import Event, TraceFiles
+from quorate.conform.resolve.events import EventResolver
+from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.stepping.foldable import Foldable
-from quorate.conform.stepping.folding import Axis, Undecided, known, same
+from quorate.conform.stepping.folding import Axis, Undecided, same
 from quorate.conform.stepping.single_step import Driver
 from quorate.conform.stepping.trace_values import ElementNames, ValueReader
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
-from quorate.verdict import Cut, Deviation, EventAtFault, Obstacle, Trace
+from quorate.verdict import Cut, Deviation, EventAtFault, Trace
 
 _MOST_SLACK = 1 << 12
 """The maximal number of elements added to an order because a step needed an element past its end."""
@@ -49,11 +51,6 @@ MOST_UNNAMED = 8
 """A sort or order gets at most this many extra elements for choices that the trace does not name."""
 
 _MOST_KEPT_MARGIN = 512  # a piece passes at most this margin of a folded order to the next one
-
-CUT_OFF = "the earlier events allow several states or orders, and only one was kept; try a larger `--window`"
-"""The doubt about a deviation that other choices in an earlier piece can have avoided."""
-
-_UNCHECKED = "an earlier event could not be checked, and the trace does not determine the state after it"
 
 
 @frozen
@@ -210,18 +207,11 @@ class _Task:
         unseen = received_by(spec.actions if survey.gaps else [spec.actions[i] for i in self.hidden])
         self.messages = MessageMatcher(self.matcher, survey, self._all_sent(), unseen)
         hidden = Unseen(self.hidden, job.renaming.most_hidden if self.hidden else 0)
-        self.search = BehaviourSearch(
-            self.messages,
-            self._tape(events),
-            commuting,
-            hidden,
-            slack.keys(),
-            job.most_states,
-            job.deadline,
-            self._progress,
-        )
+        self.steps = Successors(self.messages, slack.keys(), job.most_states, job.deadline)
+        self.search = BehaviourSearch(self.steps, self._tape(events), commuting, hidden, self._progress)
         self.unfoldable = {order for order in axes if 4 * slack[order] <= _MOST_SLACK}
-        self.doubt = self._cut_off(commuting, unseen) if survey.is_piece else ""  # about each later rejection
+        doubt = of_division(survey, before.end, commuting, unseen) if survey.is_piece else ""
+        self.doubts = Doubts(self.steps, job.side_by_side, doubt)
         self.found = replace(before, events=before.events + survey.events, started=survey.started, end=None)
 
     def _hidden(self, name: str) -> int:
@@ -269,16 +259,16 @@ class _Task:
         given = {*self.job.trace.header.constants, *self.job.overrides}
         roles = {role.name for role in self.driver.spec.roles}
         looked_for = (chosen_at_first(self.driver.spec, given) | self.driver.endless) - roles
-        return (self.search.free | looked_for) & self.slack.keys()
+        return (self.steps.free | looked_for) & self.slack.keys()
 
     def grown(self) -> dict[str, int]:
         """The new number of additional elements for each sort and order that may have been too small."""
         grown = {}
-        for name in (self.search.short & self.slack.keys()) | self._chosen:
+        for name in (self.steps.short & self.slack.keys()) | self._chosen:
             more = max(1, 2 * self.slack[name])
-            if more <= (_MOST_SLACK if name in self.search.short else MOST_UNNAMED):
+            if more <= (_MOST_SLACK if name in self.steps.short else MOST_UNNAMED):
                 grown[name] = more
-        return grown | {order: 4 * self.slack[order] for order in self.unfoldable if order in self.search.undecided}
+        return grown | {order: 4 * self.slack[order] for order in self.unfoldable if order in self.steps.undecided}
 
     # --- the search -----------------------------------------------------------------------------------
 
@@ -294,8 +284,8 @@ class _Task:
                 self._reject(fault)
                 if not self.job.all_deviations:
                     return self._with(fault.point.run, fault.accepted + 1)
-                if len(fault.runs) > 1 or self.search.undecided_since < fault.accepted:
-                    self.doubt = self.doubt or _UNCHECKED
+                if len(fault.runs) > 1 or self.steps.undecided_since < fault.accepted:
+                    self.doubts.earlier = self.doubts.earlier or UNCHECKED
                 ends = self.search.behaviours(self.search.past_fault(), self.unfoldable)
             end = None if last else self._checkpoint(run, ends)
             return replace(self._with(run, self.survey.events), end=end)
@@ -307,14 +297,14 @@ class _Task:
             return [first.run(self.messages)]
         runs = [Hypothesis(state) for state in self.states]
         for start in map(self.matcher.resolver.start, self.job.trace.header.start):
-            runs = [self.search.reported.started(run, start) for run in runs]
+            runs = [self.steps.reported.started(run, start) for run in runs]
         return distinct(runs)
 
     def _stopped(self) -> Findings:
         fault = self.search.fault
         if fault is None or fault.accepted < self.search.accepted:
             return self._with(self.search.longest or Hypothesis(()), self.search.accepted)
-        shown = self.found.shown or self._shown(fault, self._event(fault))
+        shown = self.found.shown or self._shown(fault, rejected_event(self.steps, fault))
         return replace(self._with(fault.point.run, fault.accepted), shown=shown)
 
     def _with(self, run: Hypothesis, checked: int) -> Findings:
@@ -327,7 +317,7 @@ class _Task:
             steps=found.steps + Counter(run.steps),
             unseen=found.unseen + run.unseen,
             lost=found.lost + run.lost,
-            assumed=found.assumed + len(self.search.assumed),
+            assumed=found.assumed + len(self.steps.assumed),
             unnamed=found.unnamed.union(self._chosen),
             sizes=tuple(each for each in self.driver.instance.sizes if each[0] not in varying),
             margins={order: min(self.slack[order], _MOST_KEPT_MARGIN) for order in axes},
@@ -340,23 +330,24 @@ class _Task:
         exporter = Exporter(job.spec, portable, self.survey.names.axes, job.window)
         end = checkpoint(self.before.end, run, self.messages, exporter, job.window, job.piece_size)
         unnamed = any(last >= len(sorts[sort]) for sort, last in exporter.greatest.items())
-        doubt = self._standing_doubt() or ("" if not unnamed and self._is_only(run, others) else CUT_OFF)
+        doubt = self.doubts.standing() or ("" if not unnamed and self._is_only(run, others) else CUT_OFF)
         return replace(end, doubt=doubt)
 
     def _is_only(self, run: Hypothesis, others: Iterable[Hypothesis]) -> bool:
         """Whether the rest of the search finds no other state after the last event."""
         try:
-            return all(same(run, other) for other in others) and not self.search.undecided and not self.messages.cut
+            return all(same(run, other) for other in others) and not self.steps.undecided and not self.messages.cut
         except (GivenUp, Undecided):
             return False
 
     # --- rejected events ------------------------------------------------------------------------------
 
     def _reject(self, fault: Rejection) -> None:
-        event, found = self._event(fault), self.found
+        event, found = rejected_event(self.steps, fault), self.found
         closest, code = event.obstacles[0], () if event.code is None else (event.code,)
         action = event.action or "event without a name"
-        new = Deviation(action, cause(closest), event, 1, ((event.file, event.line),), code, self._doubt(fault))
+        doubt = self.doubts.about(fault, found.deviates)
+        new = Deviation(action, cause(closest), event, 1, ((event.file, event.line),), code, doubt)
         if found.shown is None or not (new.doubt or found.deviates):
             found = replace(found, shown=self._shown(fault, event))
         if fault.ordered.resolved.killed and self.survey.killed:
@@ -365,22 +356,6 @@ class _Task:
             found = replace(found, remarks=found.remarks | {remark + near})
         self.found = replace(found, deviations=grouped((*found.deviations, new)))
 
-    def _event(self, fault: Rejection) -> EventAtFault:
-        resolved, event = fault.ordered.resolved, fault.ordered.resolved.event
-        names = ", ".join(self.job.spec.actions[c.action].qualified for c in resolved.candidates)
-        action = names or event.action or "no step"
-        obstacles: tuple[Obstacle, ...] = (
-            Obstacle(action, "undefined", differences=tuple(self.search.undecided.values())),
-        )
-        if fault.ordered.order_error:
-            obstacles = (Obstacle(action, "message", differences=(fault.ordered.order_error,)),)
-        else:
-            states, why_not = [run.state for run in fault.runs], self.messages.why_not(fault.runs, resolved)
-            with suppress(Undecided):
-                obstacles = explain(self.matcher, resolved, states, fault.tried, why_not)
-        where, node = event.where, None if event.node is None else str(event.node)
-        return EventAtFault(where.file, where.line, where.text, node, event.action, obstacles, event.code)
-
     def _shown(self, fault: Rejection, event: EventAtFault) -> Shown:
         run, trace = fault.point.run, None
         with suppress(Undecided):
@@ -388,40 +363,3 @@ class _Task:
         return Shown(
             event, self.before.events + fault.accepted, self.before.steps.total() + sum(run.steps.values()), trace
         )
-
-    def _doubt(self, fault: Rejection) -> str:
-        """Why a behaviour that the search did not try can have the rejected event; empty if there is none."""
-        survey, resolved = self.survey, fault.ordered.resolved
-        unknown = (name not in survey.sent and name not in survey.sent_before for name in resolved.event.needs)
-        if survey.is_piece and any(unknown):
-            return "the event needs a message that was not sent within the `--window`"
-        if self.search.undecided:
-            return next(iter(self.search.undecided.values()))
-        try:
-            if isinstance(resolved.received, Pattern) and self.driver.axes is not None:
-                known(
-                    tuple(fault.point.run.state[i] for i, v in enumerate(self.job.spec.variables) if v.holds_messages)
-                )
-        except Undecided as reason:
-            return reason.message
-        if self.messages.cut:
-            return "the trace does not identify all messages, and there were too many assignments to try"
-        if not (survey.side_by_side and self.job.side_by_side):
-            return "a node has events in several files, and only one order of the files was tried"
-        # After a deviation the verdict is known, and the report says that later ones can follow from it.
-        return "" if self.found.deviates else self._standing_doubt()
-
-    def _standing_doubt(self) -> str:
-        if self.driver.past_end and not self.doubt:
-            return f"a step depends on whether {min(self.driver.past_end)} has a last element; try a larger `--window`"
-        return self.doubt or (_UNCHECKED if self.search.reported.guessed else "")
-
-    def _cut_off(self, commuting: Commuting, unseen: Set[str]) -> str:
-        """The doubt that the division into pieces causes."""
-        survey, start = self.survey, self.before.end
-        if (not survey.ordered or survey.numbered) and not commuting.is_local():
-            return CUT_OFF
-        if start is None:
-            return ""
-        chosen = any(name in survey.receipts or survey.killed for mail in start.mail for name in mail.open)
-        return CUT_OFF if chosen or start.dropped & {*unseen, *survey.unnamed} else start.doubt

@@ -9,9 +9,9 @@ from dataclasses import dataclass, field
 from itertools import chain, islice
 
 from quorate.conform.match.event_order import Lines
-from quorate.conform.match.map_file import Renaming
-from quorate.conform.match.search import GivenUp, TimeIsUp
+from quorate.conform.match.successors import GivenUp, TimeIsUp
 from quorate.conform.read.events import PAUSE, Event, EventSource, TraceFiles
+from quorate.conform.resolve.map_file import Renaming
 
 _PATIENCE = 150  # pauses for which an event of a followed log waits for the sending of its message
 _SAMPLE = 200  # lines at the start of a file that show which nodes it has

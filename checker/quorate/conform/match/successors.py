@@ -1,0 +1,209 @@
+"""The runs that one event, or one step without an event, leads to."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Mapping, Sequence, Set
+from typing import TypeAlias
+
+from quorate.bounds import EndOf
+from quorate.conform.match.kills import LostSteps
+from quorate.conform.match.messages import UNKNOWN_CONTENT, Hypothesis, MessageMatcher
+from quorate.conform.match.reported_state import Reported
+from quorate.conform.read.events import Nth
+from quorate.conform.resolve.actions import Candidate
+from quorate.conform.resolve.events import ResolvedEvent
+from quorate.conform.stepping.action_bodies import picks
+from quorate.conform.stepping.folding import Undecided, same
+from quorate.conform.stepping.single_step import Blocked, Done
+from quorate.conform.stepping.trace_values import sorts_in
+from quorate.interpret.domains import Value
+from quorate.interpret.evaluation_errors import CutOff
+from quorate.interpret.interpreter import State
+from quorate.interpret.replay import consumed
+from quorate.language import ir
+from quorate.language import types as ty
+
+MOST_TRIED = 1000
+"""How many failed attempts are kept for the explanation."""
+
+Attempt: TypeAlias = tuple[State, Done | Blocked]
+"""A step that was tried, from a state."""
+
+_Ends: TypeAlias = tuple[tuple[ty.Type, Value], ...]
+
+
+class GivenUp(Exception):
+    """The search stopped early; the message is the reason."""
+
+
+class TimeIsUp(GivenUp):
+    def __init__(self) -> None:
+        super().__init__("out of time")
+
+
+class Successors:
+    """Takes steps in one instance, and notes where the instance was too small to decide.
+
+    Afterwards `short` has the orders whose bound disabled a step, and `free` the sorts and orders from which a step
+    chose an element that the trace does not give. `undecided` has the reasons why steps could not be evaluated, by the
+    order that was folded too much. `assumed` has the events that were not checked, since their message is unknown.
+    """
+
+    def __init__(self, messages: MessageMatcher, growing: Set[str], most_states: int, deadline: float | None) -> None:
+        self.messages, self.most_states, self.deadline = messages, most_states, deadline
+        self.matcher, self.survey, self.driver = messages.matcher, messages.survey, messages.driver
+        self.short: set[str] = set()
+        self.free: set[str] = set()
+        self.undecided: dict[str | None, str] = {}
+        self.undecided_since = self.survey.events  # the least number of events before such a step
+        self.here = 0  # the number of events before the event that is tried
+        self.assumed: set[Nth] = set()
+        self.reported = Reported(messages)
+        self._lost = LostSteps(messages, self._exact_attempt, self._after_losses)
+        self._choices = [list(self._chosen(action, growing)) for action in self.driver.spec.actions]
+        network = self.driver.spec.network
+        self._loses_heads = network is not None and network.kind == "fifo" and network.lossy
+
+    def _chosen(self, action: ir.ActionDecl, growing: Set[str]) -> Iterator[tuple[int | str, frozenset[str]]]:
+        """The choices among all elements of a sort or order that can grow: parameters by uid, picks by name."""
+        chosen: list[tuple[int | str, ir.Binder]] = [(b.uid, b) for b in action.parameters]
+        chosen += [(b.name, b) for b in picks(self.driver.spec, action.body)]
+        for key, binder in chosen[action.role is not None :]:
+            names = sorts_in(binder.type) & growing
+            if binder.domain is None and names:
+                yield key, names
+
+    def too_many(self) -> GivenUp:
+        return GivenUp(f"the trace allows more than {self.most_states:,} alternative states")
+
+    def after_event(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
+        """The runs that the event may lead to. Failed attempts are added to `tried`."""
+        name = resolved.received
+        if resolved.begins:
+            yield self.reported.started(run, resolved)
+        elif isinstance(name, str) and (name in self.survey.before_start or run.copies(name) == UNKNOWN_CONTENT):
+            self.assumed.add(resolved.place)
+            yield self.reported.after(run, resolved)
+        else:
+            yield from self._accept(run, resolved, tried)
+        if self.has_lost_steps(run, resolved):
+            for number, (before, distance) in enumerate(self._lost.before(run, resolved)):
+                if number > self.most_states:
+                    raise self.too_many()
+                if not distance:
+                    yield from self._accept(before, resolved, tried)
+
+    def has_lost_steps(self, run: Hypothesis, resolved: ResolvedEvent) -> bool:
+        try:
+            return resolved.killed and bool(self.survey.killed) and self._lost.distance(run.state, resolved) > 0
+        except Undecided:
+            return False  # the comparison with the step raises it again
+
+    def _accept(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
+        if resolved.idle and self.matcher.unchanged(resolved, run.state):
+            yield run
+        for before in self._after_losses(run, resolved.node, [c.action for c in resolved.candidates]):
+            for candidate, given in self.messages.candidates(before, resolved):
+                accepted = None
+                for result in self._attempt(before.state, candidate, given):
+                    if accepted is not None and isinstance(result, Done) and self._is_alike(result, accepted):
+                        continue
+                    if isinstance(result, Done) and (runs := self._by_step(before, resolved, result)):
+                        accepted = result
+                        yield from [run] if self._waits(resolved) else runs
+                    elif len(tried) < MOST_TRIED:
+                        tried.append((before.state, result))
+
+    def _is_alike(self, one: Done, other: Done) -> bool:
+        """Whether two choices for an action, such as two quorums, have the same effect."""
+        return not self.messages.consumes and same((one.sent, one.taken.state), (other.sent, other.taken.state))
+
+    def _by_step(self, run: Hypothesis, resolved: ResolvedEvent, done: Done) -> list[Hypothesis]:
+        try:
+            sent = self.matcher.sent(run.state, done)
+            if self.matcher.fits(resolved, run.state, done, sent) and self._is_exact(done):
+                return list(self.messages.after(run, resolved, done, sent))
+        except Undecided as reason:
+            self.doubt(reason)
+        return []
+
+    def _is_exact(self, done: Done) -> bool:
+        reason = self.driver.folded_choice(done)
+        if reason is not None:
+            self.doubt(reason)
+        return reason is None
+
+    def doubt(self, reason: Undecided) -> None:
+        self.undecided[reason.order] = reason.message
+        self.undecided_since = min(self.undecided_since, self.here)
+
+    def _waits(self, resolved: ResolvedEvent) -> bool:
+        """Whether the event is a crash whose step is taken at the restart."""
+        return (
+            self.matcher.resolver.late_crashes
+            and resolved.event.action == "crash"
+            and (resolved.event.lane, resolved.nth + 1) in self.survey.restarts
+        )
+
+    def _attempt(self, state: State, candidate: Candidate, given: Mapping[int, Value]) -> Iterator[Done | Blocked]:
+        for key, names in self._choices[candidate.action]:
+            if key not in given and key not in candidate.picks:
+                self.free |= names
+        for result in self.driver.attempt(state, candidate.action, given):
+            if self.deadline is not None and time.monotonic() > self.deadline:
+                raise TimeIsUp
+            if isinstance(result, Blocked) and isinstance(result.stop, CutOff):
+                if isinstance(result.stop.bound, EndOf):
+                    self.short.add(result.stop.bound.order)
+            elif isinstance(result, Blocked) and isinstance(result.stop, Undecided):
+                self.doubt(result.stop)
+            yield result
+
+    def _exact_attempt(self, state: State, candidate: Candidate, given: Mapping[int, Value]) -> Iterator[Done]:
+        return (s for s in self._attempt(state, candidate, given) if isinstance(s, Done) and self._is_exact(s))
+
+    # --- steps without an event -----------------------------------------------------------------------
+
+    def after_action(self, run: Hypothesis, node: tuple[str, int] | None, number: int) -> Iterator[Hypothesis]:
+        action = self.driver.spec.actions[number]
+        given = {action.parameters[0].uid: node[1]} if node is not None and action.role is not None else {}
+        for before in self._after_losses(run, node, [number]):
+            for step in self._exact_attempt(before.state, Candidate(number, given), given):
+                yield from self.messages.unseen(before, step, count=True)
+
+    def after_round(self, run: Hypothesis, number: int) -> Iterator[Hypothesis]:
+        """The runs after the end of the round, in which the messages that can be lost are lost."""
+        while lost := next(self._losses(run), None):
+            run, _ = lost
+        for step in self._attempt(run.state, Candidate(number, {}), {}):
+            if isinstance(step, Done):
+                yield from self.messages.unseen(run, step, count=False)
+
+    def _after_losses(
+        self, run: Hypothesis, node: tuple[str, int] | None, actions: Sequence[int]
+    ) -> Iterator[Hypothesis]:
+        """The run, and the runs after losses at the head of one queue to the node (None: to any node).
+
+        Only receipts depend on losses, so it is enough to try them before a receipt.
+        """
+        yield run
+        if not self._loses_heads or not any(self.driver.spec.actions[number].handles for number in actions):
+            return
+        receiver = None if node is None else (self.matcher.resolver.roles[node[0]], node[1])
+        edge = [(lost, ends) for lost, ends in self._losses(run) if receiver in (ends[-1], None)]
+        while edge:
+            lost, queue = edge.pop()
+            yield lost
+            edge += [(more, ends) for more, ends in self._losses(lost) if ends == queue]
+
+    def _losses(self, run: Hypothesis) -> Iterator[tuple[Hypothesis, _Ends]]:
+        """The runs after the loss of one message, with its sender and receiver."""
+        for number, action in enumerate(self.driver.spec.actions):
+            if action.kind == "lose":
+                for step in self._attempt(run.state, Candidate(number, {}), {}):
+                    if isinstance(step, Done) and (lost := consumed(action, step.taken)) is not None:
+                        layout = self.matcher.resolver.reader.fields(ty.Message(lost[0]))
+                        ends = tuple((type_, end) for (_, type_), end in zip(layout[-2:], lost[1][-2:], strict=True))
+                        for after in self.messages.unseen(run, step, count=False):
+                            yield after, ends

@@ -1,0 +1,155 @@
+"""Messages in transit: where the copies of a message are in the bags and queues of a state, and how they move."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import combinations
+from typing import Final, TypeAlias
+
+from quorate.conform.match.event_matching import EventMatcher, SentMessages
+from quorate.conform.resolve.places import Selector, put
+from quorate.conform.stepping.single_step import Done
+from quorate.interpret.bags_and_queues import without
+from quorate.interpret.domains import Value
+from quorate.interpret.interpreter import State
+from quorate.interpret.replay import consumed
+from quorate.language import ir
+from quorate.language import types as ty
+
+GONE: Final = -1
+
+Copy: TypeAlias = tuple[str, Value, int]
+"""A sent message: its kind, its value, and its position in its queue. The position is 0 if the network has no queues,
+and GONE if the message is no longer in transit."""
+
+
+class AwaitedMessages(dict[str, tuple[int, tuple[Copy, ...]]]):
+    """By id, the messages that later events receive: the number of remaining receipts, and the copies. Immutable."""
+
+    def __hash__(self) -> int:  # type: ignore[override]
+        return hash(frozenset(self.items()))
+
+
+class Transit:
+    """The network of one instance. `places` has the variable that holds each kind of message."""
+
+    def __init__(self, matcher: EventMatcher) -> None:
+        self.matcher, self.spec = matcher, matcher.driver.spec
+        self.kind = "set" if self.spec.network is None else self.spec.network.kind
+        self.places = {m.name: self._place(m) for m in self.spec.messages}
+
+    def positions(self, assigned: Sequence[SentMessages], sent: SentMessages, done: Done) -> dict[tuple[int, int], int]:
+        """The positions of the new messages in their queues, which are in the order of sending."""
+        behind = Counter(message[-2:] for _, message in sent)
+        found = {}
+        for i, copies in enumerate(assigned):
+            for j, (kind, message) in enumerate(copies):
+                found[i, j] = len(self.queue(done.taken.state, kind, message)) - behind[message[-2:]]
+                behind[message[-2:]] -= 1
+        return found
+
+    def left(self, known: AwaitedMessages, before: State, done: Done, sent: SentMessages) -> Iterator[AwaitedMessages]:
+        """The known messages, without the copies that the step removed from the network."""
+        if self.kind == "set" or not known:
+            yield known
+        elif self.kind == "fifo":
+            yield self._left_in_queues(known, before, done, sent)
+        else:
+            yield from self._left_in_bag(known, done.taken.state)
+
+    def _left_in_queues(self, known: AwaitedMessages, before: State, done: Done, sent: SentMessages) -> AwaitedMessages:
+        off = consumed(self.spec.actions[done.taken.action], done.taken)
+        new = Counter(message[-2:] for _, message in sent)
+
+        def moved(copy: Copy) -> Copy:
+            kind, message, place = copy
+            if place == GONE:
+                return copy
+            old, now = (self.queue(state, kind, message) for state in (before, done.taken.state))
+            if old is not now:
+                place -= off is not None and off[1][-2:] == message[-2:] and old[:1] == (off,)
+            return kind, message, place if 0 <= place < len(now) - new[message[-2:]] else GONE
+
+        return _moved(known, moved)
+
+    def _left_in_bag(self, known: AwaitedMessages, after: State) -> Iterator[AwaitedMessages]:
+        """Try each of several equal messages as the one that was removed."""
+        named = [(name, copy) for name, (_, copies) in known.items() for copy in copies if copy[2] != GONE]
+        for copy, count in Counter(copy for _, copy in named).items():
+            there = dict(after[self.places[copy[0]]]).get(copy[1], 0)
+            if count > there:
+                owners = [name for name, each in named if each == copy]
+                for gone in dict.fromkeys(combinations(owners, count - there)):
+                    yield from self._left_in_bag(_taken_away(known, copy, gone), after)
+                return
+        yield known
+
+    def with_message(self, state: State, kind: str, message: Value) -> State:
+        """The state in which this message was also sent."""
+        work = list(state)
+        for i, variable in enumerate(self.spec.variables):
+            if variable.message == kind and isinstance(variable.type, ty.Set):
+                work[i] = work[i] | {message}
+            elif i == self.places[kind] and self.kind == "bag":
+                counts = Counter(dict(work[i])) + Counter([message])
+                work[i] = tuple((m, counts[m]) for m in sorted(counts, key=self.matcher.domains.key(ty.Message(kind))))
+            elif i == self.places[kind] and kind in self.matcher.handled:
+                work[i] = _with_queue(work[i], message, (*self.queue(state, kind, message), (kind, message)))
+        return tuple(work)
+
+    def without_copy(self, state: State, known: AwaitedMessages, copy: Copy) -> tuple[State, AwaitedMessages]:
+        """The state and the known messages after a copy has left the network."""
+        kind, message, place = copy
+        work, i = list(state), self.places[kind]
+        if self.kind == "bag":
+            work[i] = without(work[i], message)
+            return tuple(work), next(self._left_in_bag(known, tuple(work)))
+        queue = self.queue(state, kind, message)
+        work[i] = _with_queue(work[i], message, queue[:place] + queue[place + 1 :])
+
+        def moved(other: Copy) -> Copy:
+            if other[2] < place or self.places[other[0]] != i or other[1][-2:] != message[-2:]:
+                return other
+            return *other[:2], GONE if other[2] == place else other[2] - 1
+
+        return tuple(work), _moved(known, moved)
+
+    def queue(self, state: State, kind: str, message: Value) -> Value:
+        return state[self.places[kind]][message[-2]][message[-1]]
+
+    def _place(self, message: ir.MessageDecl) -> int:
+        """The variable that holds the messages of a kind in transit; -1 if there is none."""
+        for i, variable in enumerate(self.spec.variables):
+            match variable.type if variable.of_network else None:
+                case ty.Bag(ty.Message(name)) if name == message.name:
+                    return i
+                case ty.Map(sender, ty.Map(receiver, ty.Queue())) if (sender, receiver) == (
+                    message.sender,
+                    message.receiver,
+                ):
+                    return i
+        return -1
+
+
+def _moved(known: AwaitedMessages, move: Callable[[Copy], Copy]) -> AwaitedMessages:
+    return AwaitedMessages((name, (left, tuple(map(move, copies)))) for name, (left, copies) in known.items())
+
+
+def _with_queue(channels: Value, message: Value, queue: Value) -> Value:
+    """The channels with another queue from the sender of the message to its receiver."""
+    return put(channels, (Selector("place", message[-2]), Selector("place", message[-1])), queue)
+
+
+def _taken_away(known: AwaitedMessages, copy: Copy, owners: Iterable[str]) -> AwaitedMessages:
+    """The known messages after one copy of each of these was removed from the network."""
+    found = AwaitedMessages(known)
+    for name in owners:
+        found[name] = (found[name][0], marked_gone(found[name][1], copy))
+    return found
+
+
+def marked_gone(copies: tuple[Copy, ...], copy: Copy) -> tuple[Copy, ...]:
+    """The copies, one of them marked as no longer in transit."""
+    at = copies.index(copy)
+    return (*copies[:at], (*copy[:2], GONE), *copies[at + 1 :])

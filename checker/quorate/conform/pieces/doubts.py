@@ -1,0 +1,66 @@
+"""Whether a rejection counts. A doubt is the reason why it does not, and makes the answer inconclusive."""
+
+from __future__ import annotations
+
+from collections.abc import Set
+from dataclasses import dataclass
+
+from quorate.conform.match.partial_order_reduction import Commuting
+from quorate.conform.match.search import Rejection
+from quorate.conform.match.successors import Successors
+from quorate.conform.match.trace_instance import (
+    Survey,
+)
+from quorate.conform.pieces.checkpoint import Checkpoint
+from quorate.conform.resolve.patterns import Pattern
+from quorate.conform.stepping.folding import Undecided, known
+
+CUT_OFF = "the earlier events allow several states or orders, and only one was kept; try a larger `--window`"
+"""The doubt about a deviation that other choices in an earlier piece can have avoided."""
+
+UNCHECKED = "an earlier event could not be checked, and the trace does not determine the state after it"
+
+
+@dataclass
+class Doubts:
+    """The doubts of one search. `earlier` is the one that earlier events and pieces cause."""
+
+    steps: Successors
+    side_by_side: bool
+    earlier: str
+
+    def about(self, fault: Rejection, deviates: bool) -> str:
+        """Why a behaviour that the search did not try can have the rejected event; empty if there is none."""
+        survey, driver, resolved = self.steps.survey, self.steps.driver, fault.ordered.resolved
+        unknown = (name not in survey.sent and name not in survey.sent_before for name in resolved.event.needs)
+        if survey.is_piece and any(unknown):
+            return "the event needs a message that was not sent within the `--window`"
+        if self.steps.undecided:
+            return next(iter(self.steps.undecided.values()))
+        try:
+            if isinstance(resolved.received, Pattern) and driver.axes is not None:
+                known(tuple(fault.point.run.state[i] for i, v in enumerate(driver.spec.variables) if v.holds_messages))
+        except Undecided as reason:
+            return reason.message
+        if self.steps.messages.cut:
+            return "the trace does not identify all messages, and there were too many assignments to try"
+        if not (survey.side_by_side and self.side_by_side):
+            return "a node has events in several files, and only one order of the files was tried"
+        # After a deviation the verdict is known, and the report says that later ones can follow from it.
+        return "" if deviates else self.standing()
+
+    def standing(self) -> str:
+        """The doubt about each later rejection."""
+        if (orders := self.steps.driver.past_end) and not self.earlier:
+            return f"a step depends on whether {min(orders)} has a last element; try a larger `--window`"
+        return self.earlier or (UNCHECKED if self.steps.reported.guessed else "")
+
+
+def of_division(survey: Survey, start: Checkpoint | None, commuting: Commuting, unseen: Set[str]) -> str:
+    """The doubt that the division into pieces causes."""
+    if (not survey.ordered or survey.numbered) and not commuting.is_local():
+        return CUT_OFF
+    if start is None:
+        return ""
+    chosen = any(name in survey.receipts or survey.killed for mail in start.mail for name in mail.open)
+    return CUT_OFF if chosen or start.dropped & {*unseen, *survey.unnamed} else start.doubt

@@ -1,0 +1,130 @@
+"""The actions that an event can be, with the parameters and picks that it gives."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import field
+
+from quorate.conform.read.events import Event
+from quorate.conform.stepping.action_bodies import picks
+from quorate.conform.stepping.trace_values import InvalidValue, ValueReader
+from quorate.interpret.domains import Value
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.source import did_you_mean
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Candidate:
+    """An action that the event can be, by number, with the parameters (by uid) and picks (by name) that it gives."""
+
+    action: int
+    given: Mapping[int, Value]
+    picks: Mapping[str, Value] = field(default_factory=dict)
+
+
+class ActionResolver:
+    """Translates the names and arguments of actions."""
+
+    def __init__(self, spec: ir.Spec, reader: ValueReader) -> None:
+        self.spec, self.reader = spec, reader
+        self._without_args: dict[object, tuple[Candidate, ...]] = {}
+        self._numbers: dict[tuple[str | None, str | None, bool], list[int]] = {}
+        self._choices: dict[int, tuple[dict[str, ir.Binder], dict[str, ir.Binder]]] = {}
+
+    def declares(self, name: str, node: tuple[str, int] | None) -> bool:
+        """Whether the spec itself declares an action with this name for this node."""
+        return any(
+            name == a.label
+            and a.kind not in ("crash", "stop")
+            and (a.role is None or (node is not None and a.role == node[0]))
+            for a in self.spec.actions
+        )
+
+    def numbers(self, event: Event, node: tuple[str, int] | None) -> list[int]:
+        """The numbers of the actions that the event can be. Raises SpecError (Q1002) if the spec has no such action."""
+        role = node[0] if node else None
+        key = (event.action, role, event.received is not None)
+        if key not in self._numbers:
+            self._numbers[key] = self._of_name(event, role)
+        return self._numbers[key]
+
+    def _of_name(self, event: Event, role: str | None) -> list[int]:
+        every = list(enumerate(self.spec.actions))
+        if event.action is None:
+            steps = [(i, a) for i, a in every if a.kind in ("action", "timeout", "on") and a.role in (role, None)]
+            return [i for i, a in steps if event.received is None or message_parameter(a) is not None]
+        found = [i for i, a in every if a.role == role and event.action in (a.label, a.qualified)]
+        found = found or [i for i, a in every if a.role is None and event.action == a.qualified]
+        if not found:
+            names = [a.label for a in self.spec.actions if a.role in (role, None)]
+            where = f"for {role}" if role else "for this node" if event.node is not None else "outside of roles"
+            owners = [a.role for a in self.spec.actions if a.label == event.action]
+            hint = f"it is an action of {owners[0]}: set `node` to one of its nodes" if owners else (
+                did_you_mean(event.action, names) or "rename it in a map file, or list it there under `ignore`"
+            )  # fmt: skip
+            raise event.where.error("Q1002", f"the spec has no action `{event.action}` {where}", hint)
+        return found
+
+    def candidates(self, event: Event, node: tuple[str, int] | None, numbers: list[int]) -> tuple[Candidate, ...]:
+        key = event.action, node, event.received is None
+        if not event.args and key in self._without_args:
+            return self._without_args[key]
+        found = tuple([c for n in numbers if (c := self._candidate(event, node, n)) is not None])
+        if not event.args:
+            self._without_args[key] = found
+        return found
+
+    def _candidate(self, event: Event, node: tuple[str, int] | None, number: int) -> Candidate | None:
+        """The action with the choices that the event gives.
+
+        The result is None if the event does not name an action, and its `args` do not fit this one.
+        """
+        action = self.spec.actions[number]
+        given: dict[int, Value] = {}
+        if action.role is not None:
+            assert node is not None
+            given[action.parameters[0].uid] = node[1]
+        if event.received is not None and message_parameter(action) is None and event.action is not None:
+            hint = "if the node received the message before this step, list its id in `heard` instead"
+            raise event.where.error("Q1002", f"`{action.qualified}` does not receive a message", hint)
+        binders, choices = self._named_choices(number)
+        picks: dict[str, Value] = {}
+        for name, raw in event.args.items():
+            binder = binders.get(name) or choices.get(name)
+            if binder is None and event.action is not None:
+                hint = did_you_mean(name, (*binders, *choices)) or (
+                    f"the parameters are {', '.join((*binders, *choices))}" if binders or choices else "remove it"
+                )
+                raise event.where.error("Q1002", f"`{action.qualified}` has no parameter `{name}`", hint)
+            if binder is None:
+                return None
+            try:
+                value = self.reader.value(binder.type, raw)
+            except InvalidValue:
+                if event.action is None:
+                    return None
+                raise
+            if name in binders:
+                given[binder.uid] = value
+            else:
+                picks[name] = value
+        return Candidate(number, given, picks)
+
+    def _named_choices(self, number: int) -> tuple[dict[str, ir.Binder], dict[str, ir.Binder]]:
+        """By name, the parameters that an event can give for an action, and the choices of its `pick` statements."""
+        known = self._choices.get(number)
+        if known is None:
+            action = self.spec.actions[number]
+            message = message_parameter(action)
+            parameters = [b for b in action.parameters[action.role is not None :] if b is not message]
+            picked = picks(self.spec, action.body)
+            known = self._choices[number] = {b.name: b for b in parameters}, {b.name: b for b in picked}
+        return known
+
+
+def message_parameter(action: ir.ActionDecl) -> ir.Binder | None:
+    """The parameter for the message of a handler or a loss, or of an action outside of roles that reads one message."""
+    messages = [binder for binder in action.parameters if isinstance(binder.type, ty.Message)]
+    return messages[0] if len(messages) == 1 and not action.releases else None

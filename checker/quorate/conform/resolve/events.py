@@ -1,0 +1,255 @@
+"""Resolution of events: the actions that an event can be, and its messages and values in terms of the spec."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+from functools import cached_property
+from typing import NamedTuple
+
+from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
+from quorate.conform.resolve.actions import ActionResolver, Candidate
+from quorate.conform.resolve.patterns import Pattern, PatternResolver
+from quorate.conform.resolve.places import KnownValue, PlaceResolver
+from quorate.conform.stepping.action_bodies import sends
+from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer, parts
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.source import did_you_mean
+
+
+class ResolvedEvent(NamedTuple):
+    """An event with the names and values of the spec.
+
+    * `node`: the role and number of the node, if the spec has this node.
+    * `idle`: the event does not have to be a step of the spec.
+    * `restored`: the event is a restart, and `set` has the durable fields that it gives.
+    * `received`: the id of a message, or its known fields.
+    * `complete`: the variables that change only as `set` describes. If the event has a node, then for the fields of a
+      role this applies only to this node.
+    * `nth`: the number of earlier events of the same lane.
+    * `killed`: the event is a restart, and the trace does not have the crash.
+    * `begins`: the event gives the first state of its node.
+    * `base`: for some orders, the element up to which the event does not list all entries of maps.
+    """
+
+    event: Event
+    node: tuple[str, int] | None
+    candidates: tuple[Candidate, ...]
+    idle: bool = False
+    restored: bool = False
+    received: str | Pattern | None = None
+    set: tuple[KnownValue, ...] = ()
+    present: tuple[KnownValue, ...] = ()
+    sent: tuple[tuple[str | None, Pattern], ...] | None = None
+    complete: frozenset[int] = frozenset()
+    nth: int = 0
+    killed: bool = False
+    begins: bool = False
+    base: tuple[tuple[str, int], ...] = ()
+
+    @property
+    def place(self) -> Nth:
+        return self.event.lane, self.nth
+
+
+class EventResolver:
+    """Translates the events of one trace into the terms of one spec.
+
+    Raises SpecError for a name that the spec does not have (Q1002) and for a value of a wrong type (Q1003). The role of
+    a node is known from the header, or from the first event whose action belongs to only one role. `down` has the
+    nodes that have crashed before the first event, and `running` those that already have a state.
+    """
+
+    def __init__(
+        self,
+        spec: ir.Spec,
+        trace: TraceFiles,
+        reader: ValueReader,
+        down: Iterable[tuple[str, int]],
+        running: Iterable[tuple[str, int]],
+    ) -> None:
+        self.spec, self.trace, self.reader = spec, trace, reader
+        self.places, self.patterns = PlaceResolver(spec, reader), PatternResolver(spec, trace, reader)
+        self.actions, self.variables, self.roles = (
+            ActionResolver(spec, reader),
+            self.places.variables,
+            self.places.roles,
+        )
+
+        self.down, self.running = set(down), set(running)
+        self.late_crashes = crashes_at_restart(spec)
+        self._interrupted: set[tuple[str, int]] = set()  # the nodes whose last event is a crash within a step
+
+        self._nodes: dict[str | int, tuple[str, int]] = {}
+        self._counts: dict[EventSource, int] = {}
+
+    @cached_property
+    def complete(self) -> Mapping[str, frozenset[int]]:
+        """By file, the variables whose changes are all logged."""
+        return {file: self._complete(header) for file, header in self.trace.headers.items()}
+
+    def _complete(self, header: Header) -> frozenset[int]:
+        known = {name: [i] for name, i in self.variables.items()}
+        for i, variable in enumerate(self.spec.variables):
+            if variable.role is not None:
+                known.setdefault(variable.short_name, []).append(i)
+        for name in header.complete:
+            if name not in known:
+                hint = did_you_mean(name, known) or "remove it from `complete`"
+                raise header.where.error("Q1002", f"the spec has no field `{name}`", hint)
+        return frozenset(i for name in header.complete for i in known[name])
+
+    def resolve(self, event: Event) -> ResolvedEvent:
+        """Translate an event. The events of each node must be passed in their order."""
+        nth = self._counts[event.lane] = self._counts.get(event.lane, -1) + 1
+        try:
+            return self._resolve(event, nth)
+        except InvalidValue as error:
+            raise event.where.error("Q1003", str(error), error.hint) from None
+
+    def start(self, event: Event) -> ResolvedEvent:
+        """Translate a part of the first state in a header."""
+        try:
+            node = self._node(event)
+            sent = self.patterns.sent(event, None)
+            found = ResolvedEvent(
+                event, node, (), set=self.places.changes(event, node), sent=sent, base=self._base(event)
+            )
+        except InvalidValue as error:
+            raise event.where.error("Q1003", str(error), error.hint) from None
+        for _, pattern in sent or ():
+            if len(pattern.places) + pattern.to_all < len(self.reader.fields(ty.Message(pattern.kind))):
+                message = f"a message `{pattern.kind}` in `in_transit` is incomplete"
+                raise event.where.error("Q1003", message, "give `from` and all of its fields")
+        if node is not None:
+            self.running.add(node)
+        return found
+
+    def _base(self, event: Event) -> tuple[tuple[str, int], ...]:
+        orders = [order.name for order in self.spec.orders]
+        for name in event.base or ():
+            if name not in orders:
+                message = f"`base` names `{name}`, which is not an order of the spec"
+                raise event.where.error("Q1002", message, did_you_mean(name, orders))
+        return tuple((name, self.reader.value(ty.Order(name), raw)) for name, raw in (event.base or {}).items())
+
+    def _resolve(self, event: Event, nth: int) -> ResolvedEvent:
+        node = self._node(event)
+        first = node is not None and node not in self.running
+        if node is not None:
+            self.running.add(node)
+        if event.base is not None and (
+            event.action != "restart" or node is None or self.actions.declares("restart", node)
+        ):
+            hint = "remove it, or list the node in `nodes` of the header"
+            raise event.where.error("Q1001", "only the `restart` of a known node can have a `base`", hint)
+        if event.action in ("crash", "restart") and not self.actions.declares(event.action, node):
+            found = self._crash(event, node, nth)._replace(base=self._base(event))
+            return found._replace(begins=True, killed=False) if first and event.base is not None else found
+        numbers = self.actions.numbers(event, node)
+        if node is not None:
+            for nodes in (self.down, self._interrupted):
+                (nodes.add if any(self.spec.actions[i].interrupts for i in numbers) else nodes.discard)(node)
+        received = self.patterns.received(event)
+        changes = self.places.changes(event, node) if event.set else ()
+        present = self.places.values(event, node, event.present) if event.present else ()
+        sent = self.patterns.sent(event, node)
+        return ResolvedEvent(
+            event,
+            node,
+            self.actions.candidates(event, node, numbers),
+            idle=event.action is None and not changes and not sent,
+            received=received,
+            set=changes,
+            present=present,
+            sent=sent,
+            complete=self.complete[event.where.file],
+            nth=nth,
+        )
+
+    # --- nodes --------------------------------------------------------------------------------------
+
+    def _node(self, event: Event) -> tuple[str, int] | None:
+        if event.node is None:
+            return None
+        if event.node in self._nodes:
+            return self._nodes[event.node]
+        known = [role for role in self.roles if self._is_known(role, event.node)]
+        if len(known) == 1 and self.roles.keys() <= self.reader.names.closed:
+            self._nodes[event.node] = known[0], self.patterns.node_number(self.roles[known[0]], event.node)
+        if len(known) != 1:
+            owners = {a.role for a in self.spec.actions if a.role and event.action in (a.label, a.qualified)}
+            if known:
+                known = self._meant(event, known, owners)
+            elif not any(a.role is None and a.qualified == event.action for a in self.spec.actions):
+                known = list(owners) if len(owners) == 1 else []
+        return (known[0], self.patterns.node_number(self.roles[known[0]], event.node)) if known else None
+
+    def _is_known(self, role: str, node: str | int) -> bool:
+        names = self.reader.names
+        if isinstance(self.roles[role], ty.Order):
+            number = as_integer(node)
+            return number is not None and (role not in names.closed or 0 <= number <= names.greatest.get(role, 0))
+        return node in names.elements.get(role, {})
+
+    def _meant(self, event: Event, known: list[str], owners: Collection[str]) -> list[str]:
+        """Of several roles with a node of this name, those that have the action, or else the fields."""
+        places = [next(parts(place)) for place in (*event.set, *event.present)]
+        having = [role for role in known if all(f"{role}.{name}" in self.variables for name in places)]
+        found = [role for role in known if role in owners] or (having if places else [])
+        if len(found) != 1 and event.action not in {a.qualified for a in self.spec.actions if a.role is None}:
+            action = f"{known[0]}.{event.action or 'action'}"
+            hint = f"write the `action` with its role, such as `{action}`, or rename one of the nodes"
+            raise InvalidValue(f"`{event.node}` is the name of nodes of several roles: {', '.join(known)}", hint)
+        return found or known
+
+    def _crash(self, event: Event, node: tuple[str, int] | None, nth: int) -> ResolvedEvent:
+        """A crash or a restart. Only one of them is a step: the crash, or the restart if the trace has no crash.
+
+        With `late_crashes`, both events have the step as a candidate, and the search takes it at the restart.
+        """
+        if node is None:
+            return ResolvedEvent(event, None, (), idle=True, nth=nth)
+        crashes = [i for i, a in enumerate(self.spec.actions) if a.kind == "crash" and a.role == node[0]]
+        stops = [i for i, a in enumerate(self.spec.actions) if a.kind == "stop" and a.role == node[0]]
+        already = node in self.down
+        restart = event.action == "restart"
+        (self.down.discard if restart else self.down.add)(node)
+        late = self.late_crashes and node not in self._interrupted
+        self._interrupted.discard(node)
+        if not crashes and stops:
+            step, idle, possible = True, False, () if restart else stops  # a stopped node cannot restart
+        else:
+            idle = not crashes or (restart and already and not late)
+            step, possible = bool(crashes) and (not idle or event.missing > 0), crashes
+        candidates = tuple(Candidate(i, {self.spec.actions[i].parameters[0].uid: node[1]}) for i in possible if step)
+        changes = self.places.changes(event, node)
+        restored = tuple(c for c in changes if restart and self._is_durable(c.variable, node))
+        present = self.places.values(event, node, event.present)
+        return ResolvedEvent(
+            event,
+            node,
+            candidates,
+            idle=idle,
+            restored=restart,
+            set=restored,
+            present=(*(c for c in changes if not restart or not self._is_durable(c.variable, node)), *present),
+            sent=self.patterns.sent(event, node) if restart and event.sent and not idle else None,
+            complete=frozenset(i for i in self.complete[event.where.file] if restart and self._is_durable(i, node)),
+            nth=nth,
+            killed=restart and not already,
+        )
+
+    def _is_durable(self, variable: int, node: tuple[str, int]) -> bool:
+        decl = self.spec.variables[variable]
+        return decl.kind == "durable" and decl.role == node[0]
+
+
+def crashes_at_restart(spec: ir.Spec) -> bool:
+    """Whether the step of a crash takes place at the event `restart`.
+
+    This is the case if crashes break channels, because messages sent to a node while it is down are also lost, and if
+    nodes send messages `on restart`.
+    """
+    breaking = spec.network is not None and spec.network.breaking
+    return breaking or any(sends(spec, a) for a in spec.actions if a.kind == "crash" and not a.interrupts)

@@ -1,0 +1,113 @@
+"""The messages that an event sends and receives, as far as it gives their fields."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+
+from quorate.conform.read.events import Event, Json, TraceFiles
+from quorate.conform.stepping.folding import same
+from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer
+from quorate.interpret.domains import Value
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.source import did_you_mean
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Pattern:
+    """The known fields of a message.
+
+    `full`: the message, if all fields are known; `to_all`: one copy of it goes to each node.
+    """
+
+    kind: str
+    places: tuple[tuple[int, Value], ...]
+    full: Value | None = None
+    to_all: bool = False
+
+    def fits(self, message: Value) -> bool:
+        if self.full is not None:
+            return bool(self.full == message)
+        return all(message[i] == value for i, value in self.places)
+
+    def closest(self, sent: Iterable[tuple[str, Value]]) -> Value | None:
+        """The message of this kind that differs in the fewest fields."""
+        alike = (message for kind, message in sent if kind == self.kind)
+        return min(alike, key=lambda m: sum(not same(m[i], value) for i, value in self.places), default=None)
+
+
+class PatternResolver:
+    """Translates the messages of the events of one trace."""
+
+    def __init__(self, spec: ir.Spec, trace: TraceFiles, reader: ValueReader) -> None:
+        self.trace, self.reader = trace, reader
+        self.roles = {role.name: role.type for role in spec.roles}
+        self.messages = {m.name: dict(m.layout) for m in spec.messages}
+
+    def received(self, event: Event) -> str | Pattern | None:
+        if event.received is None or isinstance(event.received, str):
+            return event.received
+        return self.pattern(event, event.received, None)
+
+    def sent(self, event: Event, node: tuple[str, int] | None) -> tuple[tuple[str | None, Pattern], ...] | None:
+        if event.sent is None:
+            return () if self.trace.headers[event.where.file].messages else None
+        return tuple((message.get("id"), self._to(self.pattern(event, message, node))) for message in event.sent)
+
+    def _to(self, pattern: Pattern) -> Pattern:
+        """The pattern of a sent message. If the trace does not give the receiver, the message goes to all nodes."""
+        if pattern.full is not None:
+            return pattern
+        layout = self.reader.fields(ty.Message(pattern.kind))
+        last = len(layout) - 1
+        if not layout or layout[last][0] != "to" or last in dict(pattern.places):
+            return pattern
+        return replace(pattern, to_all=True)
+
+    def pattern(self, event: Event, message: Mapping[str, Json], sender: tuple[str, int] | None) -> Pattern:
+        """The known fields of a message. If the trace does not give the sender, it is `sender`."""
+        kind = message["type"]
+        if kind not in self.messages:
+            hint = did_you_mean(kind, self.messages) or "rename it in a map file, under `messages`"
+            raise event.where.error("Q1002", f"the spec has no message `{kind}`", hint)
+        given = dict(message.get("fields") or {})
+        for end in ("from", "to"):
+            if message.get(end) is not None:
+                given[end] = message[end]
+        layout = self.messages[kind]
+        places = {}
+        for i, (name, type_) in enumerate(layout.items()):
+            if name in given:
+                raw = given.pop(name)
+                places[i] = self.node_number(type_, raw) if name in ("from", "to") else self.reader.value(type_, raw)
+            elif name == "from" and sender is not None and self.roles.get(sender[0]) == type_:
+                places[i] = sender[1]
+        for name in given.keys() - {"from", "to"}:
+            hint = did_you_mean(name, layout) or f"the fields are {', '.join(layout)}"
+            raise event.where.error("Q1002", f"`{kind}` has no field `{name}`", hint)
+        return _pattern(kind, places, len(layout))
+
+    def node_number(self, type_: ty.Type, node: str | int) -> int:
+        """The number of a node that sends or receives a message."""
+        names = self.reader.names
+        if isinstance(type_, ty.Order):
+            if (number := as_integer(node)) is None or number < 0:
+                raise InvalidValue(f"`{node}` is not an element of {type_.name}", "the elements are 0, 1, 2, ...")
+            names.see(type_.name, number)
+            return number
+        assert isinstance(type_, ty.Sort)
+        return names.element(type_.name, node)
+
+    def addressed(self, pattern: Pattern, node: tuple[str, int]) -> Pattern:
+        """The pattern, with this node as the receiver."""
+        layout = self.reader.fields(ty.Message(pattern.kind))
+        if pattern.full is not None or not layout or layout[-1][0] != "to" or layout[-1][1] != self.roles[node[0]]:
+            return pattern
+        return _pattern(pattern.kind, {len(layout) - 1: node[1], **dict(pattern.places)}, len(layout))
+
+
+def _pattern(kind: str, places: dict[int, Value], size: int) -> Pattern:
+    known = tuple(sorted(places.items()))
+    return Pattern(kind, known, tuple([value for _, value in known]) if len(known) == size else None)

@@ -1,0 +1,166 @@
+"""The places of the state that an event names, such as `log[3].term`, and their values."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Final, Literal, NamedTuple
+
+from quorate.conform.read.events import Event, Json
+from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer, parts
+from quorate.interpret.domains import Value
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.source import did_you_mean
+from quorate.support.frozen import frozen
+
+END: Final = "the end"
+"""Stands for the value at a position past the end of a sequence."""
+
+
+@frozen
+class Selector:
+    """A part of a value: a key of a map or a field of a record (`place`), or a position in a sequence."""
+
+    kind: Literal["place", "position"]
+    number: int
+
+
+_Place = tuple[int, tuple[Selector, ...], ty.Type]
+
+
+class KnownValue(NamedTuple):
+    """A part of the state, by variable and path, and its value after the step. `text` is its name in the trace."""
+
+    text: str
+    variable: int
+    path: tuple[Selector, ...]
+    type: ty.Type
+    value: Value
+
+
+def put(value: Value, path: tuple[Selector, ...], new: Value) -> Value:
+    """The value with one part replaced. Raises LookupError if it has no such part."""
+    if not path:
+        return new
+    at, rest = path[0], path[1:]
+    if value is None:
+        raise LookupError
+    if at.kind == "place":
+        items = list(value)
+        items[at.number] = put(items[at.number], rest, new)
+        return tuple(items)
+    i = at.number - 1
+    if new is END and not rest:
+        return value[:i]
+    if i == len(value) and not rest:
+        return (*value, new)
+    if not 0 <= i < len(value):
+        raise LookupError
+    return (*value[:i], put(value[i], rest, new), *value[i + 1 :])
+
+
+def get(value: Value, path: tuple[Selector, ...]) -> Value:
+    """A part of a value; None if there is no such part, and END past the end of a sequence."""
+    for at in path:
+        i = at.number - (at.kind == "position")
+        if value is None or not 0 <= i < len(value):
+            return END if value is not None and at is path[-1] else None
+        value = value[i]
+    return value
+
+
+class PlaceResolver:
+    """Translates the names of places. A name without a node refers to the node of the event."""
+
+    def __init__(self, spec: ir.Spec, reader: ValueReader) -> None:
+        self.spec, self.reader = spec, reader
+        self.variables = {v.name: i for i, v in enumerate(spec.variables)}
+        self.roles = {role.name: role.type for role in spec.roles}
+        self._places: dict[tuple[tuple[str, int] | None, str], _Place] = {}
+
+    def changes(self, event: Event, node: tuple[str, int] | None) -> tuple[KnownValue, ...]:
+        """The values in `set`. Raises InvalidValue if two of them contradict each other."""
+        changes = self.values(event, node, event.set)
+        if self.reader.domains is not None and len({c.variable for c in changes}) < len(changes):
+            known: dict[tuple[int, tuple[Selector, ...]], KnownValue] = {}
+            for change in sorted(changes, key=lambda c: len(c.path)):
+                for i in range(len(change.path) + 1):
+                    other = known.get((change.variable, change.path[:i]))
+                    if other is not None and get(other.value, change.path[i:]) != change.value:
+                        message = f"`{other.text}` and `{change.text}` give different values for the same place"
+                        raise InvalidValue(message, "remove one of them")
+                known[change.variable, change.path] = change
+        return changes
+
+    def values(self, event: Event, node: tuple[str, int] | None, places: Mapping[str, Json]) -> tuple[KnownValue, ...]:
+        return tuple([self._change(event, node, place, raw) for place, raw in places.items()])
+
+    def _change(self, event: Event, node: tuple[str, int] | None, place: str, raw: Json) -> KnownValue:
+        found = self._places.get((node, place))
+        if found is None:
+            found = self._places[node, place] = self._place(event, node, place)
+        variable, path, type_ = found
+        behind = bool(path) and path[-1].kind == "position" and raw is None and not isinstance(type_, ty.Option)
+        value = END if behind else self.reader.value(type_, raw)
+        return KnownValue(place, variable, path, type_, value)
+
+    def _place(self, event: Event, node: tuple[str, int] | None, place: str) -> _Place:
+        variable, path, type_, names = self._root(event, node, place)
+        for name in names:
+            type_ = type_.item if isinstance(type_, ty.Option) else type_
+            at, type_ = self._part(place, type_, name)
+            path = (*path, at)
+        return variable, path, type_
+
+    def _root(
+        self, event: Event, node: tuple[str, int] | None, place: str
+    ) -> tuple[int, tuple[Selector, ...], ty.Type, list[str]]:
+        """The field or variable with which a place begins, and the remaining parts."""
+        first, *rest = parts(place)
+        if node is not None and (found := self._field(node, first)):
+            return *found, rest
+        if first in self.variables and "." not in first:
+            i = self.variables[first]
+            return i, (), self.spec.variables[i].type, rest
+        for owner, field_ in self._of_others(place):
+            first, *rest = parts(field_)
+            if found := self._field(owner, first):
+                return *found, rest
+        own = [v.short_name for v in self.spec.variables if node is not None and v.role == node[0]]
+        hint = did_you_mean(first, own) or "rename it in a map file, or list it there under `unlogged`"
+        raise event.where.error("Q1002", f"the spec has no field `{first}` for this node", hint)
+
+    def _of_others(self, place: str) -> Iterator[tuple[tuple[str, int], str]]:
+        """The ways to read a place such as `s1.term` as a field of a node, whose name can also contain dots."""
+        dots = [i for i, character in enumerate(place) if character == "."]
+        for i in dots:
+            name, field_ = place[:i], place[i + 1 :]
+            for role, type_ in self.roles.items():
+                known = self.reader.names.elements.get(role, {})
+                number = as_integer(name) if isinstance(type_, ty.Order) else known.get(name)
+                if number is not None:
+                    yield (role, number), field_
+
+    def _field(self, node: tuple[str, int], name: str) -> _Place | None:
+        i = self.variables.get(f"{node[0]}.{name}")
+        if i is None:
+            return None
+        type_ = self.spec.variables[i].type
+        assert isinstance(type_, ty.Map)
+        return i, (Selector("place", node[1]),), type_.value
+
+    def _part(self, place: str, type_: ty.Type, name: str) -> tuple[Selector, ty.Type]:
+        key = name[1:-1] if name.startswith("[") else None
+        match type_:
+            case ty.Map(key_type, item) if key is not None:
+                return Selector("place", self.reader.place_of(key_type, self.reader.key(key_type, key))), item
+            case ty.Seq(index, item) if key is not None and (position := as_integer(key)) is not None:
+                if isinstance(index, ty.Order):
+                    self.reader.names.see(index.name, position)
+                return Selector("position", position), item
+            case ty.Record() if key is None:
+                fields = self.reader.fields(type_)
+                for i, (field_, item) in enumerate(fields):
+                    if field_ == name.removeprefix("."):
+                        return Selector("place", i), item
+        raise InvalidValue(f"`{place}` is not a valid field path: {ty.show(type_)} has no part `{name}`")
