@@ -61,13 +61,6 @@ def parts(spec: ir.Spec, type_: ty.Type, *, members: bool = True) -> Iterator[ty
         yield from parts(spec, each, members=members)
 
 
-def fields(spec: ir.Spec, type_: ty.Record | ty.Message) -> tuple[tuple[str, ty.Type], ...]:
-    """The names and types of the fields of a record or message."""
-    if isinstance(type_, ty.Record):
-        return next(record.fields for record in spec.records if record.name == type_.name)
-    return next(message.layout for message in spec.messages if message.name == type_.name)
-
-
 def reached(spec: ir.Spec, root: object) -> Iterator[object]:
     """Everything in a part of the spec, and in the definitions and procedures that it uses."""
     bodies = {d.name: d for d in (*spec.definitions, *spec.procedures)}

@@ -13,7 +13,7 @@ from typing import TypeAlias
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
-from quorate.language.endless import endless_orders, fields, parts
+from quorate.language.endless import endless_orders, parts
 from quorate.language.traverse import everything, free
 
 _Part: TypeAlias = tuple[int | str, ...]
@@ -75,7 +75,7 @@ class Finiteness:
         if isinstance(type_, ty.Option):
             yield from self._endless_parts(part, type_.item)
         elif isinstance(type_, ty.Record | ty.Message):
-            for name, field in fields(self.spec, type_):
+            for name, field in ty.fields(self.spec, type_):
                 yield from self._endless_parts((*part, name), field)
         elif self.orders_in(type_):
             yield part
