@@ -109,7 +109,7 @@ def test_engines_agree_on_liveness(seed: int) -> None:
 
 @pytest.mark.slow
 def test_engines_agree_on_disks() -> None:
-    campaign = Campaign(1)
-    for number in (1, 2):  # the first spec of a seed also gets all costly checks
+    campaign = Campaign(1, ["steps_agree", "proofs_hold", "compiled_code_agrees"])
+    for number in (47, 48):  # two small specs with syncs, messages that wait, and `on restart`
         assert campaign.compare(number, "disks") is None, number
     assert {"state synced", "state queued"} <= campaign.constructs.keys()
