@@ -133,10 +133,7 @@ class Module:
         return f"{self.names['type', type_.name]} == [{content}]"
 
     def definition(self, declared: ir.DefinitionDecl) -> Formula:
-        scope, parameters = TlaScope(), []
-        for binder in declared.parameters:
-            name, scope = self.expressions.bind(binder, scope)
-            parameters.append(Tla(name))
+        parameters, scope = self.parameters(declared)
         head = call(self.names["definition", declared.name], *parameters).text
         return defined(head, self.expressions.lines(declared.body, scope))
 
@@ -184,9 +181,9 @@ class Module:
             return self.typed(variable)
         return equation(self.names["value", variable.name], self.expressions.term(variable.initial, TlaScope()))
 
-    def parameters(self, action: ir.ActionDecl) -> tuple[list[Tla], TlaScope]:
+    def parameters(self, declared: ir.ActionDecl | ir.DefinitionDecl) -> tuple[list[Tla], TlaScope]:
         scope, found = TlaScope(), []
-        for binder in action.parameters:
+        for binder in declared.parameters:
             name, scope = self.expressions.bind(binder, scope)
             found.append(Tla(name))
         return found, scope

@@ -16,7 +16,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import everything
+from quorate.language.endless import reached
 from quorate.source import Span
 from quorate.verdict import Place, RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
 
@@ -128,7 +128,7 @@ class TraceWriter:
 
     def quorums(self, used: Sequence[object]) -> Iterator[tuple[str, ShownValue]]:
         """The quorum families that these parts of the spec use, except those that consist of all minimal majorities."""
-        names = {part.name for part in self._reached(used) if isinstance(part, ty.Quorum)}
+        names = {part.name for part in reached(self.spec, tuple(used)) if isinstance(part, ty.Quorum)}
         for quorum in self.spec.quorums:
             size = self.domains.size(quorum.of)
             majority, members = size // 2 + 1, self.domains.families[quorum.name]
@@ -136,18 +136,6 @@ class TraceWriter:
             if quorum.name in names and not smallest:
                 shown = (to_value(self.domains, ty.Quorum(quorum.name), i) for i in range(len(members)))
                 yield quorum.name, SetValue(tuple(shown))
-
-    def _reached(self, roots: Sequence[object]) -> Iterator[object]:
-        """All nodes of these parts of the spec, and of the definitions and procedures that they use."""
-        bodies = {d.name: d for d in (*self.spec.definitions, *self.spec.procedures)}
-        todo = list(roots)
-        while todo:
-            for part in everything(todo.pop()):
-                yield part
-                if isinstance(part, ir.Call | ir.Invoke):
-                    name = part.name if isinstance(part, ir.Call) else part.procedure
-                    if name in bodies:
-                        todo.append(bodies.pop(name))
 
     def step(self, before: State, taken: Taken) -> Step:
         action = self.spec.actions[taken.action]

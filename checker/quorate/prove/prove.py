@@ -18,7 +18,7 @@ from quorate.prove.cross_check import cross_check
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.liveness.results import liveness_notes, liveness_results
 from quorate.prove.logic import terms as t
-from quorate.prove.obligations import Obligation, ProofPlan, numbered, plan, stated
+from quorate.prove.obligations import ProofPlan, numbered, plan, stated
 from quorate.prove.proof_graph import proof_graph, proved
 from quorate.prove.solver.cache import Hint, HintCache, seal
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
@@ -28,7 +28,7 @@ from quorate.prove.vacuity import Vacuity, vacuity
 from quorate.source import Diagnostic, SpecError
 from quorate.support.cache_directory import directory
 from quorate.support.frozen import frozen
-from quorate.verdict import Assurance, Cut, ObligationResult, Place, ProofGraph, PropertyResult, Status, Verdict
+from quorate.verdict import Assurance, Cut, ObligationResult, ProofGraph, PropertyResult, Status, Verdict
 
 
 @frozen
@@ -350,12 +350,8 @@ def result(r: Discharged) -> ObligationResult:
         used=r.used,
         seconds=r.seconds,
         place=place(o.place),
-        action_place=_path_place(o),
+        action_place=place(o.path.span) if o.path is not None else None,
         message=r.reason,
         tried=r.tried,
         failure=r.failure,
     )
-
-
-def _path_place(o: Obligation) -> Place | None:
-    return place(o.path.span) if o.path is not None else None

@@ -163,9 +163,8 @@ class _Merge:
                 self._taken[lane] = nth + 1
                 if (lane, nth) in self._awaited:
                     ready.extend(self._waiting.pop((lane, nth), ()))
-                for message in event.sent or ():
-                    name = message.get("id")
-                    if name is not None and name not in self._out:
+                for name in event.ids:
+                    if name not in self._out:
                         self._out.add(name)
                         ready.extend(self._waiting.pop(name, ()))
 
