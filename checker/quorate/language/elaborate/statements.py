@@ -233,6 +233,8 @@ class Bodies:
                 hint = f"declare it: `procedure {name.text}`"
                 if name.text in self.symbols.not_values:
                     hint = f"it is {self.symbols.not_values[name.text]}: move common statements into a `procedure`"
+                elif name.text == "sync":
+                    hint = "to sync the disk, write `sync` or `sync field`, without parentheses"
                 elif owner is not None:
                     hint = f"the procedure of this name can be called only in `role {owner.name}`"
                 self.symbols.unknown(name, "procedure", procedures, "Q0201", hint)

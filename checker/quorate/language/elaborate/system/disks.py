@@ -15,7 +15,7 @@ from quorate.language.elaborate import build
 from quorate.language.elaborate.context import Broken, Failed, File, Role, Scope, Symbols
 from quorate.language.elaborate.formulas.coercions import value_of
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import bottom_up, substitute, subterms
+from quorate.language.traverse import bottom_up, substitute
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -147,6 +147,9 @@ class Disks:
         variables = {decl.name: decl for decl in declared}
 
         def first(e: ir.Expr) -> ir.Expr:
+            if isinstance(e, ir.Read) and e.name not in variables and e.name not in self.symbols.names:
+                hint = "use constants and durable fields, or assign it in `on restart`"
+                self.symbols.report.error("Q0409", "an initial value cannot depend on the state", expr.span, hint)
             if not isinstance(e, ir.At) or not isinstance(e.operand, ir.Read) or e.operand.name not in variables:
                 return e
             decl = variables[e.operand.name]
@@ -159,11 +162,7 @@ class Disks:
                 raise Failed  # reported where the field is declared
             return self.symbols.another(substitute(decl.initial.body, {decl.initial.binder.uid: e.key}))
 
-        found = self._rewritten(expr, "initial", first)
-        if any(isinstance(e, ir.Read) and e.name not in self.symbols.names for e in subterms(found)):
-            hint = "use constants and durable fields, or assign it in `on restart`"
-            self.symbols.report.error("Q0409", "an initial value cannot depend on the state", expr.span, hint)
-        return found
+        return self._rewritten(expr, "initial", first)
 
     def _rewritten(self, expr: ir.Expr, prefix: str, change: Callable[[ir.Expr], ir.Expr]) -> ir.Expr:
         """The expression after a change of its parts. It calls changed copies of the definitions that are affected."""

@@ -32,6 +32,8 @@ def declared(ex: Expressions, word: s.Word) -> ir.MessageDecl:
             raise Failed
         case None:
             hint = f"declare it: `message {word.text}(…)`"
+            if word.text in ("crash", "recover", "recovery", "reboot"):
+                hint += ", or write `on restart` for what a node does after a crash"
             ex.symbols.unknown(word, "message", ex.symbols.messages, "Q0208", hint)
         case _:
             note = ("it is declared here", symbol.span)
