@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import shutil
 from pathlib import Path
@@ -14,6 +13,8 @@ from quorate.cli.output.console import Console
 
 def save_document(data: Any, target: str, console: Console) -> None:
     """Writes JSON to a file, or to stdout if the target is `-`."""
+    import json  # a check that only prints text does not need it
+
     save_report(json.dumps(data, ensure_ascii=True, indent=1) + "\n", target, console)
 
 
