@@ -51,7 +51,8 @@ class Fair(Writer):
             return f"{step[0]}{step[1]}    {word}\n" if word and self.network != "synchronous" else step[0]
 
         text = re.sub(r"^( *)(?:action|timeout|on) .*\n", fair, super().spec(), flags=re.MULTILINE)
-        return text.replace("network lossy", "network fair lossy") if self.chance() else text
+        few = "messages <=" in text  # fair runs have a state for each set of lost messages
+        return text.replace("network lossy", "network fair lossy") if few and self.chance(0.7) else text
 
 
 def links_text(seed: int, number: int) -> str:
