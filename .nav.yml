@@ -29,6 +29,7 @@ nav:
       - docs/debugger.md
       - docs/proofs.md
       - docs/html-reports.md
+      - docs/hunting.md
       - docs/scaling.md
       - docs/ci.md
       - docs/editors.md

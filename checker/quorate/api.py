@@ -1,4 +1,4 @@
-"""The Python API: loads, checks, simulates and proves specs.
+"""The Python API: loads specs, and checks, hunts in, simulates and proves them.
 
 The package `quorate` exports the public names. All others may change.
 """
@@ -115,6 +115,33 @@ class Spec:
 
         return follow(self.typed, decl, _route(decl, start, via), in_series(by_name(engine)).answer, options, progress)
 
+    def hunt(
+        self,
+        instance: str | None = None,
+        *,
+        sizes: Mapping[str, object] | None = None,
+        timeout: float = 60.0,
+        memory: int | None = None,
+        threads: int | None = None,
+        seed: int | None = None,
+        stop_at_first: bool = True,
+        deadlock: bool = True,
+        progress: Callable[[Progress], None] | None = None,
+    ) -> Verdict:
+        """Searches for violations in an instance that is too large to explore. The arguments are those of `check`.
+
+        Without a violation, the verdict is inconclusive. It contains the seed, with which the hunt can be repeated.
+        Raises SpecError like `check`, and if there is no C compiler.
+        """
+        from quorate.explore.problem import Options
+        from quorate.explore.simulate import fresh_seed
+        from quorate.hunt.hunt import hunt
+        from quorate.hunt.rounds import Hunt
+
+        options = Options(None, memory, timeout, stop_at_first=stop_at_first, deadlock=deadlock, threads=threads)
+        plan = Hunt(fresh_seed() if seed is None else seed)
+        return hunt(self.typed, self._instance(instance, sizes), plan, options, progress)
+
     def simulate(
         self,
         instance: str | None = None,
@@ -130,9 +157,10 @@ class Spec:
         """
         from quorate.explore.problem import Options
         from quorate.explore.simulate import Walks, fresh_seed, simulate
+        from quorate.hunt.sampling import sample
 
         chosen = Walks(walks, length, fresh_seed() if seed is None else seed)
-        return simulate(self.typed, self._instance(instance, sizes), chosen, Options(timeout=timeout))
+        return simulate(self.typed, self._instance(instance, sizes), chosen, Options(timeout=timeout), sampler=sample)
 
     def prove(
         self, *, timeout: float = 20.0, total: float | None = None, seed: int = 0, jobs: int | None = None

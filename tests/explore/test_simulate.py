@@ -8,7 +8,9 @@ from typing import Any
 import pytest
 from quorate.explore.problem import Options
 from quorate.explore.search import memory_used
-from quorate.explore.simulate import Walks, simulate
+from quorate.explore.simulate import Walks, interpreted
+from quorate.explore.simulate import simulate as simulate_by
+from quorate.hunt.sampling import sample
 from quorate.verdict import Assurance, Status, Verdict
 
 from tests.explore.exploring import first, result, spec_of
@@ -29,6 +31,18 @@ terminal
 instance i
     {line}
 """
+
+
+SAMPLER = [interpreted]
+
+
+@pytest.fixture(autouse=True, params=[interpreted, sample], ids=["interpreter", "native"])
+def sampler(request: pytest.FixtureRequest) -> None:
+    SAMPLER[0] = request.param
+
+
+def simulate(*arguments: Any) -> Verdict:
+    return simulate_by(*arguments, sampler=SAMPLER[0])
 
 
 def walk(limit: int = 60, line: str = "check Below, High, Deadlock", seed: int = 1, **options: Any) -> Verdict:
@@ -92,7 +106,7 @@ def test_simulation_finds_deadlocks_and_undefined_operations() -> None:
 
 
 def test_interrupted_simulation_is_inconclusive() -> None:
-    out_of_time = walk(number=10**6, timeout=0.2)
+    out_of_time = walk(number=10**12, timeout=0.2)
     assert (out_of_time.assurance, out_of_time.seed) == (Assurance.INCONCLUSIVE, 1)
     assert "out of time" in out_of_time.reason
     assert "memory" in walk(number=10**6, memory=memory_used() // 2).reason

@@ -39,6 +39,14 @@ def _with_unit(read: Callable[[str], _N], value: str | None) -> _N | None:
         raise click.BadParameter(str(error)) from None
 
 
+def _threads(_: click.Context, __: click.Parameter, value: str) -> int | None:
+    if value == "auto":
+        return None
+    if not (value.isascii() and value.isdigit() and 1 <= int(value[:6]) <= 1024):
+        raise click.BadParameter(f"`{value}` is not `auto` or a number from 1 to 1024")
+    return int(value)
+
+
 def settings(_: click.Context, __: click.Parameter, value: tuple[str, ...]) -> dict[str, str]:
     """Parses `NAME=VALUE` pairs. The last one for a name takes precedence."""
     pairs = {}
@@ -57,6 +65,9 @@ def set_option(text: str) -> Callable[[_F], _F]:
 
 color_option = click.option(
     "--color", type=click.Choice(["auto", "always", "never"]), default="auto", help="Colour on stdout and stderr."
+)
+threads_option = click.option(
+    "--threads", callback=_threads, default="auto", metavar="N", help="Number of threads; default: all cores."
 )
 quiet_option = click.option("-q", "--quiet", is_flag=True, help="Print no progress, warnings or tables.")
 

@@ -7,7 +7,10 @@ from __future__ import annotations
 
 import random
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
+from itertools import islice
+from typing import TypeAlias
 
 from quorate.bounds import Bound
 from quorate.explore.capabilities import Preserves
@@ -25,7 +28,8 @@ from quorate.language.specialise import for_instance
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, Cut, Verdict
 
-_MOST_STARTS = 10_000  # initial states from which walks start
+ENGINE = "simulation"
+MOST_STARTS = 10_000  # initial states from which walks start
 _PROGRESS_EVERY = 0.25  # seconds
 _MEMORY_EVERY = 256  # steps between two checks of the memory in use
 
@@ -39,6 +43,28 @@ class Walks:
     seed: int = 0
 
 
+@frozen
+class WalkProgress(Progress):
+    """The progress of random walks, which have no frontier."""
+
+
+@frozen
+class Sample:
+    """What some walks have found, and their number."""
+
+    answer: Answer
+    walks: int
+
+
+Sampler: TypeAlias = Callable[[Problem, Walks, Options, OnProgress], Sample]
+
+
+def interpreted(question: Problem, walks: Walks, options: Options, progress: OnProgress) -> Sample:
+    """Take walks with the interpreter."""
+    walker = _Walker(question, walks, options, progress)
+    return Sample(walker.run(), walker.taken)
+
+
 def fresh_seed() -> int:
     """A random seed."""
     return random.SystemRandom().randrange(1 << 32)
@@ -50,6 +76,8 @@ def simulate(
     walks: Walks,
     options: Options | None = None,
     progress: OnProgress = None,
+    *,
+    sampler: Sampler = interpreted,
 ) -> Verdict:
     """Take random walks through one instance. A walk ends at its full length, or when no step changes the state.
 
@@ -60,11 +88,11 @@ def simulate(
     options = options or Options()
     with shallow(spec):
         question = problem(Interpreter(instantiate(for_instance(spec, decl), decl)), options)
-        walker = _Walker(question, walks, options, progress)
-        answer = walker.run()
-        verdict = to_verdict(question, answer, _extent(answer, walks, walker.taken))
+        sample = sampler(question, walks, options, progress)
+        verdict = to_verdict(question, sample.answer, _extent(sample.answer, walks, sample.walks))
         verdict = with_unchecked_liveness(verdict, question.interpreter.spec)
-    return replace(verdict, expectations=tuple(e for e in verdict.expectations if e.met is not None))
+    decided = tuple(e for e in verdict.expectations if e.met is not None)
+    return replace(verdict, expectations=decided, notes=sample.answer.notes)
 
 
 def _extent(answer: Answer, walks: Walks, taken: int) -> Extent:
@@ -115,22 +143,13 @@ class _Walker:
 
     def _all(self) -> End:
         chance = random.Random(self.walks.seed)
-        starts = self._starts()
+        starts = list(islice(self.question.interpreter.initial(), MOST_STARTS))
         for _ in range(self.walks.number):
             self._walk(chance, chance.choice(starts))
             self.taken += 1
             if self.question.last_level(self.found) is not None:
                 return End.FOUND
         return End.COMPLETE
-
-    def _starts(self) -> list[State]:
-        """The initial states, at most `_MOST_STARTS` of them."""
-        starts: list[State] = []
-        for state in self.question.interpreter.initial():
-            starts.append(state)
-            if len(starts) == _MOST_STARTS:
-                break
-        return starts
 
     def _walk(self, chance: random.Random, state: State) -> None:
         run = [state]
@@ -202,7 +221,7 @@ class _Walker:
             raise Ended(End.MEMORY)
         if self.report is not None and now - self.reported > _PROGRESS_EVERY:
             self.reported = now
-            self.report(Progress(len(self.seen), self.transitions, depth, 0, now))
+            self.report(WalkProgress(len(self.seen), self.transitions, depth, 0, now))
 
     def _answer(self, end: End) -> Answer:
         if end is not End.COMPLETE and self.question.last_level(self.found) is not None:
@@ -219,7 +238,7 @@ class _Walker:
             bounds={bound: len(states) for bound, states in self.bounds.items()},
             found=tuple(Found(subject, run) for subject, run in order),
             seconds=time.monotonic() - self.start,
-            engine="simulation",
+            engine=ENGINE,
             preserves=Preserves.COUNTS | Preserves.DEADLOCKS,
         )
 

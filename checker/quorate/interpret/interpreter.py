@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import itertools
 import operator
+import random
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, TypeAlias
 
@@ -92,6 +93,17 @@ class Interpreter:
         """All initial states, one world after the other. Raises SpecError if an initial value is undefined."""
         for world, machine in enumerate(self._machines):
             yield from machine.initial(world)
+
+    def few_initial(self, most: int) -> list[State] | None:
+        """All initial states, or None if there are more than `most`."""
+        states = list(itertools.islice(self.initial(), most + 1))
+        return states if len(states) <= most else None
+
+    def some_initial(self, count: int, chance: random.Random) -> list[State]:
+        """Random initial states, of which some can be equal."""
+        pools = [machine.initial_values(world) for world, machine in enumerate(self._machines)]
+        worlds = chance.choices([world for world, values in enumerate(pools) if all(values)], k=count)
+        return [(*map(chance.choice, pools[world]), world) for world in worlds]
 
     def expand(self, state: State) -> Expansion:
         """All steps from a state, ordered by action and then by choices."""
@@ -200,10 +212,12 @@ class Machine:
         return all(state[i] in self._initial_values(v, empty) for i, v in enumerate(self.spec.variables))
 
     def initial(self, world: int) -> Iterator[State]:
-        empty = (*[None] * len(self.spec.variables), world)
-        pools = [self._initial_values(variable, empty) for variable in self.spec.variables]
-        for values in itertools.product(*pools):
+        for values in itertools.product(*self.initial_values(world)):
             yield (*values, world)
+
+    def initial_values(self, world: int) -> list[Sequence[Value]]:
+        empty = (*[None] * len(self.spec.variables), world)
+        return [self._initial_values(variable, empty) for variable in self.spec.variables]
 
     def _initial_values(self, variable: ir.VariableDecl, empty: State) -> Sequence[Value]:
         if variable.initial is None:

@@ -26,7 +26,7 @@ from quorate.support.frozen import frozen
 from quorate.support.store import Store
 
 SOURCES = Path(__file__).parent / "runtime"
-RUNTIME, BREADTH_FIRST, FAIR_RUNS = "runtime.c", "breadth_first.c", "fair_runs.c"
+RUNTIME, BREADTH_FIRST, FAIR_RUNS, WALKER = "runtime.c", "breadth_first.c", "fair_runs.c", "walker.c"
 FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w", "-finline-functions-called-once")
 TUNED = "-march=native"
 _FOR_ZIG = "-fno-sanitize=undefined"  # for `-Og`, zig would build its sanitizer first, which takes 40 s
@@ -95,7 +95,8 @@ def _working(*words: str) -> Compiler | None:
 class Work:
     """A program to compile: its C text, the macros to define, and the optimisation level, such as `-O2`.
 
-    With a `kernel`, the text is a model (model.h). It is compiled with this file, and linked with the search.
+    With a `kernel`, the text is a model (model.h). It is compiled with this file, and linked with the search unless it
+    is for walks.
     """
 
     source: str
@@ -143,7 +144,8 @@ class Compilation:
             (self._place / "model.c").write_text(self._work.source, encoding="ascii")
             files = ["model.c"]
             if kernel := self._work.kernel:
-                files = ["-include", "model.c", str(SOURCES / kernel), str(_runtime_object(self._place))]
+                files = ["-include", "model.c", str(SOURCES / kernel)]
+                files += [] if kernel == WALKER else [str(_runtime_object(self._place))]
             command = [*_compiler().command, *_options(self._work), *tuning, f"-I{SOURCES}", *files]
             with open(self._place / "errors", "wb") as errors:
                 command += ["-shared", "-o", "model.so"]

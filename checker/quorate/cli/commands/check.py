@@ -9,7 +9,7 @@ import click
 from quorate.cli.disk import advise, disk_options
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import duration, memory, run_options
+from quorate.cli.options import duration, memory, run_options, threads_option
 from quorate.cli.output.graphs import Graphs
 from quorate.cli.output.report_files import output_file
 from quorate.cli.steering import steering_options
@@ -19,14 +19,6 @@ if TYPE_CHECKING:
     from quorate.language.ir import InstanceDecl, Spec
     from quorate.native.disk.storage import Storage
     from quorate.verdict import Verdict
-
-
-def _threads(_: click.Context, __: click.Parameter, value: str) -> int | None:
-    if value == "auto":
-        return None
-    if not (value.isascii() and value.isdigit() and 1 <= int(value[:6]) <= 1024):
-        raise click.BadParameter(f"`{value}` is not `auto` or a number from 1 to 1024")
-    return int(value)
 
 
 @run_options("check")
@@ -39,9 +31,7 @@ def _threads(_: click.Context, __: click.Parameter, value: str) -> int | None:
 @click.option("--depth", type=click.IntRange(0), metavar="N", help="Explore only runs of at most N steps.")
 @click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G.")
 @click.option("--timeout", callback=duration, metavar="SECONDS", help="Time limit for each instance: 90, 5m.")
-@click.option(
-    "--threads", callback=_threads, default="auto", metavar="N", help="Number of threads; default: all cores."
-)
+@threads_option
 @click.option(
     "--symmetry/--no-symmetry",
     default=None,

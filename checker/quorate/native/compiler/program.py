@@ -24,6 +24,7 @@ from quorate.native.compiler.lower.properties import (
     terminal_function,
 )
 from quorate.native.compiler.lower.values import THE_WORKER
+from quorate.native.compiler.nodes import Nodes, nodes_of
 from quorate.native.compiler.optimise.folding import fold
 from quorate.native.compiler.optimise.hoisting import hoist
 from quorate.native.compiler.optimise.masks import use_masks
@@ -43,7 +44,8 @@ TOUCHED = c.Name("touched", c.WORD)
 @frozen
 class Program:
     """C source text, with the layout of its states, its bounds, the sorts that it permutes, and the
-    capacity of its lists. `unreduced` explains why other sorts are not permuted, if symmetry was asked for."""
+    capacity of its lists. `unreduced` explains why other sorts are not permuted, if symmetry was asked for.
+    Only a program for walks has `nodes`."""
 
     text: str
     layout: Layout
@@ -51,6 +53,7 @@ class Program:
     sorts: tuple[Permuted, ...]
     room: int
     unreduced: tuple[str, ...]
+    nodes: Nodes | None = None
 
     @property
     def has_world(self) -> bool:
@@ -66,9 +69,9 @@ def optimised(function: c.Function) -> c.Function:
     return replace(function, body=body)
 
 
-def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = False) -> Program:
+def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = False, walks: bool = False) -> Program:
     """The program for a problem. `room`: the capacity of lists. With `fairness`, it can also search for fair runs, and
-    evaluates the goals only for them.
+    evaluates the goals only for them. With `walks`, it is a model for a kernel that takes one step at a time.
 
     Raises Unsupported if only the interpreter can solve the problem, and SpecError if an initial value is undefined.
     """
@@ -79,7 +82,8 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
         sorts = tuple(for_liveness(sorts, spec))
     # A canonical state has other names for the nodes, so each step affects all of them.
     touch = Touch(encoding.analysis, problem.goals, whole=bool(sorts), past_faults=FAULT not in problem.stop_on)
-    functions = [optimised(function) for function in _functions(encoding, problem, touch, sorts, fairness)]
+    nodes = nodes_of(encoding) if walks else None
+    functions = [optimised(function) for function in _functions(encoding, problem, touch, sorts, fairness, nodes)]
     fields = (f"  bits {f.at}..{f.at + bits(f.shape) - 1}: {f.name}" for f in encoding.layout.fields)
     macros = {
         "STATE_BYTES": encoding.layout.state_bytes,
@@ -87,6 +91,7 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
         "FINDINGS": FIRST_GOAL + len(problem.goals),
         "STILL": touch.still,
         **({"FAIRNESS": 1} if fairness else {}),
+        **({"WALKS": 1} if walks else {}),
     }
     title = f"{spec.name}, instance {decl.name}: generated, do not edit."
     lasting = [i for i, goal in enumerate(problem.goals) if goal.kind in ("invariant", "lemma")]
@@ -94,21 +99,24 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     if len(bounds) > MOST_BOUNDS:
         raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
     unreduced = tuple(why_unreduced(encoding, sorts)) if symmetric and not fairness else ()
-    return Program(text, encoding.layout, bounds, sorts, room, unreduced)
+    return Program(text, encoding.layout, bounds, sorts, room, unreduced, nodes)
 
 
 def _functions(
-    encoding: Encoding, problem: Problem, touch: Touch, sorts: tuple[Permuted, ...], fairness: bool
+    encoding: Encoding, problem: Problem, touch: Touch, sorts: tuple[Permuted, ...], fairness: bool, nodes: Nodes | None
 ) -> Iterator[c.Function]:
     """All functions that model.h requires. Each comes after the functions that it calls."""
     spec = problem.interpreter.spec
     yield initial_function(encoding, problem.interpreter)
     steps = [
-        action_function(encoding, number, action, touch, fairness=fairness)
+        action_function(encoding, number, action, touch, fairness=fairness, nodes=nodes)
         for number, action in enumerate(spec.actions)
     ]
     yield from steps
     yield c.Function("expand", "void", (THE_WORKER, STATE_BEFORE), tuple(_call(step, STATE_BEFORE) for step in steps))
+    if nodes is not None:
+        calls = (c.When(c.operation("==", ACTION, i), (_call(step, STATE_BEFORE),)) for i, step in enumerate(steps))
+        yield c.Function("expand_action", "void", (THE_WORKER, ACTION, STATE_BEFORE), tuple(calls))
     goals = [
         goal_function(encoding, number, goal, touch.local.get(number)) for number, goal in enumerate(problem.goals)
     ]

@@ -16,6 +16,10 @@ from quorate.native.compiler import shapes as sh
 from quorate.support.frozen import frozen
 
 
+class TooLong(ValueError):
+    """A value has more items than its list has room for."""
+
+
 @frozen
 class Field:
     """A variable, or the index of the world: its shape, and its first bit in the state."""
@@ -58,7 +62,7 @@ class Layout:
         return tuple(decode(field.shape, _cut(number, field.at, sh.bits(field.shape))) for field in self.fields)
 
     def encode(self, values: Iterable[Value]) -> bytes:
-        """The inverse of `decode`. Raises ValueError if a list is too short for a value."""
+        """The inverse of `decode`. Raises TooLong if a list is too short for a value."""
         number = 0
         for field, value in zip(self.fields, values, strict=True):
             number |= encode(field.shape, value) << field.at
@@ -173,7 +177,7 @@ def _decode_tuple(shape: sh.Tuple, number: int) -> tuple[Value, ...]:
 
 
 def encode(shape: sh.Shape, value: Value) -> int:
-    """The code of a value, or its row of bits as a number. Raises ValueError if a list is too short."""
+    """The code of a value, or its row of bits as a number. Raises TooLong if a list is too short."""
     match shape:
         case sh.Finite():
             return int(value)
@@ -211,7 +215,7 @@ def encode(shape: sh.Shape, value: Value) -> int:
 
 def _encode_items(shape: sh.Collection | sh.Multiset | sh.Line, item: sh.Shape, listed: list[int]) -> int:
     if shape.room is not None and len(listed) > shape.room:
-        raise ValueError(f"{len(listed)} items in a list with room for {shape.room}")
+        raise TooLong(f"{len(listed)} items in a list with room for {shape.room}")
     head, width = sh.length_bits(shape), sh.bits(item)
     return len(listed) | sum(code << head + i * width for i, code in enumerate(listed))
 

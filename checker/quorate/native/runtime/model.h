@@ -16,6 +16,7 @@
  *     #define STILL 0          // bits of the step properties that a step without any change can violate
  *     #define SORTS 2          // only with symmetry: number of permuted sorts, at most MAX_SORTS
  *     #define FAIRNESS 1       // only if it calls `fair`
+ *     #define WALKS 1          // only if it has `expand_action`, and calls `admits`, `offer` and `accepts`
  *
  * Rules for generated code. Its functions have no side effects, except through calls of functions in this header:
  * no static variables (several threads run them), no allocation, no input or output. They have no undefined behaviour
@@ -25,8 +26,8 @@
  * States are packed into STATE_WORDS 64-bit words. Bit 0 is the lowest bit of w[0]. All unused bits are zero, including
  * those from 8 * STATE_BYTES on, so equal states have equal words. All states of one model have the same size. A set
  * over a large domain is a sorted list of codes, with a capacity that the generator chose. If a list is full, generated
- * code calls `overflow(w)`. The kernel must then end the search, and the caller generates the model again with
- * longer lists. So no state is ever dropped or truncated.
+ * code calls `overflow(w)`. An exhaustive kernel must then end the search, and the caller generates the model again
+ * with longer lists. So no state is ever dropped or truncated.
  */
 #ifndef MODEL_H
 #define MODEL_H
@@ -66,6 +67,10 @@ HOT uint64_t folded(uint64_t a, uint64_t b)
 {
     return a * b ^ (uint64_t)((__uint128_t)a * b >> 64);
 }
+
+/* for (each bit i set in a 64-bit mask) */
+#define FOR_EACH_BIT(i, mask) \
+    for (uint64_t i##_rest = (mask), i; i##_rest && (i = (uint64_t)__builtin_ctzll(i##_rest), 1); i##_rest &= i##_rest - 1)
 
 #ifdef STATE_BYTES /* the parts of a search that are compiled once for all models cannot use the rest */
 
@@ -117,6 +122,20 @@ static inline void undefined(Worker *w, uint32_t finding, uint32_t action);
 static inline void fair(Worker *w, uint32_t action, uint64_t group);
 #endif
 
+#ifdef WALKS
+static inline void expand_action(Worker *w, uint32_t action, const State *s); /* of the model: `expand` for one action */
+
+/* After each choice of a node or a message: whether this node, or the sender or receiver, takes part in steps. The nodes
+ * of all roles are numbered in one sequence. */
+HOT bool admits(const Worker *w, uint64_t node);
+
+/* After the guards of a step. `key` is a hash of all its choices, and `party` stands for the nodes in them. `costly`: the
+ * step is a fault, or uses up an element of an order. The model computes the next state only if the kernel then
+ * `accepts`. That work ends with one call of `emit`, `emit_still`, `undefined` or `cut`. */
+static inline void offer(Worker *w, uint64_t key, uint64_t party, bool costly);
+HOT bool accepts(const Worker *w);
+#endif
+
 /* In `expand`: a bound of the instance disabled a step. A state in which this happens is not a deadlock. */
 static inline void cut(Worker *w, uint32_t bound);
 
@@ -130,10 +149,6 @@ static inline bool wanted(const Worker *w, uint32_t finding); /* false if the ch
 static inline void overflow(Worker *w);                       /* a list is full */
 
 /* --- helpers for both ---------------------------------------------------------------------------------------------- */
-
-/* for (each bit i set in a 64-bit mask) */
-#define FOR_EACH_BIT(i, mask) \
-    for (uint64_t i##_rest = (mask), i; i##_rest && (i = (uint64_t)__builtin_ctzll(i##_rest), 1); i##_rest &= i##_rest - 1)
 
 /* A statement for each i below a constant. Quick compilation does not unroll loops, so the first four need none. */
 #define AT(i, n, count, ...) if (n < count) { enum { i = n % count }; __VA_ARGS__; }

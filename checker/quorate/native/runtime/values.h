@@ -101,6 +101,13 @@ HOT unsigned count_bits(const uint64_t *w, unsigned at, unsigned width)
     return count;
 }
 
+SHARED uint64_t hash_row(const uint64_t *w, unsigned at, unsigned width)
+{
+    uint64_t hash = 0;
+    FOR_EACH_PIECE(i, n, width) hash = mix(hash, load(w, at + i, n));
+    return hash;
+}
+
 /* Operations on bit sets: whether a is a subset of b, then union, intersection and difference of `to` and a. */
 HOT bool inside_row(const uint64_t *a, unsigned at, const uint64_t *b, unsigned start, unsigned width)
 {

@@ -53,9 +53,10 @@ def instance(verdict: Verdict) -> str:
 
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
-    steered = "; the search is steered, so a shorter run may exist" if verdict.steered else ""
+    how = "steered" if verdict.steered else "random" if verdict.seed is not None else ""
+    longer = f"; the search is {how}, so a shorter run may exist" if how else ""
     if verdict.failures:
-        return f"violated: {_listed(verdict.failures)}{steered}", "bad"
+        return f"violated: {_listed(verdict.failures)}{longer}", "bad"
     if unmet := [e for e in verdict.expectations if e.met is False]:
         return f"not as expected: {'; '.join(map(_expectation, unmet))}", "bad"
     if not verdict.properties:
@@ -66,7 +67,7 @@ def answer(verdict: Verdict) -> Cell:
     no_other = "no other violation" if violated else "no violation"
     match verdict.assurance:
         case Assurance.VIOLATED:
-            return found + steered, "good"
+            return found + longer, "good"
         case Assurance.INCONCLUSIVE:
             return f"inconclusive: {verdict.reason or 'no reason given'}; {no_other} {_so_far(verdict)}", "warn"
         case Assurance.SAMPLED:
@@ -113,6 +114,8 @@ def _states(verdict: Verdict, noun: str = "reachable state") -> str:
 
 def _so_far(verdict: Verdict) -> str:
     census = verdict.census
+    if verdict.seed is not None:
+        return f"in {count(census.transitions, 'random step')}"
     waiting = f", {count(census.frontier, 'state')} not yet explored" if census.frontier else ""
     if not census.states:  # bounded model checking counts none
         return f"to depth {census.depth:,}"

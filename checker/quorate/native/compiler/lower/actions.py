@@ -14,9 +14,11 @@ from quorate.native.compiler.lower.choices import all_choices, choices, nested
 from quorate.native.compiler.lower.context import Escape
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.expressions import ExpressionLowering
+from quorate.native.compiler.lower.gates import Gates
 from quorate.native.compiler.lower.guards import Fork, fork, schedule, without_defined
 from quorate.native.compiler.lower.updates import assign
 from quorate.native.compiler.lower.values import THE_WORKER, Lowered, fits, named
+from quorate.native.compiler.nodes import Nodes
 from quorate.native.compiler.shapes import Shape, Unsupported, codes, size
 from quorate.support.frozen import frozen
 
@@ -28,10 +30,16 @@ DEADLOCK, FAULT, FIRST_GOAL = 0, 1, 2
 
 
 def action_function(
-    encoding: Encoding, number: int, action: ir.ActionDecl, touch: Touch, *, fairness: bool = False
+    encoding: Encoding,
+    number: int,
+    action: ir.ActionDecl,
+    touch: Touch,
+    *,
+    fairness: bool = False,
+    nodes: Nodes | None = None,
 ) -> c.Function:
     """The function that takes all steps of an action from a state. With `fairness`, it first gives the runtime the
-    fairness group of each step."""
+    fairness group of each step. With `nodes`, it has the gates for walks."""
     state = c.Name("s", c.STATE)
     escape = Escape(_left("undefined", FAULT, number), lambda bound: _left("cut", c.Bound(bound)))
     body: c.Body = ()
@@ -42,7 +50,9 @@ def action_function(
     elif found:
         parameters, found = without_defined(action.parameters, found, encoding.analysis)
         empty = [b.domain is not None or codes(encoding.shapes.of(b.type)) == 0 for b in parameters]
-        body = _Steps(ExpressionLowering(encoding, escape, state), number, touch).function_body(
+        counters = frozenset(v.name for v in encoding.analysis.spec.variables if v.kind == "limit")
+        gates = None if nodes is None else Gates(nodes, action, counters)
+        body = _Steps(ExpressionLowering(encoding, escape, state), number, touch, gates).function_body(
             parameters, empty, fork(found)
         )
         body = (_group(number, 0), *body) if fairness else body
@@ -94,6 +104,7 @@ class _Steps:
     lower: ExpressionLowering
     number: int
     touch: Touch
+    gates: Gates | None = None
 
     def function_body(self, parameters: Sequence[ir.Binder], empty: Sequence[bool], tree: Fork) -> c.Body:
         slots = schedule(parameters, tree.items, self.lower.encoding.analysis, empty)
@@ -131,7 +142,10 @@ class _Steps:
                 (binder, *left), where, inner = parameters, None, [*slots[1:]]
         openings = choices(self.lower, binder)
         test = () if where is None else (self.skip_unless(self.lower.condition(where)),)
-        return (*first, *nested(openings, (c.Attempt((*test, *self.choose(left, inner, tree))),)))
+        gates = None if self.gates is None else self.gates.after(self.lower.names[binder.uid])
+        admission = () if gates is None else gates.admission()
+        rest = replace(self, gates=gates).choose(left, inner, tree)
+        return (*first, *nested(openings, (c.Attempt((*admission, *test, *rest)),)))
 
     def skip_unless(self, condition: c.Term) -> c.When:
         """Continue with the next choice unless the condition holds."""
@@ -178,8 +192,9 @@ class _Steps:
     def step(self, path: cp.Path) -> c.Body:
         """Statements that compute the state after the step and report it."""
         still = c.Do(c.operation("emit_still", THE_WORKER, self.number))
+        offer = () if self.gates is None else self.gates.offer(path)
         if not path.updates and not path.limits:
-            return (still,)
+            return (*offer, still)
         layout, state, after = self.lower.encoding.layout, self.lower.state, c.Name("n", c.STATE)
         updates = [
             statement
@@ -190,7 +205,7 @@ class _Steps:
         limits = [then.cut_unless(then.condition(limit.condition), limit.bound) for limit in path.limits]
         emit = c.Do(c.operation("emit", THE_WORKER, self.number, self.touched(path), after))
         changed = _differ(state, after, layout.words_of(path.writes))
-        return (c.Next(after, state), *updates, *limits, c.When(changed, (emit,), (still,)))
+        return (*offer, c.Next(after, state), *updates, *limits, c.When(changed, (emit,), (still,)))
 
     def touched(self, path: cp.Path) -> c.Term:
         """The properties that the step can affect, with the node that takes it (see `affected_properties`)."""

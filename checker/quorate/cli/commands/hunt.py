@@ -1,0 +1,40 @@
+"""`quorate hunt`: searches for violations in instances that are too large to explore."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from quorate.cli.exit_codes import Exit
+from quorate.cli.options import duration, memory, run_options, threads_option
+
+if TYPE_CHECKING:
+    from quorate.cli.exploration import Exploration
+    from quorate.verdict import Verdict
+
+
+@run_options("hunt")
+@click.option("--timeout", callback=duration, metavar="SECONDS", help="Time limit for each instance; default: 1m.")
+@click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G.")
+@threads_option
+@click.option("--seed", type=click.IntRange(0), metavar="N", help="Seed of the random numbers, to repeat a hunt.")
+@click.option("--continue", "go_on", is_flag=True, help="Continue after a violation, to find one for each property.")
+def command(run: Exploration, timeout: float | None, seed: int | None, go_on: bool, **limits: Any) -> Exit:
+    """Search for violations in the instances of each FILE, for instances that are too large to explore.
+
+    Finds bugs that need many more steps than `check` reaches. A counterexample is real, but may not be a shortest one.
+    A hunt without a violation proves nothing, and ends with exit code 4.
+    """
+    from quorate.explore.problem import Options
+    from quorate.explore.simulate import fresh_seed
+    from quorate.hunt.hunt import TIMEOUT, hunt
+    from quorate.hunt.rounds import Hunt
+
+    plan = Hunt(fresh_seed() if seed is None else seed)
+    options = Options(timeout=timeout or TIMEOUT, stop_at_first=not go_on, deadlock=run.deadlock, **limits)
+
+    def explore(spec: Any, decl: Any, progress: Any) -> Verdict:
+        return hunt(spec, decl, plan, options, progress, run.witness)
+
+    return run.each(explore, timeout=options.timeout, memory=options.memory)

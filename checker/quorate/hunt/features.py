@@ -1,0 +1,209 @@
+"""The features of states: what a hunt regards as new. They follow from the shapes of the variables, without hints.
+
+A *view* selects some fields, and its *features* are their values on each node or each pair of nodes, together with
+those of the global ones. Names of nodes are left out, so states that differ only in these have the same features:
+
+* A node in a field counts only as "the node itself" or "another one".
+* A set of nodes counts by its size, and by whether it contains the node itself.
+* A map from nodes counts by the bag of its values.
+* A global set of nodes, map from nodes or optional node is a field of each node.
+* Messages count by their number.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from enum import IntEnum, IntFlag
+from math import prod
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.nodes import Nodes
+from quorate.native.compiler.state_packing import Layout
+from quorate.support.digests import digest
+from quorate.support.frozen import frozen
+
+_PIECE = 62  # the most bits of a leaf
+_FIELDS = 64  # as in features.h
+
+
+class Aspect(IntFlag):
+    """Kinds of fields. `PEERS`: what a node knows about others. `VOLATILE` also has all other plain state."""
+
+    DURABLE = 1
+    VOLATILE = 2
+    PEERS = 4
+    GHOST = 8
+    MESSAGES = 16
+
+
+class Reading(IntEnum):
+    """What a leaf contributes: its value, whether that is the `operand`, or the number of its bits that are set."""
+
+    VALUE = 0
+    EQUALS = 1
+    MEMBERS = 2
+
+
+@frozen
+class StateLeaf:
+    """A number in a packed state: `(bits - skip) // divisor % modulus`, or just the bits if the modulus is 0.
+
+    Leaves of a node with the same `path` are interchangeable. The node after the last one has the global state.
+    """
+
+    node: int
+    field: int
+    aspect: Aspect
+    path: str
+    at: int
+    width: int
+    skip: int = 0
+    divisor: int = 1
+    modulus: int = 0
+    reading: Reading = Reading.VALUE
+    operand: int = 0
+
+    @property
+    def salt(self) -> int:
+        return int(digest(self.path)[:16], 16)
+
+    def bits(self, first: int, width: int, name: object) -> StateLeaf:
+        """The leaf for some of the bits of this one."""
+        if self.modulus:
+            return self.digit(1 << first, 1 << width, name)
+        return replace(self, path=f"{self.path}.{name}", at=self.at + first, width=width)
+
+    def digit(self, weight: int, base: int, name: object) -> StateLeaf:
+        """The leaf for a digit of this one."""
+        return replace(self, path=f"{self.path}.{name}", divisor=self.divisor * weight, modulus=base)
+
+    def equals(self, code: int, name: str) -> StateLeaf:
+        """The leaf for whether this one has a value."""
+        return replace(self, path=f"{self.path}.{name}", reading=Reading.EQUALS, operand=code)
+
+
+def leaves(spec: ir.Spec, layout: Layout, nodes: Nodes) -> list[StateLeaf]:
+    """The leaves of all variables but the counters of limits."""
+    variables = {variable.name: variable for variable in spec.variables}
+    found = []
+    for number, field in enumerate(layout.fields):
+        variable = variables.get(field.name)
+        if variable is None or variable.kind != "limit":
+            whole = StateLeaf(
+                nodes.count, number % _FIELDS, _aspect(variable), field.name, field.at, sh.bits(field.shape)
+            )
+            found += _Parts(nodes).of_variable(field.shape, whole)
+    return [leaf for leaf in found if leaf.width]
+
+
+def _aspect(variable: ir.VariableDecl | None) -> Aspect:
+    if variable is None or variable.kind == "durable":
+        return Aspect.DURABLE
+    if variable.holds_messages:
+        return Aspect.MESSAGES
+    return Aspect.GHOST if variable.kind == "ghost" else Aspect.VOLATILE
+
+
+@frozen
+class _Parts:
+    """Divides values into leaves. `own`: the type and the code of the node to which they belong."""
+
+    nodes: Nodes
+    own: tuple[ty.Type, int] | None = None
+
+    def of_variable(self, shape: sh.Shape, whole: StateLeaf) -> Iterator[StateLeaf]:
+        match shape:
+            case sh.Mapping(sh.Finite(type_), value) if type_ in self.nodes.of:
+                if whole.aspect in Aspect.DURABLE | Aspect.VOLATILE and self._is_about_peers(value):
+                    whole = replace(whole, aspect=Aspect.PEERS)
+                for code, node in enumerate(self.nodes.of[type_]):
+                    field = replace(whole, node=node).bits(code * sh.bits(value), sh.bits(value), _name(type_, code))
+                    yield from _Parts(self.nodes, (type_, code)).of(value, field)
+            case sh.Collection(sh.Finite(type_), None) if type_ in self.nodes.of:
+                for code, node in enumerate(self.nodes.of[type_]):
+                    yield replace(whole, node=node).bits(code, 1, _name(type_, code))
+            case sh.Optional(sh.Finite(type_)) if type_ in self.nodes.of:
+                for code, node in enumerate(self.nodes.of[type_]):
+                    yield replace(whole, node=node).equals(code + 1, _name(type_, code))
+            case _:
+                yield from self.of(shape, whole)
+
+    def of(self, shape: sh.Shape, leaf: StateLeaf) -> Iterator[StateLeaf]:
+        match shape:
+            case sh.Multiset() | sh.Line() | sh.Collection(_, int()):
+                yield leaf.bits(0, sh.length_bits(shape), "length")
+            case sh.Collection(item) if leaf.aspect is Aspect.MESSAGES or self._has_names(item):
+                yield from (replace(piece, reading=Reading.MEMBERS) for piece in _pieces(shape, leaf))
+                if (own := self._own(item)) is not None:
+                    yield leaf.bits(own, 1, "own")
+            case _ if not self._has_names(shape):
+                yield from _pieces(shape, leaf)
+            case sh.Finite():
+                if (own := self._own(shape)) is not None:
+                    yield leaf.equals(own, "own")
+            case sh.Optional(item):
+                yield from self._of_option(shape, item, leaf)
+            case sh.Tuple(_, fields):
+                for i, (name, part) in enumerate(fields):
+                    if sh.is_wide(shape):
+                        inner = leaf.bits(sum(sh.bits(s) for _, s in fields[:i]), sh.bits(part), name)
+                    else:
+                        inner = leaf.digit(prod(sh.size(s) for _, s in fields[i + 1 :]), sh.size(part), name)
+                    yield from self.of(part, inner)
+            case sh.Mapping(key, value):
+                for code in range(sh.size(key)):
+                    name = str(code == self._own(key) if self._has_names(key) else code)
+                    yield from self.of(value, leaf.bits(code * sh.bits(value), sh.bits(value), name))
+            case sh.Sequence(_, item, longest):
+                yield leaf.bits(longest * sh.bits(item), sh.length_bits(shape), "length")
+                for i in range(longest):
+                    yield from self.of(item, leaf.bits(i * sh.bits(item), sh.bits(item), i))
+            case _:
+                yield from _pieces(shape, leaf)
+
+    def _of_option(self, shape: sh.Shape, item: sh.Shape, leaf: StateLeaf) -> Iterator[StateLeaf]:
+        if sh.is_wide(shape):
+            yield leaf.bits(0, 1, "some")
+            yield from self.of(item, leaf.bits(1, sh.bits(item), "the"))
+        elif isinstance(item, sh.Finite):
+            yield leaf.equals(0, "none")
+            if (own := self._own(item)) is not None:
+                yield leaf.equals(own + 1, "own")
+        elif leaf.modulus:  # a leaf can subtract only before it divides
+            yield leaf
+        else:
+            yield leaf.equals(0, "none")
+            yield from self.of(item, replace(leaf, skip=1).digit(1, sh.size(item), "the"))
+
+    def _own(self, shape: sh.Shape) -> int | None:
+        """The code of the node itself among the values of a shape."""
+        return self.own[1] if self.own and isinstance(shape, sh.Finite) and shape.type == self.own[0] else None
+
+    def _has_names(self, shape: sh.Shape) -> bool:
+        """Whether values of the shape can name nodes."""
+        types = (part.type for part in sh.parts(shape) if isinstance(part, sh.Finite))
+        return any(isinstance(t, ty.Quorum) or t in self.nodes.of for t in types)
+
+    def _is_about_peers(self, shape: sh.Shape) -> bool:
+        match shape:
+            case sh.Mapping(sh.Finite(type_)) | sh.Collection(sh.Finite(type_)):
+                return type_ in self.nodes.of
+            case _:
+                return False
+
+
+def _name(type_: ty.Type, code: int) -> str:
+    """What distinguishes a node from the others of its type: nothing, unless they are ordered."""
+    return str(code) if isinstance(type_, ty.Order) else "node"
+
+
+def _pieces(shape: sh.Shape, leaf: StateLeaf) -> Iterator[StateLeaf]:
+    """Leaves with all bits of a value."""
+    if not sh.is_wide(shape):
+        yield leaf
+        return
+    for first in range(0, sh.bits(shape), _PIECE):
+        yield leaf.bits(first, min(_PIECE, sh.bits(shape) - first), first)

@@ -1,0 +1,101 @@
+"""Hunts for violations in an instance, and turns the answer into a verdict. A hunt never says that a property holds."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import replace
+
+from quorate.explore.check import Extent, extent, to_verdict
+from quorate.explore.engine import Unavailable
+from quorate.explore.problem import Options, Problem, problem
+from quorate.explore.search import DEADLOCK, Answer, End, OnProgress
+from quorate.explore.unchecked import with_unchecked_liveness
+from quorate.hunt.rounds import Hunt, search
+from quorate.interpret.evaluation_errors import shallow
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
+from quorate.language import ir
+from quorate.language.liveness import without_liveness
+from quorate.language.specialise import for_instance
+from quorate.source import Diagnostic, SpecError
+from quorate.verdict import Assurance, Status, Verdict
+
+TIMEOUT = 60.0
+"""The seconds of a hunt, unless the user sets a limit."""
+
+
+def hunt(
+    spec: ir.Spec,
+    decl: ir.InstanceDecl,
+    plan: Hunt,
+    options: Options | None = None,
+    progress: OnProgress = None,
+    witnesses: Collection[str] = (),
+) -> Verdict:
+    """Hunt in one instance, until there is a violation or a limit is reached; see `question_of` for other ends.
+
+    Raises SpecError if the instance cannot be made finite or cannot be compiled (Q0714).
+    """
+    options = options or Options()
+    with shallow(spec):
+        question = question_of(spec, decl, options, witnesses)
+        try:
+            answer = search(question, plan, options, progress)
+        except Unavailable as reason:
+            raise uncompiled(reason) from None
+        verdict = verdict_of(question, answer, plan, options)
+    return with_unchecked_liveness(verdict, for_instance(spec, decl))
+
+
+def uncompiled(reason: Unavailable) -> SpecError:
+    """The error for a hunt without compiled code."""
+    hint = "`quorate simulate` and `quorate check` also work without it, but are much slower"
+    return SpecError([Diagnostic("Q0714", f"a hunt needs compiled code, but {reason}", hint=hint)])
+
+
+def question_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, witnesses: Collection[str] = ()) -> Problem:
+    """The problem for a hunt. Since it cannot cover an instance, it ends when it has found what was asked for:
+
+    the expected violations, and the `witnesses`, which are also those that the `check` line names. If none is asked
+    for, it ends when nothing is left to find.
+    """
+    plain = problem(Interpreter(instantiate(for_instance(without_liveness(spec), decl), decl)), options)
+    goals = tuple(goal for goal in plain.goals if goal.kind != "probe")  # the probes are the last goals
+    subjects = {goal.name: i for i, goal in enumerate(goals)} | ({"Deadlock": DEADLOCK} if plain.deadlock else {})
+    reachable = {goal.name for goal in goals if not goal.is_violation}
+    violations = subjects.keys() - reachable
+    asked = {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)} & violations
+    if asked:
+        unreachable = {e.name for e in decl.expected if isinstance(e, ir.ExpectUnreachable)}
+        asked |= reachable.intersection(decl.only or ()) - unreachable
+    if not options.stop_at_first:
+        asked = violations | asked
+    asked |= reachable.intersection(witnesses)
+    return replace(plain, goals=goals, enough=frozenset(subjects[name] for name in asked or subjects), exact=False)
+
+
+def verdict_of(question: Problem, answer: Answer, plan: Hunt, options: Options | None = None) -> Verdict:
+    """The verdict for the answer of a hunt. Raises NotARun if the interpreter cannot replay one of its runs."""
+    verdict = to_verdict(question, answer, replace(_extent(answer, options or Options()), seed=plan.seed))
+    expected = {e.about for e in verdict.expectations if e.text.startswith("violated")}
+    checked = {p.name for p in verdict.properties}
+    wanted = tuple(e for e in verdict.expectations if e.met is not None or e.about in expected & checked)
+    verdict = replace(verdict, expectations=wanted)
+    if verdict.failures:
+        return verdict
+    as_expected = verdict.violations and all(e.met for e in wanted) and answer.end is End.FOUND
+    if as_expected or (verdict.properties and all(p.status is Status.REACHED for p in verdict.properties)):
+        return replace(verdict, assurance=Assurance.SAMPLED, reason="", cut="")
+    return verdict
+
+
+def _extent(answer: Answer, options: Options) -> Extent:
+    match answer.end:
+        case End.COMPLETE:
+            return Extent(Assurance.INCONCLUSIVE, "the instance is small enough for `quorate check`, which decides it")
+        case End.FOUND:
+            return Extent(Assurance.INCONCLUSIVE, "the hunt ended with what it looked for")
+        case End.STATES:
+            return Extent(Assurance.INCONCLUSIVE, "the hunt ended after its last round", cut="states")
+        case _:
+            return extent(answer, options)

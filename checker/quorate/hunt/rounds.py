@@ -1,0 +1,226 @@
+"""A hunt as a sequence of rounds: independent searches, each with its own seed, features and number of steps.
+
+Threads run several rounds at once, but their results count in the order of the rounds. So the result of a hunt depends
+on its seed, and neither on the number of threads nor on their speed. Rounds get longer, because some bugs need a large
+archive, and they start afresh, because the time to a bug varies widely between seeds.
+"""
+
+from __future__ import annotations
+
+import random
+import time
+from collections import Counter, deque
+from collections.abc import Sequence
+from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from dataclasses import dataclass, field
+from operator import add
+
+from quorate.bounds import Bound
+from quorate.explore.capabilities import Preserves
+from quorate.explore.problem import Options, Problem
+from quorate.explore.search import Answer, End, Found, OnProgress, memory_used
+from quorate.explore.simulate import WalkProgress
+from quorate.hunt.structures import Ending
+from quorate.hunt.tactics import PORTFOLIO, Viewing, tactic
+from quorate.hunt.walker import Allowance, Tally, Trail, Walker, Walking, compiled, first_room
+from quorate.interpret.interpreter import State
+from quorate.native.build import compiler_notes
+from quorate.native.engine import EVERY, MOST_ROOM
+from quorate.native.library import in_thread
+from quorate.support import machine
+from quorate.support.frozen import frozen
+
+ENGINE = "hunt"
+
+GROWTH = 4
+"""After this number of rounds, a round is longer by the steps of the first one."""
+
+MOST_STARTS = 2_000
+"""If there are more initial states, each round starts from a sample of them."""
+
+ROUND_MEMORY = 128 << 20
+"""The bytes that a round may use, unless the options have a limit. A round ends when its archive is full."""
+
+SHRINKING, TIDYING = 1_000_000, 10_000
+"""The effort to shrink a counterexample, and a witness."""
+
+
+@frozen
+class Hunt:
+    """The seed of a hunt, the most `rounds` (None: no limit), the `steps` of the first one, and their views."""
+
+    seed: int = 0
+    rounds: int | None = None
+    steps: int = 100_000
+    portfolio: tuple[Viewing | None, ...] = PORTFOLIO
+
+
+def search(question: Problem, plan: Hunt, options: Options, progress: OnProgress = None) -> Answer:
+    """Hunt for the goals of a problem. The runs of the answer are shrunk.
+
+    The options `timeout`, `memory` and `threads` apply. The answer has the states of the round that kept most, and the
+    steps of all rounds. It ends as COMPLETE if it has seen every state, and as STATES after its last round. Raises
+    Unavailable if the problem cannot be compiled, and SpecError if an initial value is undefined.
+    """
+    hunter = _Hunter(question, plan, options, progress)
+    return hunter.answer(hunter.run())
+
+
+@frozen
+class _Round:
+    walking: Walking
+    result: Future[Tally]
+
+
+@dataclass
+class _Hunter:
+    """The state of a hunt. `number` rounds are counted; `pending` has the next ones, in order."""
+
+    question: Problem
+    plan: Hunt
+    options: Options
+    report: OnProgress
+    began: float = field(default_factory=time.monotonic)
+    number: int = 0
+    pending: deque[_Round] = field(default_factory=deque)
+    found: dict[int, tuple[Walker, Trail]] = field(default_factory=dict)
+    largest: Tally | None = None
+    steps: int = 0
+    depth: int = 0
+    dropped: int = 0
+    bounds: Counter[Bound] = field(default_factory=Counter)
+
+    def __post_init__(self) -> None:
+        self.taken = (0,) * len(self.question.interpreter.spec.actions)
+        self.starts = self.question.starts or self.question.interpreter.few_initial(MOST_STARTS)
+        self.threads = self.options.threads or machine.cores()
+
+    def run(self) -> End:
+        with ThreadPoolExecutor(self.threads) as self.pool:
+            try:
+                self._compile(first_room(self.question.interpreter.spec))
+                while (end := self._advance()) is None:
+                    pass
+            except KeyboardInterrupt:
+                end = End.INTERRUPTED
+            finally:
+                for each in self.pending:
+                    each.walking.stop()
+        if end in (End.TIME, End.INTERRUPTED):
+            for each in self.pending:
+                self._count(each)
+        return End.FOUND if self._has_enough() else end
+
+    def _compile(self, room: int) -> None:
+        """Go on with lists of this capacity. Rounds that are not counted yet start again."""
+        while self.pending:
+            self.pending.pop().walking.stop()
+        self.walker = compiled(self.question, room, self._starts(0))
+        self.unchanged_since = self.number, self.steps, self.dropped
+        self.memory = ROUND_MEMORY
+        free = (self.options.memory or machine.memory() // 10 * 8) - memory_used()
+        self.threads = max(1, min(self.threads, free // ROUND_MEMORY))
+        if self.options.memory is not None or free < ROUND_MEMORY:
+            self.memory = max(0, free // self.threads)
+
+    def _advance(self) -> End | None:
+        """Count the next round, or else start rounds and wait a little. The result is why the hunt ends, if it does."""
+        seconds = time.monotonic() - self.began
+        if self.pending and self.pending[0].result.done():
+            return self._after(self._count(self.pending.popleft()))
+        if self.number == self.plan.rounds:
+            return End.STATES
+        if self.options.timeout is not None and seconds >= self.options.timeout:
+            return End.TIME
+        wait(self._running(), EVERY, FIRST_COMPLETED)
+        if self.report is not None:
+            counts = [each.walking.counts for each in self.pending]
+            states = max([self.largest.states if self.largest else 0, *(each.states for each in counts)])
+            depth = max([self.depth, *(each.depth for each in counts)])
+            steps = self.steps + sum(each.steps for each in counts)
+            self.report(WalkProgress(states, steps, depth, 0, time.monotonic() - self.began))
+        return None
+
+    def _running(self) -> list[Future[Tally]]:
+        """Give each idle thread a round, unless an earlier round will end the hunt."""
+        running = [each.result for each in self.pending if not each.result.done()]
+        decided = any(each.result.done() and each.result.result().ending is Ending.FOUND for each in self.pending)
+        while len(running) < self.threads and not decided and self.number + len(self.pending) != self.plan.rounds:
+            walking = self._round(self.number + len(self.pending))
+            try:
+                self.pending.append(_Round(walking, self.pool.submit(walking.run)))
+            except BaseException:
+                walking.stop()
+                raise
+            running.append(self.pending[-1].result)
+        return running
+
+    def _round(self, number: int) -> Walking:
+        chance = random.Random(f"{self.plan.seed} {number}")
+        seed = chance.getrandbits(64)
+        allowance = Allowance(self._starts(seed), seed, self.plan.steps * (GROWTH + number) // GROWTH, self.memory)
+        viewing = self.plan.portfolio[number % len(self.plan.portfolio)]
+        if viewing is None:
+            return self.walker.sweep(allowance)
+        return self.walker.novelty(allowance, tactic(viewing, self.walker.terrain, chance))
+
+    def _starts(self, seed: int) -> Sequence[State]:
+        return self.starts or self.question.interpreter.some_initial(MOST_STARTS // 4, random.Random(seed))
+
+    def _count(self, done: _Round) -> Tally:
+        tally = done.result.result()
+        self.number += 1
+        self.steps += tally.steps
+        self.dropped += tally.dropped
+        self.depth = max(self.depth, tally.depth)
+        self.taken = tuple(map(add, self.taken, tally.taken))
+        self.bounds |= Counter(tally.bounds)
+        if self.largest is None or tally.states > self.largest.states:
+            self.largest = tally
+        for subject, trail in tally.found.items():
+            self.found.setdefault(subject, (done.walking.walker, trail))
+        return tally
+
+    def _after(self, tally: Tally) -> End | None:
+        if self._has_enough():
+            return End.FOUND
+        if tally.ending is Ending.COMPLETE and self.starts:
+            return End.COMPLETE
+        if tally.ending is Ending.NO_MEMORY and not tally.steps:
+            return End.MEMORY
+        if (tally.ending is Ending.NO_ROOM or self._is_cramped()) and self.walker.program.room < MOST_ROOM:
+            self._compile(2 * self.walker.program.room)
+        return None
+
+    def _is_cramped(self) -> bool:
+        """Whether full lists have often been in the way. Longer ones make all steps slower, so they grow ever later."""
+        number, steps, dropped = self.unchanged_since
+        return self.number >= 3 * number + 10 and 100 * (self.dropped - dropped) > self.steps - steps
+
+    def _has_enough(self) -> bool:
+        return self.question.last_level(dict.fromkeys(self.found, ())) is not None
+
+    def answer(self, end: End) -> Answer:
+        found = [Found(subject, self._shrunk(subject)) for subject in self.found]
+        dropped = f"{self.dropped:,} steps were left out, because a collection or a queue was too large"
+        return Answer(
+            end=end,
+            states=self.largest.states if self.largest else 0,
+            transitions=self.steps,
+            depth=self.depth,
+            frontier=0,
+            taken=self.taken,
+            discovered=self.largest.discovered if self.largest else self.taken,
+            bounds=self.bounds,
+            found=tuple(sorted(found, key=lambda each: (len(each.run), each.subject))),
+            seconds=time.monotonic() - self.began,
+            engine=ENGINE,
+            notes=(*([dropped] if self.dropped and end not in (End.FOUND, End.COMPLETE) else []), *compiler_notes()),
+            preserves=Preserves.DEADLOCKS,
+        )
+
+    def _shrunk(self, subject: int) -> tuple[State, ...]:
+        walker, trail = self.found[subject]
+        matters = subject < 0 or self.question.goals[subject].is_violation or walker.interest(subject)
+        shrinking = walker.shrinking(subject, trail, SHRINKING if matters else TIDYING)
+        return in_thread(shrinking.states, lambda: None, EVERY, shrinking.stop)

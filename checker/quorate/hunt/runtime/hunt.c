@@ -1,0 +1,36 @@
+/* The functions that walker.py calls. Each search runs in the calling thread, and returns why it ended. */
+#include "novelty.h"
+#include "sample.h"
+#include "shrink.h"
+#include "sweep.h"
+
+int novelty(const Task *task, Tally *tally, const Strategy *strategy)
+{
+    Novelty search = {.strategy = strategy};
+    return perform(&search.walk, task, tally, seek_novelty);
+}
+
+int sweep(const Task *task, Tally *tally)
+{
+    Sweep search = {.depth = 0};
+    return perform(&search.walk, task, tally, sweep_states);
+}
+
+int sample(const Task *task, Tally *tally, uint64_t walks)
+{
+    Sample search = {.walks = walks};
+    return perform(&search.walk, task, tally, sample_walks);
+}
+
+/* Shrink a run in place, and write its states after the first one in `states`. */
+int shrink(const Task *task, Tally *tally, uint32_t finding, Run *run, uint64_t *states)
+{
+    Shrinking search = {.finding = finding, .run = run, .states = states};
+    return perform(&search.walk, task, tally, shrink_run);
+}
+
+/* Free a run that a search has recorded. */
+void forget(Run *run)
+{
+    free(run->labels);
+}

@@ -1,0 +1,79 @@
+/* Walks without memory, for `simulate`: the next state is chosen uniformly from the different successors. */
+#ifndef SAMPLE_H
+#define SAMPLE_H
+
+#include "walk.h"
+
+typedef struct {
+    Walk walk;
+    uint64_t walks;
+    Table seen;
+
+    /* The successor with the least hash so far. The hash depends on `salt`, which is drawn for each step. */
+    uint64_t salt, least, hash, touched, *chosen;
+    Label label;
+} Sample;
+
+static void consider(Worker *w)
+{
+    Sample *sample = (Sample *)w;
+    Walk *walk = &sample->walk;
+    if (!compare_words(w->next, w->state, walk->words)) return inspect_step(walk);
+    uint64_t hash = hash_state(walk, w->next), rank = scrambled(hash ^ sample->salt);
+    if (rank >= sample->least) return;
+    sample->least = rank;
+    sample->hash = hash;
+    sample->label = w->label;
+    sample->touched = w->touched;
+    memcpy(sample->chosen, w->next, 8 * walk->words);
+}
+
+static bool count_state(Sample *sample)
+{
+    bool fresh = is_new(&sample->walk, &sample->seen, sample->hash);
+    sample->walk.tally->states += fresh;
+    return fresh;
+}
+
+/* Take a step from the current state, if the walk goes on. */
+static bool sample_step(Sample *sample)
+{
+    Walk *walk = &sample->walk;
+    Worker *w = &walk->worker;
+    uint64_t here = sample->hash;
+    sample->salt = draw(w);
+    sample->least = UINT64_MAX;
+    bool deadlock = expand_all(walk, consider);
+    if (w->dropped) end_search(walk, NO_ROOM);
+    if (w->cuts && is_new(walk, &sample->seen, scrambled(here))) count_bounds(walk);
+    if (deadlock || w->faulty) note(walk, deadlock ? DEADLOCK : FAULT);
+    if (w->faulty || sample->least == UINT64_MAX) return false;
+    w->label = sample->label;
+    w->touched = sample->touched;
+    memcpy(w->next, sample->chosen, 8 * walk->words);
+    count_step(walk, (uint32_t)walk->recent.count + 1);
+    walk->tally->discovered[w->label.action] += count_state(sample);
+    inspect_step(walk);
+    APPEND(walk, walk->recent, w->label);
+    advance(walk);
+    return true;
+}
+
+/* The limit on steps is that of each walk. */
+static int sample_walks(Walk *walk)
+{
+    Sample *sample = (Sample *)walk;
+    sample->chosen = allocate(walk, 8 * walk->words);
+    for (; walk->tally->walks < sample->walks; walk->tally->walks++) {
+        uint32_t start = below(walk, walk->task->start_count);
+        sample->hash = hash_state(walk, start_state(walk, start));
+        count_state(sample);
+        begin_at(walk, start);
+        do
+            if (*walk->task->stop) return STOPPED;
+        while (walk->recent.count < walk->task->steps && sample_step(sample));
+    }
+    return walk->worker.dropped ? NO_ROOM : SPENT;
+}
+
+#endif

@@ -1,0 +1,146 @@
+/* Shrinking: edit a run, and keep the edit if the run still shows the finding and is not longer.
+ *
+ * The steps after an edit are replayed loosely: the step with the same label, else one of the same action between the
+ * same nodes, else none. So the deletion of a step also deletes the steps that depend on it. When no deletion helps,
+ * random edits lead to other runs of the same length, in which more can be deleted.
+ */
+#ifndef SHRINK_H
+#define SHRINK_H
+
+#include "walk.h"
+
+typedef struct {
+    Walk walk;
+    uint32_t finding;
+    Run *run;
+    uint64_t *states; /* of the run */
+
+    Label *edited; /* the steps to try instead of the end of the run; after `follow`, those that were taken */
+    uint64_t *passed; /* the states after them */
+} Shrinking;
+
+#define ANY_PARTY UINT32_MAX /* in an edited label: any step of the action */
+
+/* Whether the finding is about the steps from the current state, and is there. */
+static bool ends_badly(Shrinking *s)
+{
+    if (s->finding >= FIRST_GOAL) return false;
+    bool deadlock = is_deadlock(&s->walk);
+    return s->finding == DEADLOCK ? deadlock : s->walk.worker.faulty;
+}
+
+/* Try `count` edited steps after the first `kept` steps of the run. If they show the finding, they replace the rest. */
+static bool follow(Shrinking *s, uint32_t kept, uint32_t count)
+{
+    Walk *walk = &s->walk;
+    Worker *w = &walk->worker;
+    uint64_t words = walk->words;
+    uint32_t taken = 0;
+    go_to(walk, s->states + kept * words, 0);
+    w->hit_count = 0;
+    if (!kept) walk->model->check_start(w);
+    bool shown = w->hit_count;
+    for (uint32_t i = 0; i < count && !shown; i++) {
+        w->like = s->edited[i];
+        w->choice = w->like.party == ANY_PARTY ? ANY : LIKE;
+        walk->tally->steps++;
+        if (!walk->model->act(w, w->like.action)) continue;
+        if (kept + taken == s->run->length) return false;
+        walk->model->check(w);
+        shown = w->hit_count;
+        memcpy(s->passed + taken * words, w->next, 8 * words);
+        s->edited[taken++] = w->label;
+        advance(walk);
+    }
+    walk->tally->steps++;
+    if (!shown && !ends_badly(s)) return false;
+    memcpy(s->run->labels + kept, s->edited, taken * sizeof(Label));
+    memcpy(s->states + (kept + 1) * words, s->passed, 8 * taken * words);
+    s->run->length = kept + taken;
+    return true;
+}
+
+/* Copy the steps from `first` on to `edited`. The result is their number. */
+static uint32_t copy_from(Shrinking *s, uint32_t first)
+{
+    memcpy(s->edited, s->run->labels + first, (s->run->length - first) * sizeof(Label));
+    return s->run->length - first;
+}
+
+static Label take_out(Shrinking *s, uint32_t *count, uint32_t at)
+{
+    Label label = s->edited[at];
+    memmove(s->edited + at, s->edited + at + 1, (--*count - at) * sizeof(Label));
+    return label;
+}
+
+static void put_in(Shrinking *s, uint32_t *count, uint32_t at, Label label)
+{
+    memmove(s->edited + at + 1, s->edited + at, ((*count)++ - at) * sizeof(Label));
+    s->edited[at] = label;
+}
+
+HOT bool goes_on(const Shrinking *s, uint64_t steps)
+{
+    return s->run->length && s->walk.tally->steps < steps && !*s->walk.task->stop;
+}
+
+/* Delete blocks of steps, first long ones, until that changes nothing. */
+static void delete_blocks(Shrinking *s)
+{
+    for (uint32_t before = UINT32_MAX; s->run->length < before;) {
+        before = s->run->length;
+        for (uint32_t size = (before + 1) / 2; size; size /= 2)
+            for (uint32_t end = s->run->length; end >= size && goes_on(s, s->walk.task->steps); end -= (size + 3) / 4)
+                if (end <= s->run->length) follow(s, end - size, copy_from(s, end));
+    }
+}
+
+#define MOST_EDITS 3
+
+static void edit_randomly(Shrinking *s)
+{
+    Walk *walk = &s->walk;
+    uint32_t kept = below(walk, s->run->length), count = copy_from(s, kept);
+    for (uint32_t edits = 1 + below(walk, MOST_EDITS), at = 0; edits-- && count; at = below(walk, count)) {
+        uint32_t kind = below(walk, 8);
+        Label any = {.party = ANY_PARTY, .action = s->edited[at].action};
+        if (kind < 3)
+            take_out(s, &count, at);
+        else if (kind < 5) {
+            Label moved = take_out(s, &count, at);
+            put_in(s, &count, below(walk, count + 1), moved);
+        } else if (kind == 5)
+            s->edited[at] = any;
+        else {
+            if (kind == 6) take_out(s, &count, at);
+            any.action = (uint16_t)below(walk, walk->model->actions);
+            put_in(s, &count, at, any);
+        }
+    }
+    follow(s, kept, count);
+}
+
+/* The limit on steps applies to each attempt to make the run shorter. COMPLETE means that the run does not replay. */
+static int shrink_run(Walk *walk)
+{
+    Shrinking *s = (Shrinking *)walk;
+    uint64_t room = (uint64_t)s->run->length + MOST_EDITS;
+    s->edited = allocate(walk, room * sizeof(Label));
+    s->passed = allocate(walk, room * 8 * walk->words);
+    memset(walk->wanted, 0, walk->model->findings);
+    walk->wanted[s->finding] = true;
+    if (goal_bit(s->finding)) walk->worker.goals = goal_bit(s->finding) | ~((UINT64_C(1) << GOAL_BITS) - 1);
+    if (!follow(s, 0, copy_from(s, 0))) return COMPLETE;
+    delete_blocks(s);
+    uint64_t patience = 1000 * (uint64_t)s->run->length * s->run->length; /* a short run has few edits */
+    if (patience > walk->task->steps) patience = walk->task->steps;
+    for (uint64_t limit = walk->tally->steps + patience; goes_on(s, limit) && goes_on(s, 4 * walk->task->steps);) {
+        uint32_t before = s->run->length;
+        edit_randomly(s);
+        if (s->run->length < before) limit = walk->tally->steps + patience;
+    }
+    return FOUND;
+}
+
+#endif

@@ -1,0 +1,336 @@
+/* What all searches share: their input and output, the steps of a walk, and the findings on its way.
+ *
+ * walker.py has the same structures.
+ */
+#ifndef WALK_H
+#define WALK_H
+
+#include "walker.h"
+
+#include <setjmp.h>
+#include <stdlib.h>
+
+enum { NEVER, ALONE, TOGETHER, IGNORED };             /* whether a finding ends the search */
+enum { SPENT, FOUND, COMPLETE, STOPPED, NO_MEMORY, NO_ROOM }; /* why it ended */
+
+/* The steps from one of the start states. */
+typedef struct {
+    Label *labels;
+    uint32_t start, length, found;
+} Run;
+
+typedef struct {
+    const Walker *model;
+    const uint64_t *starts;
+    const uint8_t *stop_on; /* for each finding */
+    const volatile uint8_t *stop;
+    uint64_t seed, steps, bytes; /* `steps` and `bytes` are limits */
+    uint32_t start_count, nodes;
+} Task;
+
+/* Other threads read the counts while the search runs. `states` are distinct; a hunt counts only those that it keeps. */
+typedef struct {
+    uint64_t steps, states, walks, dropped;
+    uint64_t *taken, *discovered, *bounds;
+    Run *runs; /* for each finding; see `forget` */
+    uint32_t depth;
+} Tally;
+
+/* An array that grows. Its memory belongs to a walk. */
+#define LIST(type) struct { type *at; uint64_t count, room; }
+#define RESERVE(walk, list, more) \
+    ((list).count + (more) > (list).room \
+         ? (void)((list).at = enlarged(walk, (list).at, &(list).room, (list).count + (more), sizeof *(list).at)) : (void)0)
+#define APPEND(walk, list, ...) (RESERVE(walk, list, 1), (list).at[(list).count++] = (__VA_ARGS__))
+
+typedef struct Block {
+    struct Block *older, *newer;
+    uint64_t bytes, unused;
+} Block;
+
+/* A step in the tree of all runs to kept states. The first links stand for the start states. */
+typedef struct {
+    Label label;
+    uint32_t before;
+} Link;
+
+typedef struct {
+    Worker worker; /* first, so that `visit` finds the walk */
+    const Task *task;
+    const Walker *model;
+    Tally *tally;
+    uint32_t words;
+    uint64_t *state;
+    uint8_t *wanted, *everyone;
+
+    /* The run to `state`: up to the link `trail`, then `recent`. */
+    LIST(Link) links;
+    LIST(Label) recent;
+    uint32_t trail;
+
+    Block blocks; /* a ring; `blocks.bytes` is their sum */
+    jmp_buf exit;
+    int end;
+} Walk;
+
+/* --- memory and the end of a search ------------------------------------------------------------------------------- */
+
+static _Noreturn void end_search(Walk *walk, int end)
+{
+    walk->end = end;
+    longjmp(walk->exit, 1);
+}
+
+/* Zeroed memory that lasts until `release` or the end of the search. Ends the search if there is none. */
+static void *allocate(Walk *walk, uint64_t bytes)
+{
+    Block *ring = &walk->blocks, *block = ring->bytes + bytes <= walk->task->bytes ? calloc(1, sizeof *block + bytes) : NULL;
+    if (!block) end_search(walk, NO_MEMORY);
+    *block = (Block){ring->older, ring, bytes, 0};
+    ring->older = ring->older->newer = block;
+    ring->bytes += bytes;
+    return block + 1;
+}
+
+static void release(Walk *walk, void *memory)
+{
+    if (!memory) return;
+    Block *block = (Block *)memory - 1;
+    block->older->newer = block->newer;
+    block->newer->older = block->older;
+    walk->blocks.bytes -= block->bytes;
+    free(block);
+}
+
+static void *enlarged(Walk *walk, void *items, uint64_t *room, uint64_t needed, uint64_t size)
+{
+    uint64_t wider = needed + needed / 2 + 16;
+    if (wider > UINT32_MAX) end_search(walk, NO_MEMORY);
+    void *copy = allocate(walk, wider * size);
+    if (items) memcpy(copy, items, *room * size);
+    release(walk, items);
+    *room = wider;
+    return copy;
+}
+
+HOT uint64_t goal_bit(uint32_t finding) /* 0 if the goal has no bit of its own */
+{
+    return finding >= FIRST_GOAL && finding - FIRST_GOAL < GOAL_BITS - 1 ? UINT64_C(1) << (finding - FIRST_GOAL) : 0;
+}
+
+static void prepare(Walk *walk)
+{
+    const Task *task = walk->task;
+    Worker *w = &walk->worker;
+    uint32_t findings = walk->model->findings;
+    w->state = walk->state = allocate(walk, 8 * walk->words);
+    w->next = allocate(walk, 8 * walk->words);
+    w->hits = allocate(walk, findings * sizeof *w->hits);
+    w->wanted = walk->wanted = allocate(walk, findings);
+    w->admitted = walk->everyone = memset(allocate(walk, task->nodes), 1, task->nodes);
+    w->random = scrambled(task->seed);
+    w->goals = UINT64_MAX;
+    for (uint32_t i = 0; i < findings; i++)
+        if (!(walk->wanted[i] = task->stop_on[i] != IGNORED)) w->goals &= ~goal_bit(i);
+    for (uint32_t i = 0; i < task->start_count; i++) APPEND(walk, walk->links, (Link){.before = i});
+}
+
+/* Run a search on a structure that begins with a zeroed walk. The result is why it ended. */
+static __attribute__((noinline)) int perform(Walk *walk, const Task *task, Tally *tally, int (*search)(Walk *))
+{
+    walk->task = task;
+    walk->model = task->model;
+    walk->words = task->model->words;
+    walk->tally = tally;
+    walk->blocks.older = walk->blocks.newer = &walk->blocks;
+    if (!setjmp(walk->exit)) {
+        prepare(walk);
+        walk->end = search(walk);
+    }
+    tally->dropped = walk->worker.dropped;
+    while (walk->blocks.older != &walk->blocks) release(walk, walk->blocks.older + 1);
+    return walk->end;
+}
+
+/* --- chance ------------------------------------------------------------------------------------------------------- */
+
+HOT uint32_t below(Walk *walk, uint64_t count) { return (uint32_t)((draw(&walk->worker) >> 32) * count >> 32); }
+HOT bool chance(Walk *walk, uint32_t percent) { return below(walk, 100) < percent; }
+
+static uint64_t hash_state(const Walk *walk, const uint64_t *state)
+{
+    uint64_t hash = 0;
+    for (uint32_t i = 0; i < walk->words; i++) hash = scrambled(hash + i + scrambled(state[i]));
+    return hash;
+}
+
+/* --- steps -------------------------------------------------------------------------------------------------------- */
+
+HOT const uint64_t *start_state(const Walk *walk, uint32_t start)
+{
+    return walk->task->starts + (uint64_t)start * walk->words;
+}
+
+/* Continue from a state, to which the link `trail` leads. */
+static void go_to(Walk *walk, const uint64_t *state, uint32_t trail)
+{
+    memcpy(walk->state, state, 8 * walk->words);
+    walk->trail = trail;
+    walk->recent.count = 0;
+}
+
+/* Go to the state after the step that was taken. */
+HOT void advance(Walk *walk)
+{
+    uint64_t *before = walk->state;
+    walk->worker.state = walk->state = walk->worker.next;
+    walk->worker.next = before;
+}
+
+/* The link for the run to the current state. */
+static uint32_t linked(Walk *walk)
+{
+    for (uint64_t i = 0; i < walk->recent.count; i++) {
+        APPEND(walk, walk->links, (Link){walk->recent.at[i], walk->trail});
+        walk->trail = (uint32_t)walk->links.count - 1;
+    }
+    walk->recent.count = 0;
+    return walk->trail;
+}
+
+HOT void count_step(Walk *walk, uint32_t depth)
+{
+    walk->tally->steps++;
+    walk->tally->taken[walk->worker.label.action]++;
+    if (depth > walk->tally->depth) walk->tally->depth = depth;
+}
+
+HOT void count_bounds(Walk *walk)
+{
+    FOR_EACH_BIT(bound, walk->worker.cuts) walk->tally->bounds[bound]++;
+}
+
+/* Call `visit` for each step from the current state. The result is whether the state is a deadlock. */
+static bool expand_all(Walk *walk, void (*visit)(Worker *))
+{
+    Worker *w = &walk->worker;
+    w->choice = EACH;
+    w->visit = visit;
+    w->admitted = walk->everyone;
+    w->alive = w->faulty = false;
+    w->cuts = 0;
+    for (uint32_t action = 0; action < walk->model->actions; action++) walk->model->act(w, action);
+    return !w->alive && !walk->model->terminal(w);
+}
+
+static void ignore(Worker *w UNUSED) {}
+
+static bool is_deadlock(Walk *walk)
+{
+    return expand_all(walk, ignore);
+}
+
+/* --- findings ----------------------------------------------------------------------------------------------------- */
+
+/* Record the run to the current state, and `last` if it is not NULL, as the run to a finding. */
+static void record(Walk *walk, uint32_t finding, const Label *last)
+{
+    if (!walk->wanted[finding]) return;
+    uint32_t length = (uint32_t)walk->recent.count + (last != NULL), link = walk->trail;
+    for (; link >= walk->task->start_count; link = walk->links.at[link].before) length++;
+    Label *labels = calloc(length + 1, sizeof *labels), *at = labels + length;
+    if (!labels) end_search(walk, NO_MEMORY);
+    walk->tally->runs[finding] = (Run){labels, link, length, true};
+    if (last) *--at = *last;
+    for (uint64_t i = walk->recent.count; i--;) *--at = walk->recent.at[i];
+    for (link = walk->trail; at > labels; link = walk->links.at[link].before) *--at = walk->links.at[link].label;
+    walk->wanted[finding] = false;
+    walk->worker.goals &= ~goal_bit(finding);
+}
+
+static void end_if_enough(Walk *walk)
+{
+    uint32_t found = 0, missing = 0;
+    for (uint32_t i = 0; i < walk->model->findings; i++) {
+        if (walk->task->stop_on[i] == ALONE && !walk->wanted[i]) end_search(walk, FOUND);
+        if (walk->task->stop_on[i] == TOGETHER) *(walk->wanted[i] ? &missing : &found) += 1;
+    }
+    if (found && !missing) end_search(walk, FOUND);
+}
+
+/* Record that the current state is a deadlock, or has an undefined step. */
+static void note(Walk *walk, uint32_t finding)
+{
+    if (!walk->wanted[finding]) return;
+    record(walk, finding, NULL);
+    end_if_enough(walk);
+}
+
+static void note_hits(Walk *walk, const Label *last)
+{
+    for (uint32_t i = 0; i < walk->worker.hit_count; i++) record(walk, walk->worker.hits[i], last);
+    end_if_enough(walk);
+}
+
+/* Check the step that was taken, before `advance`. */
+HOT void inspect_step(Walk *walk)
+{
+    walk->model->check(&walk->worker);
+    if (walk->worker.hit_count) note_hits(walk, &walk->worker.label);
+}
+
+/* Go to a start state, and check it. */
+static void begin_at(Walk *walk, uint32_t start)
+{
+    go_to(walk, start_state(walk, start), start);
+    walk->model->check_start(&walk->worker);
+    if (walk->worker.hit_count) note_hits(walk, NULL);
+}
+
+/* --- a table from hashes to numbers ------------------------------------------------------------------------------- */
+
+typedef struct __attribute__((packed, aligned(4))) {
+    uint64_t hash; /* 0 in an empty slot */
+    uint32_t value;
+} Slot;
+
+typedef struct {
+    Slot *slots;
+    uint64_t count, size;
+} Table;
+
+HOT Slot *probe(const Table *table, uint64_t hash)
+{
+    uint64_t at = hash >> 1;
+    while (at &= table->size - 1, table->slots[at].hash && table->slots[at].hash != hash) at++;
+    return &table->slots[at];
+}
+
+static void double_table(Walk *walk, Table *table)
+{
+    Table old = *table;
+    table->size = old.size ? 2 * old.size : 1024;
+    table->slots = allocate(walk, table->size * sizeof(Slot));
+    for (uint64_t i = 0; i < old.size; i++)
+        if (old.slots[i].hash) *probe(table, old.slots[i].hash) = old.slots[i];
+    release(walk, old.slots);
+}
+
+/* The slot of a hash. In a new one, the value is 0. */
+HOT Slot *slot_of(Walk *walk, Table *table, uint64_t hash)
+{
+    if (2 * table->count >= table->size) double_table(walk, table);
+    Slot *slot = probe(table, hash | 1);
+    if (!slot->hash) slot->hash = hash | 1, table->count++;
+    return slot;
+}
+
+/* Add a hash to a table that is used as a set. The result is whether it is new. */
+static bool is_new(Walk *walk, Table *table, uint64_t hash)
+{
+    uint64_t before = table->count;
+    slot_of(walk, table, hash);
+    return table->count > before;
+}
+
+#endif

@@ -1,0 +1,84 @@
+"""The structures of `runtime/`, for ctypes, and its compilation."""
+
+from __future__ import annotations
+
+import ctypes
+from ctypes import POINTER, c_uint8, c_uint32, c_uint64, c_void_p
+from enum import IntEnum
+from pathlib import Path
+
+from quorate.native.build import Work
+from quorate.support.digests import digest
+
+LABEL_BYTES = 16
+
+
+def runtime() -> Work:
+    """The searches, which are the same for all models."""
+    sources = sorted((Path(__file__).parent / "runtime").glob("*.[ch]"))
+    version = digest(*(source.read_bytes() for source in sources))
+    return Work(f'#include "../../hunt/runtime/hunt.c" /* {version} */\n', (), "-O2", kernel=None)
+
+
+class Ending(IntEnum):
+    """Why a search ended. `SPENT`: it has taken all its steps. `NO_ROOM`: the lists of the model are too short."""
+
+    SPENT = 0
+    FOUND = 1
+    COMPLETE = 2
+    STOPPED = 3
+    NO_MEMORY = 4
+    NO_ROOM = 5
+
+
+class Interest(IntEnum):
+    """Whether a finding ends a search: never, alone, or together with all others of this kind."""
+
+    NEVER = 0
+    ALONE = 1
+    TOGETHER = 2
+    IGNORED = 3
+
+
+class CRun(ctypes.Structure):
+    _fields_ = (("labels", c_void_p), ("start", c_uint32), ("length", c_uint32), ("found", c_uint32))
+
+
+class CTask(ctypes.Structure):
+    _fields_ = (
+        ("model", c_void_p),
+        ("starts", ctypes.c_char_p),
+        ("stop_on", ctypes.c_char_p),
+        ("stop", POINTER(c_uint8)),
+        *((name, c_uint64) for name in ("seed", "steps", "bytes")),
+        *((name, c_uint32) for name in ("start_count", "nodes")),
+    )
+
+
+class CTally(ctypes.Structure):
+    _fields_ = (
+        *((name, c_uint64) for name in ("steps", "states", "walks", "dropped")),
+        *((name, POINTER(c_uint64)) for name in ("taken", "discovered", "bounds")),
+        ("runs", POINTER(CRun)),
+        ("depth", c_uint32),
+    )
+
+
+class CLeaf(ctypes.Structure):
+    _fields_ = (
+        *((name, c_uint64) for name in ("skip", "divisor", "modulus", "operand", "salt")),
+        *((name, c_uint32) for name in ("at", "width", "node", "field", "reading")),
+    )
+
+
+class CView(ctypes.Structure):
+    _fields_ = (("fields", c_uint64), ("scope", c_uint32))
+
+
+class CStrategy(ctypes.Structure):
+    _fields_ = (
+        ("leaves", POINTER(CLeaf)),
+        ("views", POINTER(CView)),
+        *((name, POINTER(c_uint32)) for name in ("weights", "roles")),
+        *((name, c_uint32) for name in ("leaf_count", "view_count", "first_views", "role_count", "length", "thrift")),
+    )

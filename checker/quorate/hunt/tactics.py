@@ -1,0 +1,140 @@
+"""The tactics of rounds: which features count as new, and how walks choose their steps.
+
+No tactic is best for all bugs, and one that suits a bug finds it many times sooner than the others. So rounds take
+turns with several, and draw their details at random. Coarse features come first: they keep the archive small, so that
+walks get far. Each tactic goes on with finer features when its own run out, and ends with whole states.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from enum import IntEnum
+from random import Random
+from typing import TypeAlias
+
+from quorate.explore.problem import Problem
+from quorate.hunt.features import Aspect, StateLeaf
+from quorate.language import ir
+from quorate.language.analysis import Analysis
+from quorate.native.compiler.lower.gates import is_fault
+from quorate.native.compiler.state_packing import Layout
+from quorate.support.frozen import frozen
+
+_USUAL, _RARE = 10, 2  # weights of actions
+
+_CORE = Aspect.DURABLE | Aspect.VOLATILE
+_DETAIL = _CORE | Aspect.PEERS
+
+
+class ViewScope(IntEnum):
+    """What one feature is about: a node, a pair of nodes, or the whole state with all its details."""
+
+    SINGLES = 0
+    PAIRS = 1
+    WHOLE = 2
+
+
+@frozen
+class FeatureView:
+    """A kind of feature: the values of some fields, given by their numbers, and of those that are global."""
+
+    scope: ViewScope
+    fields: frozenset[int]
+
+
+@frozen
+class Tactic:
+    """A round begins with the `views`, and adds one of the `finer` ones whenever it finds no new features.
+
+    `weights`: of each action; 0 leaves it out. `length`: the steps of a walk after its last new feature. `thrift`: a
+    state counts as `2 ** thrift` times more common for each costly step in the run to it.
+    """
+
+    views: tuple[FeatureView, ...]
+    finer: tuple[FeatureView, ...]
+    weights: tuple[int, ...]
+    length: int
+    thrift: int
+
+
+@frozen
+class Terrain:
+    """What tactics know about a spec: the aspect of each field, the fields that goals read, and the actions."""
+
+    aspects: Mapping[int, Aspect]
+    watched: frozenset[int]
+    actions: Sequence[ir.ActionDecl]
+
+    def fields(self, aspects: Aspect) -> frozenset[int]:
+        return frozenset(field for field, aspect in self.aspects.items() if aspect in aspects)
+
+    def some(self, count: int, aspects: Aspect, chance: Random) -> frozenset[int]:
+        """A few random fields."""
+        fields = sorted(self.fields(aspects))
+        return frozenset(chance.sample(fields, min(count, len(fields))))
+
+
+def terrain_of(problem: Problem, layout: Layout, leaves: Iterable[StateLeaf]) -> Terrain:
+    """The terrain of a problem, whose states have these leaves."""
+    spec = problem.interpreter.spec
+    analysis, aspects = Analysis(spec), {leaf.field: leaf.aspect for leaf in leaves}
+    read = {name for goal in problem.goals for clause in goal.clauses for name in analysis.reads(clause)}
+    watched = {number for number, field in enumerate(layout.fields) if field.name in read}
+    return Terrain(aspects, frozenset(watched & aspects.keys()), spec.actions)
+
+
+Viewing: TypeAlias = Callable[[Terrain, Random], tuple[FeatureView, ...]]
+
+
+def _singles(fields: frozenset[int]) -> FeatureView:
+    return FeatureView(ViewScope.SINGLES, fields)
+
+
+def _pairs(fields: frozenset[int]) -> FeatureView:
+    return FeatureView(ViewScope.PAIRS, fields)
+
+
+def _of_nodes(terrain: Terrain, _: Random) -> tuple[FeatureView, ...]:
+    return (_singles(terrain.fields(_CORE)),)
+
+
+def _of_pairs(terrain: Terrain, _: Random) -> tuple[FeatureView, ...]:
+    return (_pairs(terrain.fields(_CORE)),)
+
+
+def _of_details(terrain: Terrain, _: Random) -> tuple[FeatureView, ...]:
+    return _singles(terrain.fields(_DETAIL)), _pairs(terrain.fields(Aspect.DURABLE))
+
+
+def _of_goals(terrain: Terrain, chance: Random) -> tuple[FeatureView, ...]:
+    return (
+        _pairs(terrain.watched | terrain.some(1, _CORE, chance)),
+        _singles(terrain.watched | terrain.some(4, _CORE, chance)),
+        _pairs(terrain.some(2, _CORE, chance)),
+        _singles(terrain.some(3, _DETAIL, chance)),
+    )
+
+
+def _of_few_fields(terrain: Terrain, chance: Random) -> tuple[FeatureView, ...]:
+    singles = (_singles(terrain.some(4, _DETAIL, chance)) for _ in range(3))
+    return *singles, *(_pairs(terrain.some(3, _CORE, chance)) for _ in range(2))
+
+
+PORTFOLIO: tuple[Viewing | None, ...] = (None, _of_nodes, _of_goals, _of_few_fields, _of_pairs, _of_details)
+"""How the rounds choose their views, in turn. None stands for a breadth-first search."""
+
+
+def tactic(viewing: Viewing, terrain: Terrain, chance: Random) -> Tactic:
+    """A tactic with such views."""
+    views, everything = viewing(terrain, chance), terrain.fields(~Aspect(0))
+    ladder = (
+        _singles(terrain.fields(_CORE)),
+        _singles(terrain.fields(_DETAIL)),
+        _pairs(terrain.fields(_DETAIL)),
+        _pairs(terrain.fields(_DETAIL | Aspect.GHOST)),
+        _pairs(everything),
+        FeatureView(ViewScope.WHOLE, everything),
+    )
+    finer = tuple(view for view in dict.fromkeys(ladder) if view not in views)
+    weights = tuple(_RARE if is_fault(a) or a.kind == "lose" else _USUAL for a in terrain.actions)
+    return Tactic(views, finer, weights, chance.choice((8, 16, 24)), chance.choice((0, 1, 3)))

@@ -1,0 +1,245 @@
+"""A model that is compiled for walks, and the searches of `runtime/` on it. Several can run at once, in threads."""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import ExitStack, closing
+from ctypes import byref, c_uint8, c_uint32, c_uint64
+from functools import cached_property
+
+from quorate.bounds import Bound
+from quorate.explore.engine import Unavailable
+from quorate.explore.problem import Problem
+from quorate.explore.search import DEADLOCK, FAULT
+from quorate.hunt.features import StateLeaf, leaves
+from quorate.hunt.structures import (
+    LABEL_BYTES,
+    CLeaf,
+    CRun,
+    CStrategy,
+    CTally,
+    CTask,
+    CView,
+    Ending,
+    Interest,
+    runtime,
+)
+from quorate.hunt.tactics import Tactic, Terrain, terrain_of
+from quorate.interpret.interpreter import State
+from quorate.interpret.replay import NotARun
+from quorate.language import ir
+from quorate.native.build import WALKER, BuildError, Compilation, Work, build, kept
+from quorate.native.compiler.program import Program, generate
+from quorate.native.compiler.shapes import Unsupported
+from quorate.native.compiler.state_packing import TooLong
+from quorate.native.engine import MOST_ROOM, QUICK, state_of
+from quorate.support.frozen import frozen
+
+_MOST = 1 << 60  # steps, walks or bytes
+
+
+@frozen
+class Allowance:
+    """The start states, the seed and the limits of one search. `memory` is in bytes."""
+
+    starts: Sequence[State]
+    seed: int
+    steps: int
+    memory: int
+
+
+@frozen
+class Trail:
+    """A run, as its first state and the names of its steps."""
+
+    start: State
+    labels: bytes
+
+
+@frozen
+class Tally:
+    """The result of one search, with counts as in `Answer`. `dropped`: steps for which a list was too short."""
+
+    ending: Ending
+    steps: int
+    states: int
+    walks: int
+    depth: int
+    dropped: int
+    taken: tuple[int, ...]
+    discovered: tuple[int, ...]
+    bounds: Mapping[Bound, int]
+    found: Mapping[int, Trail]
+
+
+def first_room(spec: ir.Spec) -> int:
+    """The capacity of lists to begin with. There is a queue for each pair of nodes, so queues are shorter."""
+    return 8 if any(variable.kind == "channels" for variable in spec.variables) else 32
+
+
+def compiled(problem: Problem, room: int, starts: Sequence[State]) -> Walker:
+    """The walker with the least `room`, doubled as needed, for these states. Raises Unavailable and SpecError."""
+    while room <= MOST_ROOM:
+        try:
+            with ExitStack() as stack:
+                searches = kept(runtime()) or stack.enter_context(closing(Compilation(runtime())))
+                program = generate(problem, room, symmetric=False, walks=True)
+                for state in starts:
+                    _packed(program, state)
+                model = build(Work(program.text, (), QUICK, WALKER))
+                return Walker(
+                    problem, program, model, searches.result() if isinstance(searches, Compilation) else searches
+                )
+        except TooLong:
+            room *= 2
+        except (Unsupported, BuildError) as reason:
+            raise Unavailable(str(reason)) from None
+        except RecursionError:
+            raise Unavailable("a step or expression is nested too deeply to be compiled") from None
+    raise Unavailable(f"a collection may have more than {MOST_ROOM} items")
+
+
+def _packed(program: Program, state: State) -> bytes:
+    packed = program.layout.encode(state if program.has_world else state[:-1])
+    return packed.ljust(8 * program.layout.state_words, b"\0")
+
+
+class Walker:
+    """A problem in compiled code. Its methods prepare searches, which the caller runs."""
+
+    def __init__(self, problem: Problem, program: Program, model: ctypes.CDLL, searches: ctypes.CDLL) -> None:
+        assert program.nodes is not None
+        self.problem, self.program, self.nodes = problem, program, program.nodes
+        self.model, self.searches = model, searches
+        self.subjects = (DEADLOCK, FAULT, *range(len(problem.goals)))
+
+    def novelty(self, allowance: Allowance, tactic: Tactic) -> Walking:
+        """A novelty search."""
+        views = [CView(sum(1 << field for field in view.fields), view.scope) for view in (*tactic.views, *tactic.finer)]
+        roles = [len(numbers) for numbers in self.nodes.of.values()]
+        strategy = CStrategy(
+            leaves=self._leaf_array,
+            views=(CView * len(views))(*views),
+            weights=(c_uint32 * (len(tactic.weights) + 1))(*tactic.weights),
+            roles=(c_uint32 * len(roles))(*roles),
+            leaf_count=len(self._leaves),
+            view_count=len(views),
+            first_views=len(tactic.views),
+            role_count=len(roles),
+            length=tactic.length,
+            thrift=tactic.thrift,
+        )
+        return Walking(self, allowance, self.searches.novelty, byref(strategy))
+
+    def sweep(self, allowance: Allowance) -> Walking:
+        """A breadth-first search."""
+        return Walking(self, allowance, self.searches.sweep)
+
+    def sample(self, allowance: Allowance, walks: int) -> Walking:
+        """Walks without memory. The limit on steps is that of each walk."""
+        return Walking(self, allowance, self.searches.sample, c_uint64(min(walks, _MOST)))
+
+    def shrinking(self, subject: int, trail: Trail, effort: int) -> Shrinking:
+        """The search for a shorter run to a subject. It ends after `effort` steps without success; 0 keeps the run."""
+        return Shrinking(self, subject, trail, effort)
+
+    def interest(self, subject: int) -> Interest:
+        """Whether finding a subject ends a search."""
+        if self.problem.ignores(subject) or (subject == DEADLOCK and not self.problem.deadlock):
+            return Interest.IGNORED
+        if subject in self.problem.stop_on:
+            return Interest.ALONE
+        together = subject in self.problem.enough and self.problem.enough.isdisjoint(self.problem.stop_on)
+        return Interest.TOGETHER if together else Interest.NEVER
+
+    @cached_property
+    def terrain(self) -> Terrain:
+        return terrain_of(self.problem, self.program.layout, self._leaves)
+
+    @cached_property
+    def _leaves(self) -> list[StateLeaf]:
+        return leaves(self.problem.interpreter.spec, self.program.layout, self.nodes)
+
+    @cached_property
+    def _leaf_array(self) -> ctypes.Array[CLeaf]:
+        found = [
+            CLeaf(
+                *(each.skip, each.divisor, each.modulus, each.operand, each.salt),
+                *(each.at, each.width, each.node, each.field, each.reading),
+            )
+            for each in self._leaves
+        ]
+        return (CLeaf * len(found))(*found)
+
+
+class Walking:
+    """One search. Other threads can `stop` it and read its `counts` while it runs."""
+
+    def __init__(self, walker: Walker, allowance: Allowance, function: Callable[..., int], *arguments: object) -> None:
+        self.walker, self._allowance, self._function, self._arguments = walker, allowance, function, arguments
+        self._stop = c_uint8()
+        self._task = CTask(
+            model=ctypes.addressof(c_uint32.in_dll(walker.model, "walker")),
+            starts=b"".join(_packed(walker.program, state) for state in allowance.starts),
+            stop_on=bytes(map(walker.interest, walker.subjects)),
+            stop=ctypes.pointer(self._stop),
+            seed=allowance.seed,
+            steps=min(allowance.steps, _MOST),
+            bytes=min(allowance.memory, _MOST),
+            start_count=len(allowance.starts),
+            nodes=walker.nodes.count,
+        )
+        self._actions = len(walker.problem.interpreter.spec.actions)
+        self.counts = CTally(
+            taken=(c_uint64 * (self._actions + 1))(),
+            discovered=(c_uint64 * (self._actions + 1))(),
+            bounds=(c_uint64 * (len(walker.program.bounds) + 1))(),
+            runs=(CRun * len(walker.subjects))(),
+        )
+
+    def stop(self) -> None:
+        """Make the search end soon."""
+        self._stop.value = 1
+
+    def run(self) -> Tally:
+        """Run the search in this thread, without the lock of the interpreter."""
+        counts, found = self.counts, {}
+        ending = Ending(self._function(byref(self._task), byref(counts), *self._arguments))
+        for number, subject in enumerate(self.walker.subjects):
+            if (run := counts.runs[number]).found:
+                labels = ctypes.string_at(run.labels, run.length * LABEL_BYTES)
+                found[subject] = Trail(self._allowance.starts[run.start], labels)
+                self.walker.searches.forget(byref(run))
+        return Tally(
+            ending,
+            *(counts.steps, counts.states, counts.walks, counts.depth, counts.dropped),
+            taken=tuple(counts.taken[: self._actions]),
+            discovered=tuple(counts.discovered[: self._actions]),
+            bounds={bound: counts.bounds[i] for i, bound in enumerate(self.walker.program.bounds) if counts.bounds[i]},
+            found=found,
+        )
+
+
+class Shrinking(Walking):
+    """The search for a shorter run. If it is stopped, the result is the shortest one so far."""
+
+    def __init__(self, walker: Walker, subject: int, trail: Trail, effort: int) -> None:
+        start = _packed(walker.program, trail.start)
+        self._size, self._labels = len(start), ctypes.create_string_buffer(trail.labels)
+        self._run = CRun(ctypes.addressof(self._labels), 0, len(trail.labels) // LABEL_BYTES)
+        self._states = ctypes.create_string_buffer(start, self._size * (self._run.length + 1))
+        arguments = walker.subjects.index(subject), byref(self._run), self._states
+        super().__init__(walker, Allowance((trail.start,), 0, effort, _MOST), walker.searches.shrink, *arguments)
+
+    def states(self) -> tuple[State, ...]:
+        """Run the search, and return the states of the run. Raises NotARun if its steps do not show the subject."""
+        ending = self.run().ending
+        if ending is Ending.NO_MEMORY:
+            raise MemoryError
+        if ending is not Ending.FOUND:
+            raise NotARun("the steps of a walk cannot be repeated")
+        packed, size = self._states.raw, self._size
+        return tuple(
+            state_of(self.walker.program, packed[i * size : (i + 1) * size]) for i in range(self._run.length + 1)
+        )

@@ -1,0 +1,75 @@
+"""Gates in the steps of a model for walks: the kernel skips choices before their states are computed (see model.h)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from quorate.language import control_paths as cp
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.specialise import LIMITED
+from quorate.language.traverse import subterms
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.lower.values import THE_WORKER, Lowered
+from quorate.native.compiler.nodes import Nodes
+from quorate.support.frozen import frozen
+
+
+def is_fault(action: ir.ActionDecl) -> bool:
+    """Whether each step of the action is a timeout, a crash or a partition."""
+    return any(action.kind in kinds for kinds in LIMITED.values())
+
+
+@frozen
+class Gates:
+    """The gates of an action. `counters` are the variables that count faults, `made` the choices so far."""
+
+    nodes: Nodes
+    action: ir.ActionDecl
+    counters: frozenset[str]
+    made: tuple[Lowered, ...] = ()
+
+    def after(self, choice: Lowered) -> Gates:
+        """The gates within the loop of another choice."""
+        return replace(self, made=(*self.made, choice))
+
+    def admission(self) -> c.Body:
+        """Statements that skip the last choice if it involves a node that does not take part."""
+        return tuple(_unless(c.operation("admits", THE_WORKER, node)) for node in self._involved(self.made[-1]))
+
+    def offer(self, path: cp.Path) -> c.Body:
+        """Statements that name the step along a path, and skip it unless the kernel wants its state."""
+        key: c.Term = c.ZERO
+        party: c.Term = c.ZERO
+        for choice in self.made:
+            code = c.operation("hash_row", choice.term, sh.bits(choice.shape)) if choice.is_wide else choice.code
+            key = c.operation("mix", key, code)
+            for node in self._involved(choice):
+                party = party * (self.nodes.count + 1) + node + 1
+        offered = c.Do(c.operation("offer", THE_WORKER, key, party, int(self._is_costly(path))))
+        return offered, _unless(c.operation("accepts", THE_WORKER))
+
+    def _is_costly(self, path: cp.Path) -> bool:
+        """Whether the step is a fault, or uses up an element of an order without being asked by a message."""
+        if is_fault(self.action) or self.counters & path.writes:
+            return True
+        values = (part.value for part in (*path.items, *path.updates) if isinstance(part, cp.Define | cp.Update))
+        terms = (term for value in values for term in subterms(value))
+        return self.action.kind != "on" and any(isinstance(term, ir.Next | ir.Append) for term in terms)
+
+    def _involved(self, value: Lowered) -> Iterator[c.Term]:
+        """The number of a node, or those of the sender and the receiver of a message."""
+        match value.shape:
+            case sh.Finite(type_) if type_ in self.nodes.of:
+                yield value.code + self.nodes.of[type_].start
+            case sh.Tuple(ty.Message(), fields):
+                for name in (name for name, _ in fields if name in ("from", "to")):
+                    yield from self._involved(value.field(name))
+            case _:
+                pass
+
+
+def _unless(condition: c.Term) -> c.When:
+    return c.When(c.negated(condition), (c.Leave(),))
