@@ -110,6 +110,10 @@ class Spec:
         )
         decl = self._instance(instance, sizes)
         if start is None and not via:
+            if decl.is_hunted and engine == "auto" and depth is None:
+                from quorate.hunt.hunt import as_expected
+
+                return as_expected(self.typed, decl, options, progress)
             return check(self.typed, decl, options, progress, engine=by_name(engine))
         from quorate.steering.route import follow
 

@@ -87,10 +87,10 @@ def test_an_interrupt_keeps_what_was_reached():
 
 
 def test_an_expected_violation_ends_the_hunt():
-    verdict = hunted(line=f"{ALL}\n    expect violated Closed", plan=replace(WALKS, rounds=60))
+    verdict = hunted(line=f"{ALL}\n    expect violated Closed by hunt", plan=replace(WALKS, rounds=60))
     assert (verdict.assurance, verdict.outcome) == (Assurance.SAMPLED, Outcome.PASSED)
     assert result(verdict, "Bounded").status is Status.UNKNOWN
-    missed = hunted(line=f"{ALL}\n    expect violated Closed", plan=BRIEF)
+    missed = hunted(line=f"{ALL}\n    expect violated Closed by hunt", plan=BRIEF)
     assert ([e.met for e in missed.expectations], missed.outcome) == ([None], Outcome.BUDGET)
 
 

@@ -38,7 +38,7 @@ def _expectation(
             return Expectation(f"states {count}", met, found, place(expected.span))
         case ir.ExpectViolated(name=name):
             steps = expected.steps if Preserves.SHORTEST_RUNS in preserves else None
-            after = "" if steps is None else f" after {steps} steps"
+            after = " by hunt" * expected.by_hunt if steps is None else f" after {steps} steps"
             met, found = _violated(results.get(name), steps, complete)
             return Expectation(f"violated {name}{after}", met, found, place(expected.span), name)
         case ir.ExpectUnreachable(name=name):

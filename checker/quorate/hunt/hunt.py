@@ -23,6 +23,9 @@ from quorate.verdict import Assurance, Status, Verdict
 TIMEOUT = 60.0
 """The seconds of a hunt, unless the user sets a limit."""
 
+EXPECTED_TIMEOUT = 600.0
+"""The same for a hunt that an instance asks for."""
+
 
 def hunt(
     spec: ir.Spec,
@@ -45,6 +48,11 @@ def hunt(
             raise uncompiled(reason) from None
         verdict = verdict_of(question, answer, plan, options)
     return with_unchecked_liveness(verdict, for_instance(spec, decl))
+
+
+def as_expected(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress = None) -> Verdict:
+    """The hunt for an instance with `expect violated P by hunt`. It always has the same seed."""
+    return hunt(spec, decl, Hunt(), replace(options, timeout=options.timeout or EXPECTED_TIMEOUT), progress)
 
 
 def uncompiled(reason: Unavailable) -> SpecError:
@@ -83,8 +91,8 @@ def verdict_of(question: Problem, answer: Answer, plan: Hunt, options: Options |
     verdict = replace(verdict, expectations=wanted)
     if verdict.failures:
         return verdict
-    as_expected = verdict.violations and all(e.met for e in wanted) and answer.end is End.FOUND
-    if as_expected or (verdict.properties and all(p.status is Status.REACHED for p in verdict.properties)):
+    all_met = verdict.violations and all(e.met for e in wanted) and answer.end is End.FOUND
+    if all_met or (verdict.properties and all(p.status is Status.REACHED for p in verdict.properties)):
         return replace(verdict, assurance=Assurance.SAMPLED, reason="", cut="")
     return verdict
 

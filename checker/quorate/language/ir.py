@@ -913,12 +913,13 @@ class ExpectStates:
 class ExpectViolated:
     """An `expect violated` line.
 
-    `steps` is None for any number of steps. `name` may be `Deadlock`.
+    `steps` is None for any number of steps. `name` may be `Deadlock`. `by_hunt`: a hunt is expected to find it.
     """
 
     name: str
     steps: int | None
     span: Span = field(compare=False, repr=False)
+    by_hunt: bool = False
 
 
 @frozen
@@ -946,6 +947,11 @@ class InstanceDecl(Declared):
     expected: tuple[Expected, ...]
     only: tuple[str, ...] | None = None
     allow_deadlock: bool = False
+
+    @property
+    def is_hunted(self) -> bool:
+        """Whether the instance is meant for a hunt, and not for an exhaustive search."""
+        return any(isinstance(expected, ExpectViolated) and expected.by_hunt for expected in self.expected)
 
 
 @frozen

@@ -87,6 +87,10 @@ def command(
             from quorate.steering.route import follow
 
             return follow(spec, decl, run.route, in_series(chosen).answer, limits, progress)
+        if decl.is_hunted and engine == "auto" and limits.depth is None and not unsteered:
+            from quorate.hunt.hunt import as_expected
+
+            return as_expected(spec, decl, limits, progress)
         verdict = check(spec, decl, limits, progress, engine=chosen)
         explored.append((spec, decl, verdict))
         return verdict

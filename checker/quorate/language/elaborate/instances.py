@@ -290,13 +290,16 @@ class _Instance:
             case "states", None, int(number):
                 self._once(s.Word(line.span, "expect states"), "is written")
                 return ir.ExpectStates(number, line.span)
-            case "violated", s.Word(text=text) as word, steps:
+            case "violated" | "hunted", s.Word(text=text) as word, steps:
                 self._checkable(word)
                 if any(p.name == text and p.kind == "reachable" for p in self.properties):
                     message = f"`{text}` is a `reachable`, which cannot be violated"
                     self.report.error("Q0207", message, word.span, f"write `expect unreachable {text}`")
+                if line.kind == "hunted" and any(p.name == text and p.kind == "liveness" for p in self.properties):
+                    message = f"`{text}` is a liveness property, which a hunt does not check"
+                    self.report.error("Q0207", message, word.span, "delete `by hunt`")
                 self._once(word, "is expected to fail")
-                return ir.ExpectViolated(text, steps, line.span)
+                return ir.ExpectViolated(text, steps, line.span, by_hunt=line.kind == "hunted")
             case "unreachable", s.Word(text=text) as word, None:
                 names = [p.name for p in self.properties if p.kind == "reachable"]
                 if text not in names:
@@ -308,8 +311,12 @@ class _Instance:
                 raise AssertionError(line)
 
     def _consistent(self) -> None:
-        """Report expectations about properties that this instance does not check."""
+        """Report expectations about properties that this instance does not check or decide."""
+        hunted = any(isinstance(e, ir.ExpectViolated) and e.by_hunt for e in self.lines.expected)
         for expected in self.lines.expected:
+            if hunted and not (isinstance(expected, ir.ExpectViolated) and expected.by_hunt):
+                message = "this instance is for a hunt, so each of its expectations must end with `by hunt`"
+                self.report.add("Q0213", message, expected.span, "move it to another instance")
             if isinstance(expected, ir.ExpectStates):
                 continue
             name, only = expected.name, self.lines.only

@@ -701,9 +701,9 @@ class Limit(Tree):
 
 @frozen
 class ExpectLine(Tree):
-    """`expect states 3921`, `expect violated P after 12 steps`, `expect unreachable R`."""
+    """`expect states 3921`, `expect violated P after 12 steps`, `expect violated P by hunt`, `expect unreachable R`."""
 
-    kind: Literal["states", "violated", "unreachable"]
+    kind: Literal["states", "violated", "hunted", "unreachable"]
     name: Word | None
     number: int | None
 

@@ -269,6 +269,9 @@ class Builder(Transformer[Any, Any]):
     def expect_violated(self, span: Span, name: s.Word, steps: int | None) -> s.ExpectLine:
         return s.ExpectLine(span, "violated", name, steps)
 
+    def expect_hunted(self, span: Span, name: s.Word) -> s.ExpectLine:
+        return s.ExpectLine(span, "hunted", name, None)
+
     def expect_unreachable(self, span: Span, name: s.Word) -> s.ExpectLine:
         return s.ExpectLine(span, "unreachable", name, None)
 
