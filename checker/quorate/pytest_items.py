@@ -128,6 +128,10 @@ def _names(spec: ir.Spec, job: Job) -> dict[str, int]:
     lines = {p.name: p.span.line for p in spec.claims if decl.only is None or p.name in decl.only}
     if not decl.allow_deadlock and (decl.only is None or "Deadlock" in decl.only):
         lines["Deadlock"] = decl.span.line
+    if decl.is_hunted:  # a hunt decides only what it looks for
+        sought = {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)}
+        sought |= {p.name for p in spec.properties if p.kind == "reachable" and p.name in (decl.only or ())}
+        lines = {name: line for name, line in lines.items() if name in sought}
     for each in expectations(decl, (), 0, False):
         lines[f"expect {each.text}"] = each.place.line if each.place is not None else decl.span.line
     return {**lines, WHOLE: decl.span.line}
@@ -152,7 +156,7 @@ class InstanceTests(pytest.Collector):
         result = session.result(self.job)
         mine = self._cases(result, name)
         if name == WHOLE:
-            return [*mine, whole(result)]
+            return [*(case for case in mine if case.type != NOT_DECIDED), whole(result)]
         if any(case.type == NOT_DECIDED for case in mine) and not self._fails(result):
             mine = self._cases(session.result(self.job.thorough), name)
             mine = [replace(case, answer="error") if case.type == NOT_DECIDED else case for case in mine]

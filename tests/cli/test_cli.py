@@ -667,6 +667,7 @@ main()
     [
         ("quorate.cli.output.progress:ProgressLine/due", "check endless.spec --engine interpreter"),
         ("quorate.cli.output.progress:ProgressLine/due", "check endless.spec --engine native"),
+        ("quorate.cli.output.progress:ProgressLine/due", "hunt endless.spec"),
         ("quorate.cli.output.progress:ProgressLine/due", "simulate endless.spec --walks 1000000000"),
         ("quorate.cli.output.progress:ProgressLine/due", "generate endless.spec --states 1000000000"),
         ("quorate.cli.output.progress:ProgressLine/due", "conform endless.spec --trace run.ndjson --set N=3"),

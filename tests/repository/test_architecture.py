@@ -15,7 +15,7 @@ CHECKER = ROOT / "checker" / "quorate"
 
 # The packages of `quorate` that each package may import, besides itself, `support`, `bounds` and `files`.
 SEMANTICS = {"source", "verdict", "language", "interpret"}
-CHECKING = SEMANTICS | {"explore", "engines", "prove", "report"}
+CHECKING = SEMANTICS | {"explore", "engines", "hunt", "prove", "report"}
 MAY_IMPORT = {
     "source": set(),
     "record": set(),
@@ -30,6 +30,7 @@ MAY_IMPORT = {
     "interpret": SEMANTICS,
     "explore": SEMANTICS,
     "native": SEMANTICS | {"explore"},
+    "hunt": SEMANTICS | {"explore", "native"},
     "engines": SEMANTICS | {"explore", "native"},
     "prove": SEMANTICS | {"explore"},
     "conform": SEMANTICS | {"explore"},

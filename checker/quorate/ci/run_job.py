@@ -45,7 +45,12 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
     from quorate.interpret.instance import find_instance
 
     options = Options(limits.depth, limits.memory, limits.timeout, known=_known(spec, job), threads=threads)
-    return check(spec, find_instance(spec, job.name), options, progress, engine=engine("auto"))
+    decl = find_instance(spec, job.name)
+    if decl.is_hunted:
+        from quorate.hunt.hunt import as_expected
+
+        return as_expected(spec, decl, options, progress)
+    return check(spec, decl, options, progress, engine=engine("auto"))
 
 
 def _known(spec: Spec, job: Job) -> frozenset[str]:

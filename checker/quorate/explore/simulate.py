@@ -49,20 +49,20 @@ class WalkProgress(Progress):
 
 
 @frozen
-class Sample:
+class WalkSample:
     """What some walks have found, and their number."""
 
     answer: Answer
     walks: int
 
 
-Sampler: TypeAlias = Callable[[Problem, Walks, Options, OnProgress], Sample]
+Sampler: TypeAlias = Callable[[Problem, Walks, Options, OnProgress], WalkSample]
 
 
-def interpreted(question: Problem, walks: Walks, options: Options, progress: OnProgress) -> Sample:
+def interpreted(question: Problem, walks: Walks, options: Options, progress: OnProgress) -> WalkSample:
     """Take walks with the interpreter."""
     walker = _Walker(question, walks, options, progress)
-    return Sample(walker.run(), walker.taken)
+    return WalkSample(walker.run(), walker.taken)
 
 
 def fresh_seed() -> int:

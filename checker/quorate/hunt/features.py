@@ -88,7 +88,7 @@ class StateLeaf:
 def leaves(spec: ir.Spec, layout: Layout, nodes: Nodes) -> list[StateLeaf]:
     """The leaves of all variables but the counters of limits."""
     variables = {variable.name: variable for variable in spec.variables}
-    found = []
+    found: list[StateLeaf] = []
     for number, field in enumerate(layout.fields):
         variable = variables.get(field.name)
         if variable is None or variable.kind != "limit":

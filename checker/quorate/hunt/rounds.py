@@ -58,8 +58,8 @@ class Hunt:
 def search(question: Problem, plan: Hunt, options: Options, progress: OnProgress = None) -> Answer:
     """Hunt for the goals of a problem. The runs of the answer are shrunk.
 
-    The options `timeout`, `memory` and `threads` apply. The answer has the states of the round that kept most, and the
-    steps of all rounds. It ends as COMPLETE if it has seen every state, and as STATES after its last round. Raises
+    The options `timeout`, `memory` and `threads` apply. The answer has the steps of all rounds, and the greatest counts
+    of states of any round. It ends as COMPLETE if it has seen every state, and as STATES after its last round. Raises
     Unavailable if the problem cannot be compiled, and SpecError if an initial value is undefined.
     """
     hunter = _Hunter(question, plan, options, progress)
@@ -84,14 +84,14 @@ class _Hunter:
     number: int = 0
     pending: deque[_Round] = field(default_factory=deque)
     found: dict[int, tuple[Walker, Trail]] = field(default_factory=dict)
-    largest: Tally | None = None
+    states: int = 0
     steps: int = 0
     depth: int = 0
     dropped: int = 0
     bounds: Counter[Bound] = field(default_factory=Counter)
 
     def __post_init__(self) -> None:
-        self.taken = (0,) * len(self.question.interpreter.spec.actions)
+        self.taken = self.discovered = (0,) * len(self.question.interpreter.spec.actions)
         self.starts = self.question.starts or self.question.interpreter.few_initial(MOST_STARTS)
         self.threads = self.options.threads or machine.cores()
 
@@ -135,7 +135,7 @@ class _Hunter:
         wait(self._running(), EVERY, FIRST_COMPLETED)
         if self.report is not None:
             counts = [each.walking.counts for each in self.pending]
-            states = max([self.largest.states if self.largest else 0, *(each.states for each in counts)])
+            states = max([self.states, *(each.states for each in counts)])
             depth = max([self.depth, *(each.depth for each in counts)])
             steps = self.steps + sum(each.steps for each in counts)
             self.report(WalkProgress(states, steps, depth, 0, time.monotonic() - self.began))
@@ -175,8 +175,8 @@ class _Hunter:
         self.depth = max(self.depth, tally.depth)
         self.taken = tuple(map(add, self.taken, tally.taken))
         self.bounds |= Counter(tally.bounds)
-        if self.largest is None or tally.states > self.largest.states:
-            self.largest = tally
+        self.states = max(self.states, tally.states)
+        self.discovered = tuple(map(max, self.discovered, tally.discovered))
         for subject, trail in tally.found.items():
             self.found.setdefault(subject, (done.walking.walker, trail))
         return tally
@@ -205,12 +205,12 @@ class _Hunter:
         dropped = f"{self.dropped:,} steps were left out, because a collection or a queue was too large"
         return Answer(
             end=end,
-            states=self.largest.states if self.largest else 0,
+            states=self.states,
             transitions=self.steps,
             depth=self.depth,
             frontier=0,
             taken=self.taken,
-            discovered=self.largest.discovered if self.largest else self.taken,
+            discovered=self.discovered,
             bounds=self.bounds,
             found=tuple(sorted(found, key=lambda each: (len(each.run), each.subject))),
             seconds=time.monotonic() - self.began,

@@ -10,7 +10,7 @@ from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options, Problem
 from quorate.explore.search import Answer, End, Found, OnProgress, memory_used
-from quorate.explore.simulate import ENGINE, MOST_STARTS, Sample, WalkProgress, Walks, interpreted
+from quorate.explore.simulate import ENGINE, MOST_STARTS, WalkProgress, Walks, WalkSample, interpreted
 from quorate.hunt.structures import Ending
 from quorate.hunt.walker import Allowance, Tally, Walker, compiled, first_room
 from quorate.native.build import compiler_notes
@@ -21,7 +21,7 @@ from quorate.support import machine
 _ENDS = {Ending.SPENT: End.COMPLETE, Ending.FOUND: End.FOUND, Ending.NO_MEMORY: End.MEMORY}
 
 
-def sample(question: Problem, walks: Walks, options: Options, progress: OnProgress) -> Sample:
+def sample(question: Problem, walks: Walks, options: Options, progress: OnProgress) -> WalkSample:
     """Take walks in compiled code, or else with the interpreter, whose walks for the same seed are different ones."""
     began = time.monotonic()
     try:
@@ -30,13 +30,13 @@ def sample(question: Problem, walks: Walks, options: Options, progress: OnProgre
         taken = interpreted(question, walks, options.after(time.monotonic() - began), progress)
         notes: tuple[str, ...] = (f"simulated by the interpreter, which is much slower than compiled code: {reason}",)
     except KeyboardInterrupt:
-        taken, notes = Sample(replace(nothing(question, End.INTERRUPTED), engine=ENGINE), 0), ()
+        taken, notes = WalkSample(replace(nothing(question, End.INTERRUPTED), engine=ENGINE), 0), ()
     else:
         notes = compiler_notes()
     return replace(taken, answer=replace(taken.answer, notes=notes, seconds=time.monotonic() - began))
 
 
-def _compiled(question: Problem, walks: Walks, options: Options, progress: OnProgress, began: float) -> Sample:
+def _compiled(question: Problem, walks: Walks, options: Options, progress: OnProgress, began: float) -> WalkSample:
     """If a list of the model is too short, all walks are taken again with longer ones."""
     chance, interpreter = random.Random(walks.seed), question.interpreter
     starts = interpreter.few_initial(MOST_STARTS) or interpreter.some_initial(min(walks.number, MOST_STARTS), chance)
@@ -51,7 +51,7 @@ def _compiled(question: Problem, walks: Walks, options: Options, progress: OnPro
         room = 2 * walker.program.room
     late = deadline is not None and time.monotonic() >= deadline
     end = _ENDS.get(tally.ending, End.TIME if late else End.INTERRUPTED)
-    return Sample(_answer(walker, tally, end), tally.walks + (end is End.FOUND))
+    return WalkSample(_answer(walker, tally, end), tally.walks + (end is End.FOUND))
 
 
 def _watched(

@@ -28,18 +28,19 @@ if TYPE_CHECKING:
 @click.option("--timeout", callback=duration, metavar="SECONDS", help="Time limit for each instance: 90, 5m.")
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation.")
 def command(run: Exploration, walks: int, length: int, seed: int | None, timeout: float | None, go_on: bool) -> Exit:
-    """Take random walks through the instances of each FILE, for instances that are too large to explore.
+    """Take random walks through the instances of each FILE.
 
     Violations found are real, but the counterexample may not be a shortest one. Walks without a violation do not prove
-    that a property holds.
+    that a property holds. To find deep bugs, use `quorate hunt`.
     """
     from quorate.explore.problem import Options
     from quorate.explore.simulate import Walks, fresh_seed, simulate
+    from quorate.hunt.sampling import sample
 
     chosen = Walks(walks, length, fresh_seed() if seed is None else seed)
     options = Options(timeout=timeout, stop_at_first=not go_on, deadlock=run.deadlock)
 
     def explore(spec: Any, decl: Any, progress: Any) -> Verdict:
-        return simulate(spec, decl, chosen, options, progress)
+        return simulate(spec, decl, chosen, options, progress, sampler=sample)
 
     return run.each(explore, timeout=timeout)
