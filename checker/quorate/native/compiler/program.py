@@ -6,7 +6,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.bounds import Bound
-from quorate.explore.problem import FAULT, Problem
+from quorate.explore.problem import Problem
+from quorate.explore.search import FAULT
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import NODE_AT, SHARED_BIT, Touch
 from quorate.native.compiler.footprints import footprints
