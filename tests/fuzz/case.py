@@ -6,6 +6,7 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
+from itertools import islice
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -13,6 +14,7 @@ from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.explore.reference import up_to
 from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.load import load_source
@@ -26,6 +28,9 @@ from tests.fuzz.solvers import without_cross_check
 
 STATES = 200
 """How many states of each instance are explored."""
+
+INITIAL = 20_000
+"""How many initial states an instance may have."""
 
 PROVING = ProofOptions(0.1, explore=0.0, jobs=1, cache=False, budget=Budget(shrink=0.0, explore=0.05))
 
@@ -124,8 +129,12 @@ class Case:
 
     @cached_property
     def sizes(self) -> tuple[Explored, ...]:
-        """The instance as written, and with one to four nodes if these sizes are possible."""
-        return (self.written, *self._other_sizes())
+        """The instance as written, and with one to four nodes if these sizes are possible.
+
+        Empty if it has very many initial states, because a limit on the depth would not keep its searches small.
+        """
+        initial = Interpreter(instantiate(self.spec, self.decl)).initial()
+        return () if any(islice(initial, INITIAL, None)) else (self.written, *self._other_sizes())
 
     def _other_sizes(self) -> Iterator[Explored]:
         written = {name: str(size) for name, size in self.decl.sizes}
