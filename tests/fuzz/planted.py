@@ -21,7 +21,7 @@ from quorate.interpret.instance import _Worlds
 from quorate.language.control_paths import _Lowering
 from quorate.language.elaborate.system.network import Networking
 from quorate.native.compiler.lower import quantifiers
-from quorate.native.compiler.lower.actions import _Steps
+from quorate.native.compiler.lower.functions.actions import _Steps
 from quorate.native.compiler.optimise.masks import _Masks
 from quorate.prove import counterexample, obligations, prove
 from quorate.prove.instance.integers import _Names

@@ -17,7 +17,7 @@ from quorate.explore.liveness.fair_graph import FairGraph, GraphStep
 from quorate.explore.liveness.fair_runs import Run, Wanted, fair_run
 from quorate.native import library as native
 from quorate.native.build import FAIR_RUNS, Work, build, find_compiler
-from quorate.native.compiler.lower.actions import FIRST_GOAL
+from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.library import FairStatus, Library, SearchEnd, Settings, Stop
 
 ACTIONS = 3

@@ -16,7 +16,7 @@ from quorate.explore.problem import Problem
 from quorate.hunt.features import Aspect, StateLeaf
 from quorate.language import ir
 from quorate.language.analysis import Analysis
-from quorate.native.compiler.lower.gates import is_fault
+from quorate.native.compiler.lower.functions.gates import is_fault
 from quorate.native.compiler.state_packing import Layout
 from quorate.support.frozen import frozen
 

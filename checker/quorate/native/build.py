@@ -26,7 +26,7 @@ from quorate.support.frozen import frozen
 from quorate.support.store import Store
 
 SOURCES = Path(__file__).parent / "runtime"
-RUNTIME, BREADTH_FIRST, FAIR_RUNS, WALKER = "runtime.c", "breadth_first.c", "fair_runs.c", "walker.c"
+RUNTIME, BREADTH_FIRST, FAIR_RUNS, WALKER = "runtime.c", "breadth_first.c", "liveness/fair_runs.c", "walker.c"
 FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w", "-finline-functions-called-once")
 TUNED = "-march=native"
 _FOR_ZIG = "-fno-sanitize=undefined"  # for `-Og`, zig would build its sanitizer first, which takes 40 s

@@ -22,8 +22,8 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.native.build import FAIR_RUNS, BuildError, Work, build
 from quorate.native.compiler.interchangeable_sorts import permuted_sorts
-from quorate.native.compiler.lower.actions import FIRST_GOAL
 from quorate.native.compiler.lower.encoding import encoding_of
+from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.shapes import Unsupported, bits
 from quorate.native.engine import EVERY, FIRST_ROOM, MOST_ROOM, QUICK, THOROUGH, SearchWatch, settings, state_of

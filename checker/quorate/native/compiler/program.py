@@ -12,11 +12,11 @@ from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import NODE_AT, SHARED_BIT, Touch
 from quorate.native.compiler.footprints import footprints
 from quorate.native.compiler.interchangeable_sorts import Permuted, for_liveness, permuted_sorts, why_unreduced
-from quorate.native.compiler.lower import symmetry
-from quorate.native.compiler.lower.actions import FIRST_GOAL, action_function
 from quorate.native.compiler.lower.encoding import WORLD, Encoding, encoding_of
-from quorate.native.compiler.lower.initial_states import initial_function
-from quorate.native.compiler.lower.properties import (
+from quorate.native.compiler.lower.functions import symmetry
+from quorate.native.compiler.lower.functions.actions import FIRST_GOAL, action_function
+from quorate.native.compiler.lower.functions.initial_states import initial_function
+from quorate.native.compiler.lower.functions.properties import (
     ACTION,
     NODE,
     STATE_AFTER,

@@ -10,7 +10,7 @@ from dataclasses import fields, is_dataclass, replace
 from functools import partial
 
 from quorate.explore.problem import Options, Problem
-from quorate.native.compiler.lower.actions import FIRST_GOAL
+from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.program import Program
 from quorate.native.disk.checkpoint import (
     NOT_BEGUN,

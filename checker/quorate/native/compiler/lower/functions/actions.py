@@ -14,9 +14,9 @@ from quorate.native.compiler.lower.choices import all_choices, choices, nested
 from quorate.native.compiler.lower.context import Escape
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.expressions import ExpressionLowering
-from quorate.native.compiler.lower.gates import Gates
-from quorate.native.compiler.lower.guards import Fork, fork, schedule, without_defined
-from quorate.native.compiler.lower.updates import assign
+from quorate.native.compiler.lower.functions.gates import Gates
+from quorate.native.compiler.lower.functions.guards import Fork, fork, schedule, without_defined
+from quorate.native.compiler.lower.functions.updates import assign
 from quorate.native.compiler.lower.values import THE_WORKER, Lowered, fits, named
 from quorate.native.compiler.nodes import Nodes
 from quorate.native.compiler.shapes import Shape, Unsupported, codes, size

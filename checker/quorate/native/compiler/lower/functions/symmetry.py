@@ -12,9 +12,9 @@ from quorate.language import types as ty
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.interchangeable_sorts import Permuted, mentions
-from quorate.native.compiler.lower.actions import group_of, parameter_shapes
 from quorate.native.compiler.lower.choices import all_values, nested
 from quorate.native.compiler.lower.encoding import Encoding
+from quorate.native.compiler.lower.functions.actions import group_of, parameter_shapes
 from quorate.native.compiler.lower.values import (
     Lowered,
     all_named,
