@@ -81,4 +81,4 @@ instance repaired
     crashes <= 1
     allow deadlock
     check CommittedIsKept, EmptyReplicaCatchesUp
-    expect states 426086
+    expect states 852171
