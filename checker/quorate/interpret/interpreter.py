@@ -99,6 +99,10 @@ class Interpreter:
         states = list(itertools.islice(self.initial(), most + 1))
         return states if len(states) <= most else None
 
+    def initial_value(self, variable: ir.VariableDecl, empty: State) -> Value:
+        """The value of a variable that has one, in the world of a state. Raises SpecError if it is undefined."""
+        return self.machine(empty).first_values(variable, empty)[0]
+
     def some_initial(self, count: int, chance: random.Random) -> list[State]:
         """Random initial states, of which some can be equal."""
         pools = [machine.initial_values(world) for world, machine in enumerate(self._machines)]
@@ -209,7 +213,7 @@ class Machine:
 
     def is_initial(self, state: State) -> bool:
         empty = (*[None] * len(self.spec.variables), state[-1])
-        return all(state[i] in self._initial_values(v, empty) for i, v in enumerate(self.spec.variables))
+        return all(state[i] in self.first_values(v, empty) for i, v in enumerate(self.spec.variables))
 
     def initial(self, world: int) -> Iterator[State]:
         for values in itertools.product(*self.initial_values(world)):
@@ -217,9 +221,9 @@ class Machine:
 
     def initial_values(self, world: int) -> list[Sequence[Value]]:
         empty = (*[None] * len(self.spec.variables), world)
-        return [self._initial_values(variable, empty) for variable in self.spec.variables]
+        return [self.first_values(variable, empty) for variable in self.spec.variables]
 
-    def _initial_values(self, variable: ir.VariableDecl, empty: State) -> Sequence[Value]:
+    def first_values(self, variable: ir.VariableDecl, empty: State) -> Sequence[Value]:
         if variable.initial is None:
             return self.domains.values(variable.type, variable.span)
         try:

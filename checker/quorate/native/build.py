@@ -12,7 +12,6 @@ import os
 import platform
 import shlex
 import shutil
-import sys
 import tempfile
 from contextlib import closing, suppress
 from dataclasses import replace
@@ -48,8 +47,6 @@ class Compiler:
 @cache
 def find_compiler() -> Compiler | None:
     """The compiler named by $CC, else `cc`, `gcc` or `clang`, else the one in the `ziglang` package, else None."""
-    if sys.platform == "win32":
-        return None
     if found := _working(*_wished()):
         return replace(found, is_wished=True)
     if found := _working("cc") or _working("gcc") or _working("clang"):

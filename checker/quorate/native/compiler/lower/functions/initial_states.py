@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.interpret.evaluation_errors import Fault
-from quorate.interpret.execute import range_fault
 from quorate.interpret.interpreter import Interpreter
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
@@ -13,7 +11,6 @@ from quorate.native.compiler.lower.choices import all_values, nested
 from quorate.native.compiler.lower.encoding import WORLD, Encoding
 from quorate.native.compiler.lower.values import THE_WORKER, put
 from quorate.native.compiler.state_packing import encode
-from quorate.source import SpecError
 
 
 def initial_function(encoding: Encoding, interpreter: Interpreter) -> c.Function:
@@ -39,14 +36,7 @@ def _fixed_values(encoding: Encoding, interpreter: Interpreter, world: int) -> i
         if variable.initial is None:
             continue
         field = encoding.layout.by_name[variable.name]
-        outside = interpreter.domains(empty).outside(variable.type)
-        try:
-            value = interpreter.evaluate(variable.initial, empty)
-            if found := outside and outside(value):
-                raise range_fault(variable.name, found, variable)
-        except Fault as fault:
-            raise SpecError([fault.diagnostic]) from None
-        number |= encode(field.shape, value) << field.at
+        number |= encode(field.shape, interpreter.initial_value(variable, empty)) << field.at
     if WORLD in encoding.layout.by_name:
         field = encoding.layout.by_name[WORLD]
         number |= encode(field.shape, world) << field.at
