@@ -41,6 +41,9 @@ MOST_STARTS = 2_000
 ROUND_MEMORY = 128 << 20
 """The bytes that a round may use, unless the options have a limit. A round ends when its archive is full."""
 
+LEAST_MEMORY = 24 << 20
+"""If a round would get fewer bytes, fewer threads are used."""
+
 SHRINKING, TIDYING = 1_000_000, 10_000
 """The effort to shrink a counterexample, and a witness."""
 
@@ -117,11 +120,9 @@ class _Hunter:
             self.pending.pop().walking.stop()
         self.walker = compiled(self.question, room, self._starts(0))
         self.unchanged_since = self.number, self.steps, self.dropped
-        self.memory = ROUND_MEMORY
-        free = (self.options.memory or machine.memory() // 10 * 8) - memory_used()
-        self.threads = max(1, min(self.threads, free // ROUND_MEMORY))
-        if self.options.memory is not None or free < ROUND_MEMORY:
-            self.memory = max(0, free // self.threads)
+        free = max(0, (self.options.memory or machine.memory() // 10 * 8) - memory_used())
+        self.threads = max(1, min(self.threads, free // LEAST_MEMORY))
+        self.memory = min(free // self.threads, self.options.memory or ROUND_MEMORY)
 
     def _advance(self) -> End | None:
         """Count the next round, or else start rounds and wait a little. The result is why the hunt ends, if it does."""

@@ -106,6 +106,10 @@ def _of_details(terrain: Terrain, _: Random) -> tuple[FeatureView, ...]:
     return _singles(terrain.fields(_DETAIL)), _pairs(terrain.fields(Aspect.DURABLE))
 
 
+def _of_disks(terrain: Terrain, _: Random) -> tuple[FeatureView, ...]:
+    return _singles(terrain.fields(_CORE)), _pairs(terrain.fields(Aspect.DURABLE))
+
+
 def _of_goals(terrain: Terrain, chance: Random) -> tuple[FeatureView, ...]:
     return (
         _pairs(terrain.watched | terrain.some(1, _CORE, chance)),
@@ -120,7 +124,10 @@ def _of_few_fields(terrain: Terrain, chance: Random) -> tuple[FeatureView, ...]:
     return *singles, *(_pairs(terrain.some(3, _CORE, chance)) for _ in range(2))
 
 
-PORTFOLIO: tuple[Viewing | None, ...] = (None, _of_nodes, _of_goals, _of_few_fields, _of_pairs, _of_details)
+PORTFOLIO: tuple[Viewing | None, ...] = (
+    *(None, _of_nodes, _of_goals, _of_few_fields, _of_pairs, _of_details),
+    *(_of_nodes, _of_disks, _of_nodes, _of_goals, _of_nodes, _of_few_fields),
+)
 """How the rounds choose their views, in turn. None stands for a breadth-first search."""
 
 

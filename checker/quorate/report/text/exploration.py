@@ -361,7 +361,7 @@ def _expectation(expectation: Expectation) -> str:
 def _numbers(verdict: Verdict) -> str:
     census, parts = verdict.census, [f"engine {verdict.engine}"]
     if census.states:
-        parts.append(count(census.states, "state"))
+        parts.append("at least " * (verdict.engine == "hunt") + count(census.states, "state"))
         parts.append(count(census.transitions, "step"))
     if verdict.seed is not None:
         parts.append(f"seed {verdict.seed}")
