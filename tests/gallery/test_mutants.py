@@ -1,10 +1,15 @@
 """The explorer finds the expected violation of every mutant, after exactly the expected number of steps.
 
+A hunt finds each violation too. It must compile a model for each mutant, which takes five minutes for all of them. So
+that test takes only the deepest mutant of each spec, unless the variable `QUORATE_ALL_MUTANTS` is set.
+
 Mutants of fairness need no files: each `fair` is removed in turn.
 """
 
 from __future__ import annotations
 
+import os
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -16,6 +21,9 @@ from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.liveness.check import check_liveness
 from quorate.explore.problem import Options
+from quorate.hunt import walker
+from quorate.hunt.hunt import hunt
+from quorate.hunt.rounds import Hunt
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.native.fair_runs import native_runs
@@ -29,6 +37,24 @@ def test_mutant_is_killed(path: Path) -> None:
     assert all(isinstance(expected, ir.ExpectViolated) and expected.steps for expected in decl.expected)
     verdict = check(spec, decl, Options(threads=1), engine=engine("auto"))
     assert [(e.text, e.met) for e in verdict.expectations] == [(e.text, True) for e in verdict.expectations] != []
+
+
+def depth(path: Path) -> int:
+    return max(map(int, re.findall(r"after (\d+) steps?$", path.read_text(encoding="ascii"), re.MULTILINE)))
+
+
+DEEPEST = {load_mutant(path).base: path for path in sorted(MUTANTS, key=depth)}
+HUNTED = MUTANTS if os.environ.get("QUORATE_ALL_MUTANTS") else sorted(DEEPEST.values())
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("path", HUNTED, ids=lambda path: path.stem)
+def test_mutant_is_found_by_a_hunt(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(walker, "QUICK", "-O0")  # most hunts are far shorter than their compilation
+    spec = load_source(load_mutant(path).source).spec
+    (decl,) = spec.instances
+    verdict = hunt(spec, decl, Hunt(rounds=40), Options(threads=1))
+    assert [e.met for e in verdict.expectations] == [True] * len(decl.expected)
 
 
 TEXTS = {path: path.read_text(encoding="ascii") for path in PROTOCOLS}

@@ -35,6 +35,22 @@ for path in sys.argv[1:]:
 print("clean")
 """
 
+WALK = """
+import os, sys
+from quorate.explore.problem import Options
+from quorate.explore.simulate import Walks, simulate
+from quorate.hunt.hunt import hunt
+from quorate.hunt.rounds import Hunt
+from quorate.hunt.sampling import sample
+from quorate.language.load import load
+
+del os.environ["LD_PRELOAD"]
+spec, options = load(sys.argv[1]).spec, Options(threads=2, stop_at_first=False)
+hunted = hunt(spec, spec.instances[0], Hunt(rounds=6, steps=3_000), options)
+sampled = simulate(spec, spec.instances[0], Walks(20), options, sampler=sample)
+print(all(any(p.trace for p in verdict.properties) for verdict in (hunted, sampled)), sampled.notes)
+"""
+
 
 def library(name: str) -> str:
     """Where gcc keeps a library, or the bare name if it has none."""
@@ -66,6 +82,12 @@ def usable(tmp_path_factory: pytest.TempPathFactory) -> None:
 def test_generated_programs_use_only_their_own_memory(tmp_path: Path, part: int) -> None:
     done = sanitized(tmp_path, EXPLORE, *map(str, sorted((HERE / "little").glob("*.spec"))[part::2]))
     assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
+
+
+@pytest.mark.slow
+def test_walks_use_only_their_own_memory(tmp_path: Path) -> None:
+    done = sanitized(tmp_path, WALK, str(HERE.parents[1] / "specs" / "election.spec"))
+    assert (done.returncode, done.stdout) == (0, "True ()\n"), done.stderr
 
 
 def test_the_sanitizer_detects_an_invalid_read(tmp_path: Path) -> None:

@@ -14,7 +14,7 @@ from quorate.interpret.replay import NotARun
 
 from tests.fuzz.case import ALL_FINDINGS, STATES, Case, Finding
 
-WALKS = Hunt(rounds=len(PORTFOLIO) - 1, steps=1_000, portfolio=PORTFOLIO[1:])
+WALKS = Hunt(rounds=5, steps=1_000, portfolio=PORTFOLIO[1:])
 SWEEP = Hunt(rounds=2, steps=20_000, portfolio=PORTFOLIO[:1])
 
 
