@@ -1,0 +1,157 @@
+"""`python -m bench.hunt [DIRECTORY]`: how soon `quorate hunt` finds deep bugs, and how short its runs are.
+
+Times are ratios to T, the CPU time of a plain search of Raft in the same run. Each hunt is a process with one thread,
+which loads the spec, compiles its model, and gives up after T. The bugs are those of `specs/bugs` that expect a hunt,
+and mutants of the gallery in larger instances. A DIRECTORY has other bugs, which its file `bugs.tsv` lists in the
+columns `file`, `instance`, `property` and `known_length`.
+"""
+
+from __future__ import annotations
+
+import csv
+import json
+import os
+import shutil
+import tempfile
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+from statistics import median
+
+import click
+from quorate.explore.problem import Options
+from quorate.explore.search import Progress
+from quorate.explore.simulate import Walks, simulate
+from quorate.hunt.hunt import hunt
+from quorate.hunt.rounds import Hunt
+from quorate.language import ir
+from quorate.language.load import load, load_source
+
+from bench.measure import Finished, python, run
+from tests.mutants import MUTANTS, load_mutant
+
+ROOT = Path(__file__).parent.parent
+PLAIN = ("check", "specs/raft.spec", "-i", "three_servers_at_length", "--threads", "1", "--no-symmetry", "-q")
+DEEP_MUTANTS = (
+    "raft_commits_entry_of_older_term",
+    "raft_membership_skips_commit_in_own_term",
+    "chubby_skips_generation_check",
+    "viewstamped_replication_starts_view_with_longest_log",
+    "zab_stores_epoch_before_history",
+)
+
+
+@dataclass(frozen=True)
+class Bug:
+    """A property that is violated in an instance of a spec or mutant. `known`: the steps of a known run, if any."""
+
+    file: str
+    instance: str
+    property: str
+    known: int | None
+
+    def loaded(self) -> tuple[ir.Spec, ir.InstanceDecl]:
+        if not self.file.endswith(".mutant"):
+            spec = load(self.file).spec
+            return spec, next(decl for decl in spec.instances if decl.name == self.instance)
+        spec = load_source(load_mutant(Path(self.file)).source).spec
+        return spec, enlarged(spec, spec.instances[0])
+
+
+def enlarged(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.InstanceDecl:
+    """The instance with longer orders, generous limits on faults, and no limit on messages."""
+    orders = {order.name for order in spec.orders} - {role.name for role in spec.roles}
+    sizes = tuple((name, size + 2 * (name in orders)) for name, size in decl.sizes)
+    return replace(decl, sizes=sizes, limits=(("timeouts", 6), ("crashes", 2)))
+
+
+def own_bugs() -> Iterator[Bug]:
+    for path in sorted((ROOT / "specs" / "bugs").glob("*.spec")):
+        for decl in (decl for decl in load(path).spec.instances if decl.is_hunted):
+            yield from (Bug(str(path), decl.name, e.name, None) for e in violations(decl))
+    for path in (path for path in MUTANTS if path.stem in DEEP_MUTANTS):
+        (decl,) = load_source(load_mutant(path).source).spec.instances
+        yield from (Bug(str(path), decl.name, e.name, e.steps) for e in violations(decl))
+
+
+def violations(decl: ir.InstanceDecl) -> list[ir.ExpectViolated]:
+    return [expected for expected in decl.expected if isinstance(expected, ir.ExpectViolated)]
+
+
+def listed_bugs(directory: Path) -> Iterator[Bug]:
+    with (directory / "bugs.tsv").open(encoding="utf-8") as file:
+        for row in csv.DictReader(file, delimiter="\t"):
+            yield Bug(
+                str(directory.resolve() / row["file"]), row["instance"], row["property"], int(row["known_length"])
+            )
+
+
+def cpu() -> float:
+    """The CPU seconds of this process and its compilers."""
+    return sum(os.times()[:4])
+
+
+def one_hunt(bug: Bug, seed: int, seconds: float) -> int | None:
+    """The steps of the run that a hunt finds within so many CPU seconds."""
+
+    def watch(_: Progress) -> None:
+        if cpu() > seconds:
+            raise KeyboardInterrupt
+
+    verdict = hunt(*bug.loaded(), Hunt(seed), Options(threads=1), watch)
+    return next((len(p.trace.steps) for p in verdict.violations if p.name == bug.property and p.trace), None)
+
+
+def in_process(bug: Bug, seed: int, seconds: float, warm: Path) -> Finished:
+    """One hunt, with a cache that has only what all specs share."""
+    with tempfile.TemporaryDirectory() as directory:
+        cache = shutil.copytree(warm, Path(directory) / "cache")
+        task = json.dumps([asdict(bug), seed, seconds])
+        return run([*python(ROOT, cache), "-m", "bench.hunt", "--task", task], ROOT)
+
+
+def speeds() -> tuple[float, float]:
+    """Steps in a CPU second in Raft: of a hunt, once it is compiled, and of walks with the interpreter."""
+    spec = load(ROOT / "specs" / "raft.spec").spec
+    decl = enlarged(spec, next(decl for decl in spec.instances if decl.name == "three_servers_at_length"))
+    hunt(spec, decl, Hunt(rounds=0))
+    began = cpu()
+    steps = hunt(spec, decl, Hunt(rounds=6), Options(threads=1)).census.transitions
+    between = cpu()
+    return steps / (between - began), simulate(spec, decl, Walks(20)).census.transitions / (cpu() - between)
+
+
+@click.command()
+@click.argument("directory", required=False, type=click.Path(exists=True, file_okay=False, path_type=Path))
+@click.option("--seeds", default=10, show_default=True, help="The number of hunts for each bug.")
+@click.option("--only", default="", metavar="TEXT", help="Only the bugs with this text in the name of their file.")
+@click.option("--task", hidden=True)
+def main(directory: Path | None, seeds: int, only: str, task: str | None) -> None:
+    """Hunt for each bug with several seeds, and print the times as ratios to a plain search."""
+    if task is not None:
+        fields, seed, seconds = json.loads(task)
+        click.echo(json.dumps(one_hunt(Bug(**fields), seed, seconds)))
+        return
+    with tempfile.TemporaryDirectory() as warm:
+        unit = run([*python(ROOT, warm), "-m", "quorate", *PLAIN], ROOT).cpu
+        run([*python(ROOT, warm), "-m", "quorate", "simulate", "specs/spin_lock.spec", "--walks", "1"], ROOT)
+        click.echo(f"T = {unit:.1f} CPU s\n{'bug':56} within T  median/T  most MB  known  steps")
+        ratios: list[float] = []
+        for bug in (bug for bug in (listed_bugs(directory) if directory else own_bugs()) if only in bug.file):
+            hunts = [in_process(bug, seed, unit, Path(warm)) for seed in range(1, seeds + 1)]
+            lengths = [json.loads(each.output) for each in hunts]
+            times = [each.cpu / unit if steps else float("inf") for each, steps in zip(hunts, lengths, strict=True)]
+            ratios += times
+            click.echo(
+                f"{Path(bug.file).stem:56} {sum(t <= 1 for t in times):>2} of {seeds:<2} {median(times):9.2f}"
+                f" {max(each.memory for each in hunts) / 1e6:8.0f} {bug.known or '':>6}"
+                f"  {' '.join(map(str, sorted(filter(None, lengths))))}"
+            )
+    if ratios:
+        click.echo(f"all: {sum(t <= 1 for t in ratios)} of {len(ratios)} within T, median {median(ratios):.2f} T")
+    native, interpreted = speeds()
+    click.echo(f"steps in a CPU second: {native:,.0f}, {native / interpreted:,.0f} times those of the interpreter")
+
+
+if __name__ == "__main__":
+    main()
