@@ -96,6 +96,7 @@ class Spec:
         from quorate.engines import engine as by_name
         from quorate.engines import in_series
         from quorate.explore.check import check
+        from quorate.explore.forecast import forecasting, hunt_command
         from quorate.explore.problem import Options
 
         options = Options(
@@ -109,15 +110,17 @@ class Spec:
             hash_compact=hash_compact,
         )
         decl = self._instance(instance, sizes)
+        sets = [word for name, size in (sizes or {}).items() for word in ("--set", f"{name}={_text(size)}")]
+        solver = forecasting(in_series(by_name(engine)), hunt_command(self.typed, decl.name, sets))
         if start is None and not via:
             if decl.is_hunted and engine == "auto" and depth is None:
                 from quorate.hunt.hunt import as_expected
 
                 return as_expected(self.typed, decl, options, progress)
-            return check(self.typed, decl, options, progress, engine=by_name(engine))
+            return check(self.typed, decl, options, progress, engine=solver)
         from quorate.steering.route import follow
 
-        return follow(self.typed, decl, _route(decl, start, via), in_series(by_name(engine)).answer, options, progress)
+        return follow(self.typed, decl, _route(decl, start, via), solver.answer, options, progress)
 
     def hunt(
         self,

@@ -43,6 +43,16 @@ class Exploration:
     full: bool
     witness: tuple[str, ...]
     route: Route | None = None
+    route_options: tuple[str, ...] = ()
+
+    def as_hunt(self, spec: Spec, decl: InstanceDecl) -> str:
+        """The command that hunts in this instance, with the same sizes and steering."""
+        from quorate.explore.forecast import hunt_command
+
+        sizes = [word for name, value in self.overrides.items() for word in ("--set", f"{name}={value}")]
+        arguments = [*sizes, *([] if self.deadlock else ["--no-deadlock"]), *self.route_options]
+        of_run = self.route is not None and self.route.start is not None and not self.instances
+        return hunt_command(spec, None if of_run else decl.name, arguments)
 
     def each(
         self, explore: Explore, *, single: str = "", timeout: float | None = None, memory: int | None = None

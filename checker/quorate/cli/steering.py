@@ -41,7 +41,9 @@ def steering_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
 
             start = None if saved is None else read_run(saved, about, run.instances)
             listed = () if waypoints is None else read_waypoints(waypoints)
-            run = replace(run, route=Route(start, (*listed, *of_texts(via))))
+            given_as = [("--from", saved), ("--run", about), ("--waypoints", waypoints), *(("--via", v) for v in via)]
+            words = tuple(word for option, value in given_as if value is not None for word in (option, value))
+            run = replace(run, route=Route(start, (*listed, *of_texts(via))), route_options=words)
         return body(run=run, **given)
 
     return command

@@ -92,9 +92,23 @@ class DiskProgress:
     left: float | None
 
 
+LEVELS = 5
+"""The most levels in a `Growth`."""
+
+
+@frozen
+class Growth:
+    """The sizes of the last complete `levels` of a search in memory, and the `seconds` and `bytes` that all of its
+    states have taken, without preparations such as compiling."""
+
+    levels: tuple[int, ...]
+    seconds: float
+    bytes: int
+
+
 @frozen
 class Progress:
-    """The progress of a running search. `stage` says where a steered search is."""
+    """The progress of a running search. `stage` says where a steered search is. `warning` is to be shown once."""
 
     states: int
     transitions: int
@@ -103,6 +117,8 @@ class Progress:
     seconds: float
     disk: DiskProgress | None = None
     stage: str = ""
+    growth: Growth | None = None
+    warning: str = ""
 
 
 OnProgress: TypeAlias = Callable[[Progress], None] | None
@@ -184,6 +200,8 @@ class _Search:
     bounds: dict[Bound, int] = field(default_factory=dict)
     level: list[Any] = field(default_factory=list)
     following: dict[Any, int] = field(default_factory=dict)
+    levels: list[int] = field(default_factory=list)
+    memory_before: int = field(default_factory=lambda: memory_used())
     expanded: int = 0
     transitions: int = 0
     depth: int = 0
@@ -221,6 +239,7 @@ class _Search:
 
     def expand_level(self) -> None:
         """Expand all states of the current depth, and make their new successors the next level."""
+        self.levels.append(len(self.level))
         for state in self.level:
             self.check_limits()
             self.expand(state)
@@ -322,7 +341,8 @@ class _Search:
         if self.report is not None and now - self.reported > _PROGRESS_EVERY:
             self.reported = now
             waiting = len(self.parents) - self.expanded
-            self.report(Progress(len(self.parents), self.transitions, self.depth, waiting, now))
+            growth = Growth(tuple(self.levels[-LEVELS:]), now, memory_used() - self.memory_before)
+            self.report(Progress(len(self.parents), self.transitions, self.depth, waiting, now, growth=growth))
 
     def answer(self, end: End) -> Answer:
         order = sorted(self.found.items(), key=lambda item: (len(item[1]), item[0]))

@@ -15,7 +15,7 @@ from typing import Protocol
 
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, Progress, memory_used
+from quorate.explore.search import DEADLOCK, FAULT, LEVELS, Answer, End, Found, Growth, Progress, memory_used
 from quorate.interpret.interpreter import State
 from quorate.native.build import BuildError, Compilation, Work, build, compiler_notes, kept
 from quorate.native.compiler.program import Program, generate
@@ -127,12 +127,16 @@ class SearchWatch:
     better: Work | None
     compilation: Compilation | None = None
 
-    def look(self, search: Search) -> None:
+    def report(self, search: Search) -> None:
         counts = search.counts()
         if self.progress is not None:
             waiting, seconds = counts.states - counts.expanded, time.monotonic() - self.start
-            self.progress(Progress(counts.states, counts.transitions, counts.depth, waiting, seconds))
-        if self.better is not None and counts.seconds > _patience(len(self.better.source)):
+            now = Progress(counts.states, counts.transitions, counts.depth, waiting, seconds)
+            self.progress(replace(now, growth=Growth(search.levels(LEVELS), counts.seconds, counts.bytes)))
+
+    def look(self, search: Search) -> None:
+        self.report(search)
+        if self.better is not None and search.counts().seconds > _patience(len(self.better.source)):
             with suppress(BuildError):  # the current code is also correct, only slower
                 self.compilation = Compilation(self.better)
             self.better = None
@@ -166,6 +170,8 @@ def _search(
         return nothing(problem, End.MEMORY)
     try:
         outcome = search.run(lambda: watch.look(search), EVERY)
+        if outcome in (SearchEnd.TIME, SearchEnd.MEMORY):
+            watch.report(search)  # for the forecast, also if there was no report yet
         return None if outcome is SearchEnd.CAPACITY else answer_of(problem, program, library, search, ENDS[outcome])
     finally:
         watch.close()

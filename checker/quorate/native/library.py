@@ -205,6 +205,12 @@ class Search:
         self._c.search_progress(self._search, ctypes.byref(p))
         return Counts(p.states, p.transitions, p.expanded, p.depth, p.seconds, p.bytes)
 
+    def levels(self, most: int) -> tuple[int, ...]:
+        """The sizes of the last complete levels. Can be called at any time."""
+        sizes = (ctypes.c_uint64 * most)()
+        count = self._c.search_levels(self._search, sizes, most)
+        return tuple(sizes[:count])
+
     def adopt(self, other: Library) -> bool:
         """Continue with optimised code for the same program. Returns False if `other` is another program."""
         return bool(self._c.search_adopt(self._search, other.code))

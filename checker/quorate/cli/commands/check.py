@@ -66,6 +66,7 @@ def command(
     from quorate.engines import engine as by_name
     from quorate.engines import in_series, with_storage
     from quorate.explore.check import check
+    from quorate.explore.forecast import forecasting
     from quorate.explore.problem import Options
 
     if by is not None and not (dot or graph):
@@ -83,15 +84,16 @@ def command(
     limits = Options(stop_at_first=not go_on, deadlock=run.deadlock, **options)
 
     def explore(spec: Spec, decl: InstanceDecl, progress: Any) -> Verdict:
+        solver = chosen if storage else forecasting(in_series(chosen), run.as_hunt(spec, decl))
         if run.route is not None:
             from quorate.steering.route import follow
 
-            return follow(spec, decl, run.route, in_series(chosen).answer, limits, progress)
+            return follow(spec, decl, run.route, solver.answer, limits, progress)
         if decl.is_hunted and engine == "auto" and limits.depth is None and not unsteered:
             from quorate.hunt.hunt import as_expected
 
             return as_expected(spec, decl, limits, progress)
-        verdict = check(spec, decl, limits, progress, engine=chosen)
+        verdict = check(spec, decl, limits, progress, engine=solver)
         explored.append((spec, decl, verdict))
         return verdict
 

@@ -81,6 +81,13 @@ class ProgressLine:
             self.next = elapsed + EVERY_PLAIN
             self.console.note(line, "soft")
 
+    def say(self, text: str) -> None:
+        """Print a line that stays, above a live line."""
+        if self.status is not None:
+            self.status.stop()
+            self.status = None
+        self.console.note(printable(f"{self.label}: {text}"), "warn")
+
     def _renew(self, line: str) -> None:
         if self.status is None:
             from rich.console import Console as RichConsole
@@ -97,7 +104,12 @@ class ProgressLine:
 class SearchProgress(ProgressLine):
     """The progress callback of a search."""
 
+    warned = ""
+
     def __call__(self, progress: Progress) -> None:
+        if progress.warning not in ("", self.warned):
+            self.warned = progress.warning
+            self.say(progress.warning)
         if self.due(progress.seconds):
             from quorate.explore.search import memory_used
 

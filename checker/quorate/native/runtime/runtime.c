@@ -145,12 +145,15 @@ static void expand_level(Search *search)
 
 static bool note_level(Search *search)
 {
+    pthread_mutex_lock(&search->mutex); /* for `search_levels` */
     uint64_t *levels = realloc(search->levels, (search->level_count + 2) * sizeof *levels);
-    if (!levels) return false;
-    search->levels = levels;
-    levels[search->level_count++] = search->level_end;
-    levels[search->level_count] = search->used;
-    return true;
+    if (levels) {
+        search->levels = levels;
+        levels[search->level_count++] = search->level_end;
+        levels[search->level_count] = search->used;
+    }
+    pthread_mutex_unlock(&search->mutex);
+    return levels != NULL;
 }
 
 /* Make the new states the level to expand. Returns false if there are none or the search must end. */
@@ -314,6 +317,18 @@ void search_progress(const Search *search, Progress *progress)
     uint32_t depth = __atomic_load_n(&search->depth, __ATOMIC_RELAXED);
     progress->depth = depth == BEFORE_INITIAL ? 0 : depth;
     progress->seconds = now() - search->start;
+}
+
+uint32_t search_levels(Search *search, uint64_t *sizes, uint32_t room)
+{
+    pthread_mutex_lock(&search->mutex);
+    uint32_t complete = search->level_count; /* a search that was stopped has a part of its last level */
+    if (complete && __atomic_load_n(&search->stopped, __ATOMIC_RELAXED)) complete--;
+    uint32_t count = complete < room ? complete : room;
+    const uint64_t *first = search->levels + complete - count;
+    for (uint32_t i = 0; i < count; i++) sizes[i] = first[i + 1] - first[i];
+    pthread_mutex_unlock(&search->mutex);
+    return count;
 }
 
 void search_counts(const Search *search, uint64_t *taken, uint64_t *discovered, uint64_t *bounds)

@@ -71,11 +71,13 @@ typedef struct {
     uint32_t state_bytes, actions, findings, bounds, hash_compact;
 } Shape;
 
-/* All functions are exported. Only `search_stop` and `search_progress` can be called from other threads. */
+/* All functions are exported. Other threads can call `search_stop`, `search_progress` and `search_levels`. */
 Search *search_new(const Kernel *kernel, const Options *options); /* NULL: out of memory */
 Outcome search_run(Search *search);                               /* once; blocks until the search ends */
 void search_stop(Search *search);                                 /* from any thread or signal handler */
 void search_progress(const Search *search, Progress *progress);
+/* Write the sizes of the last complete levels, at most `room`, in order. Returns their number. */
+uint32_t search_levels(Search *search, uint64_t *sizes, uint32_t room);
 /* `discovered[a]` counts the states that action a discovered. If several actions lead to a state from the level before,
  * the one with the lowest number counts, so the result does not depend on threads. Initial states are not counted.
  * `taken[a]` counts steps. `bounds[b]` counts states in which bound b disabled a step. With symmetry, all counts are
