@@ -120,7 +120,7 @@ class Spec:
             return check(self.typed, decl, options, progress, engine=solver)
         from quorate.steering.route import follow
 
-        return follow(self.typed, decl, _route(decl, start, via), solver.answer, options, progress)
+        return follow(self.typed, decl, _route(decl, start, via), [solver.answer], options, progress)
 
     def hunt(
         self,

@@ -80,7 +80,7 @@ def _steered(case: Case, route: Route, name: str, *, symmetry: bool) -> tuple[Ve
         return answers[-1]
 
     options = Options(depth=2, stop_at_first=False, symmetry=symmetry, threads=2)
-    verdict = follow(case.spec, case.decl, route, solve, options)
+    verdict = follow(case.spec, case.decl, route, [solve], options)
     faulty = any(found.subject == FAULT for answer in answers for found in answer.found)
     return verdict, not faulty and all(len(answer.found) < MOST_WITNESSES for answer in answers)
 

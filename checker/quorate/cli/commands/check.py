@@ -88,7 +88,7 @@ def command(
         if run.route is not None:
             from quorate.steering.route import follow
 
-            return follow(spec, decl, run.route, solver.answer, limits, progress)
+            return follow(spec, decl, run.route, [solver.answer], limits, progress)
         if decl.is_hunted and engine == "auto" and limits.depth is None and not unsteered:
             from quorate.hunt.hunt import as_expected
 
