@@ -212,6 +212,8 @@ def test_waypoints_in_a_file_keep_their_lines(command, tmp_path):
     assert len(read_waypoints("way")) == 2
     code, text = command("check", "safe.spec", "--waypoints", "way", "--via", "x == 5")
     assert code == 4 and "1 after 2 steps, 2 after 4 steps, 3 after 6 steps" in text
+    (tmp_path / "way").write_text("  Wide\n  x == 3\n")
+    assert len(read_waypoints("way")) == 2
     (tmp_path / "way").write_text("Wide\n\nz == 1\n")
     assert "way:3:1" in command("check", "safe.spec", "--waypoints", "way")[1]
     (tmp_path / "way").write_text("# nothing\n")

@@ -34,7 +34,7 @@ DEAD_ENDS = 16
 class Journey:
     """The state of a steered search. `runs` lead to the states in which the next search begins, from an initial state.
 
-    `found` has a whole run for each subject. That of a later search replaces an earlier one, since it passes more
+    `found` has a whole run for each subject. The run of a later search replaces an earlier one, since it passes more
     waypoints. `early` has those whose run ends before the last waypoint. `passed` has the steps to each waypoint.
     """
 
@@ -198,7 +198,7 @@ def _shows(goal: Watch, last: _Run) -> bool:
 
 
 def _check_defined(interpreter: Interpreter, waypoint: Goal, state: State) -> None:
-    """Raises SpecError if a waypoint is undefined in a state. That is not a finding about the spec."""
+    """Raises SpecError if a waypoint is undefined in a state, which is not an error of the spec."""
     try:
         interpreter.holds(waypoint.clauses, state)
     except Fault as fault:

@@ -26,11 +26,13 @@ def read_waypoints(file: str) -> tuple[Source, ...]:
     """
     source = read_source(file)
     found: list[tuple[int, list[str]]] = []
+    margin = 0
     for number, line in enumerate(source.lines):
-        code = line.partition("#")[0].rstrip()
-        if found and (not code or code[0] in " \t)]}"):
+        code, indent = line.partition("#")[0].strip(), len(line) - len(line.lstrip())
+        if found and (not code or indent > margin or code[0] in ")]}"):
             found[-1][1].append(line)
         elif code and code != "check":
+            margin = indent
             found.append((number, [re.sub(r"^\s*(until\s+)?", "", line)]))
     if not found:
         hint = "write one condition on each line"
