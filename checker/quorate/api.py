@@ -134,6 +134,8 @@ class Spec:
         stop_at_first: bool = True,
         deadlock: bool = True,
         progress: Callable[[Progress], None] | None = None,
+        start: Trace | Verdict | str | os.PathLike[str] | None = None,
+        via: Sequence[str] = (),
     ) -> Verdict:
         """Searches for violations in an instance that is too large to explore. The arguments are those of `check`.
 
@@ -147,7 +149,12 @@ class Spec:
 
         options = Options(None, memory, timeout, stop_at_first=stop_at_first, deadlock=deadlock, threads=threads)
         plan = Hunt(fresh_seed() if seed is None else seed)
-        return hunt(self.typed, self._instance(instance, sizes), plan, options, progress)
+        decl = self._instance(instance, sizes)
+        if start is None and not via:
+            return hunt(self.typed, decl, plan, options, progress)
+        from quorate.hunt.steered import hunt_along
+
+        return hunt_along(self.typed, decl, _route(decl, start, via), plan, options, progress)
 
     def simulate(
         self,

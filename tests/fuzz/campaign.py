@@ -11,7 +11,7 @@ from quorate.language import ir
 from quorate.source import SpecError
 
 from tests.fuzz.case import CLAIMS, Case, Finding
-from tests.fuzz.checks import export, hunting, interruption, liveness, renaming, safety, variants
+from tests.fuzz.checks import export, hunting, interruption, liveness, renaming, safety, steering, variants
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
@@ -31,6 +31,7 @@ SAFETY: Mapping[Check, int] = {
     safety.proofs_hold: 1,
     safety.compiled_code_agrees: 1,
     hunting.hunts_agree: 5,
+    steering.steering_agrees: 11,
     export.export_agrees: 5,
     renaming.names_for_tla: 13,
     renaming.names_for_solvers: 7,

@@ -30,7 +30,7 @@ MAY_IMPORT = {
     "interpret": SEMANTICS,
     "explore": SEMANTICS,
     "native": SEMANTICS | {"explore"},
-    "hunt": SEMANTICS | {"explore", "native"},
+    "hunt": SEMANTICS | {"explore", "native", "steering"},
     "engines": SEMANTICS | {"explore", "native"},
     "prove": SEMANTICS | {"explore"},
     "conform": SEMANTICS | {"explore"},

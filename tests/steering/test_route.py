@@ -179,6 +179,27 @@ def test_a_run_can_continue_in_a_larger_instance():
     assert len(actions(verdict)) == 5 and not [note for note in verdict.notes if "differs" in note]
 
 
+@pytest.mark.slow
+def test_a_hunt_follows_the_route_and_its_seed_repeats_it():
+    spec, options = quorate.loads(GRID), {"start": witness(), "via": ["Wide", "y == 1", "x == 4"], "seed": 5}
+    verdict = spec.hunt(**options)
+    assert actions(verdict) == ["right", "right", "up", "right", "right", "up", "up"]
+    assert verdict.steered and verdict.seed == 5 and spec.hunt(**options, threads=1).properties == verdict.properties
+
+
+@pytest.mark.slow
+def test_a_hunt_leaves_a_dead_end():
+    spec = quorate.loads(GRID.replace("y < 3", "not (forall n in Node: n.seen != none and n.seen != n and x == 5)"))
+    for seed in range(4):  # the other node is a dead end after the first waypoint
+        assert spec.hunt(via=["n0.seen != none"], seed=seed).outcome is Outcome.VIOLATED
+
+
+@pytest.mark.slow
+def test_a_hunt_names_the_waypoint_that_it_does_not_reach(command):
+    code, text = command("hunt", "safe.spec", "--via", "x == 2", "--via", "x == 1")
+    assert code == 4 and "waypoint 2, `x == 1`, is not reached" in text
+
+
 # --- files and the command line ---------------------------------------------------------------------
 
 

@@ -41,6 +41,7 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
         return prove(spec, ProofOptions(explore=0.0, total=limits.timeout, jobs=jobs))
     from quorate.engines import engine
     from quorate.explore.check import check
+    from quorate.explore.forecast import forecasting, hunt_command
     from quorate.explore.problem import Options
     from quorate.interpret.instance import find_instance
 
@@ -50,7 +51,7 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
         from quorate.hunt.hunt import as_expected
 
         return as_expected(spec, decl, options, progress)
-    return check(spec, decl, options, progress, engine=engine("auto"))
+    return check(spec, decl, options, progress, engine=forecasting(engine("auto"), hunt_command(spec, decl.name)))
 
 
 def _known(spec: Spec, job: Job) -> frozenset[str]:

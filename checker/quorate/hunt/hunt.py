@@ -35,7 +35,7 @@ def hunt(
     progress: OnProgress = None,
     witnesses: Collection[str] = (),
 ) -> Verdict:
-    """Hunt in one instance, until there is a violation or a limit is reached; see `question_of` for other ends.
+    """Hunt in one instance, until there is a violation or a limit is reached; see `question_for` for other ends.
 
     Raises SpecError if the instance cannot be made finite or cannot be compiled (Q0714).
     """
@@ -62,12 +62,18 @@ def uncompiled(reason: Unavailable) -> SpecError:
 
 
 def question_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, witnesses: Collection[str] = ()) -> Problem:
+    """The problem for a hunt in an instance."""
+    interpreter = Interpreter(instantiate(for_instance(without_liveness(spec), decl), decl))
+    return question_for(interpreter, options, witnesses)
+
+
+def question_for(interpreter: Interpreter, options: Options, witnesses: Collection[str] = ()) -> Problem:
     """The problem for a hunt. Since it cannot cover an instance, it ends when it has found what was asked for:
 
     the expected violations, and the `witnesses`, which are also those that the `check` line names. If none is asked
     for, it ends when nothing is left to find.
     """
-    plain = problem(Interpreter(instantiate(for_instance(without_liveness(spec), decl), decl)), options)
+    plain, decl = problem(interpreter, options), interpreter.instance.decl
     goals = tuple(goal for goal in plain.goals if goal.kind != "probe")  # the probes are the last goals
     subjects = {goal.name: i for i, goal in enumerate(goals)} | ({"Deadlock": DEADLOCK} if plain.deadlock else {})
     reachable = {goal.name for goal in goals if not goal.is_violation}
@@ -84,14 +90,18 @@ def question_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, witnesse
 
 def verdict_of(question: Problem, answer: Answer, plan: Hunt, options: Options | None = None) -> Verdict:
     """The verdict for the answer of a hunt. Raises NotARun if the interpreter cannot replay one of its runs."""
-    verdict = to_verdict(question, answer, replace(_extent(answer, options or Options()), seed=plan.seed))
+    return concluded(to_verdict(question, answer, replace(_extent(answer, options or Options()), seed=plan.seed)))
+
+
+def concluded(verdict: Verdict) -> Verdict:
+    """The verdict without the expectations that a hunt cannot decide. It passes if it has found what was asked for."""
     expected = {e.about for e in verdict.expectations if e.text.startswith("violated")}
     checked = {p.name for p in verdict.properties}
     wanted = tuple(e for e in verdict.expectations if e.met is not None or e.about in expected & checked)
     verdict = replace(verdict, expectations=wanted)
     if verdict.failures:
         return verdict
-    all_met = verdict.violations and all(e.met for e in wanted) and answer.end is End.FOUND
+    all_met = verdict.assurance is Assurance.VIOLATED and all(e.met for e in wanted)
     if all_met or (verdict.properties and all(p.status is Status.REACHED for p in verdict.properties)):
         return replace(verdict, assurance=Assurance.SAMPLED, reason="", cut="")
     return verdict

@@ -223,5 +223,6 @@ class _Hunter:
     def _shrunk(self, subject: int) -> tuple[State, ...]:
         walker, trail = self.found[subject]
         matters = subject < 0 or self.question.goals[subject].is_violation or walker.interest(subject)
-        shrinking = walker.shrinking(subject, trail, SHRINKING if matters else TIDYING)
+        seed = self.plan.seed if subject == self.question.target else 0  # each hunt ends in another state of a waypoint
+        shrinking = walker.shrinking(subject, trail, SHRINKING if matters else TIDYING, seed)
         return in_thread(shrinking.states, lambda: None, EVERY, shrinking.stop)

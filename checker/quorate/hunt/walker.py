@@ -140,9 +140,9 @@ class Walker:
         """Walks without memory. The limit on steps is that of each walk."""
         return Walking(self, allowance, self.searches.sample, c_uint64(min(walks, _MOST)))
 
-    def shrinking(self, subject: int, trail: Trail, effort: int) -> Shrinking:
+    def shrinking(self, subject: int, trail: Trail, effort: int, seed: int = 0) -> Shrinking:
         """The search for a shorter run to a subject. It ends after `effort` steps without success; 0 keeps the run."""
-        return Shrinking(self, subject, trail, effort)
+        return Shrinking(self, subject, trail, effort, seed)
 
     def interest(self, subject: int) -> Interest:
         """Whether finding a subject ends a search."""
@@ -224,13 +224,13 @@ class Walking:
 class Shrinking(Walking):
     """The search for a shorter run. If it is stopped, the result is the shortest one so far."""
 
-    def __init__(self, walker: Walker, subject: int, trail: Trail, effort: int) -> None:
+    def __init__(self, walker: Walker, subject: int, trail: Trail, effort: int, seed: int) -> None:
         start = _packed(walker.program, trail.start)
         self._size, self._labels = len(start), ctypes.create_string_buffer(trail.labels)
         self._run = CRun(ctypes.addressof(self._labels), 0, len(trail.labels) // LABEL_BYTES)
         self._states = ctypes.create_string_buffer(start, self._size * (self._run.length + 1))
         arguments = walker.subjects.index(subject), byref(self._run), self._states
-        super().__init__(walker, Allowance((trail.start,), 0, effort, _MOST), walker.searches.shrink, *arguments)
+        super().__init__(walker, Allowance((trail.start,), seed, effort, _MOST), walker.searches.shrink, *arguments)
 
     def states(self) -> tuple[State, ...]:
         """Run the search, and return the states of the run. Raises NotARun if its steps do not show the subject."""

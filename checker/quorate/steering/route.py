@@ -18,8 +18,8 @@ from quorate.language.liveness import without_liveness
 from quorate.language.specialise import for_instance
 from quorate.report.text.style import count
 from quorate.source import Diagnostic, Source, SpecError
-from quorate.steering.journey import Journey, Solve
 from quorate.steering.saved_runs import Repeated, SavedRun, repeat
+from quorate.steering.searches import Solve, SteeredSearch
 from quorate.steering.waypoints import goals_of, names_elements
 from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult, Step, Verdict
@@ -44,7 +44,7 @@ def follow(
 ) -> Verdict:
     """The verdict of a steered search, which is violated or inconclusive. The limit of depth applies to each search.
 
-    The first of the `attempts` does the searches; see `Journey.travel` for the others. `ask` says what to look for.
+    The first of the `attempts` does the searches; for the others, see `SteeredSearch.travel`. `ask` gives the goals.
     Raises SpecError if the run does not fit (Q0742), or if a waypoint has errors or is undefined in a state.
     """
     with shallow(spec):
@@ -59,17 +59,17 @@ def follow(
         if names_elements(waypoints):
             said += ["symmetry reduction is not used: a waypoint names an element"] * bool(options.symmetry)
             options = replace(options, symmetry=False)
-        journey = Journey(question, waypoints, options, progress, said)
+        search = SteeredSearch(question, waypoints, options, progress, said)
         saved: tuple[Step, ...] = ()
         if route.start is not None:
             done, remarks = _repeated(question.interpreter, route.start)
             saved = trace_of_steps(question.interpreter, done.start, done.taken).steps
-            journey.notes += remarks
-            journey.begin_with((done.start, *(each.state for each in done.taken)))
-        reach = journey.travel(attempts)
+            search.notes += remarks
+            search.begin_with((done.start, *(each.state for each in done.taken)))
+        reach = search.travel(attempts)
         wanted = (p for p in spec.liveness if decl.only is None or p.name in decl.only)
         liveness = LivenessResults(tuple(unknown(p, "not checked: the search is steered") for p in wanted))
-        answer = journey.answer()
+        answer = search.answer()
         verdict = to_verdict(question, answer, reach, liveness)
     results = tuple(_beginning_with(saved, result) for result in verdict.properties)
     return replace(verdict, properties=results, steered=True, notes=answer.notes)

@@ -9,6 +9,8 @@ from random import Random
 from quorate.engines import engine
 from quorate.explore.problem import Options
 from quorate.explore.search import FAULT, MOST_WITNESSES
+from quorate.hunt.rounds import Hunt
+from quorate.hunt.steered import hunt_along
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.interpret.replay import trace_of_steps
@@ -39,6 +41,10 @@ def steering_agrees(case: Case) -> Finding | None:
     native, _ = _steered(case, route, "native", symmetry=symmetry)
     if wrong := _wrong(case, saved, native):
         return Finding("steering", wrong, f"native: {wrong}")
+    if len(case.text) % 3 == 0:
+        hunted = hunt_along(case.spec, case.decl, route, Hunt(rounds=2, steps=500), Options(threads=1))
+        if wrong := _wrong(case, saved, hunted):
+            return Finding("steering", wrong, f"hunt: {wrong}")
     expected, found = (_summary(each, counts=not symmetry) for each in (reference, native))
     if comparable and expected != found:
         return Finding("steering", "engines", f"interpreter: {expected}\nnative: {found}")

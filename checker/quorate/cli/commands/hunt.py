@@ -8,6 +8,7 @@ import click
 
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import duration, memory, run_options, threads_option
+from quorate.cli.steering import steering_options
 
 if TYPE_CHECKING:
     from quorate.cli.exploration import Exploration
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 @threads_option
 @click.option("--seed", type=click.IntRange(0), metavar="N", help="Seed of the random numbers, to repeat a hunt.")
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation, to find one for each property.")
+@steering_options
 def command(run: Exploration, timeout: float | None, seed: int | None, go_on: bool, **limits: Any) -> Exit:
     """Search for violations in the instances of each FILE, for instances that are too large to explore.
 
@@ -35,6 +37,10 @@ def command(run: Exploration, timeout: float | None, seed: int | None, go_on: bo
     options = Options(timeout=timeout or TIMEOUT, stop_at_first=not go_on, deadlock=run.deadlock, **limits)
 
     def explore(spec: Any, decl: Any, progress: Any) -> Verdict:
+        if run.route is not None:
+            from quorate.hunt.steered import hunt_along
+
+            return hunt_along(spec, decl, run.route, plan, options, progress, run.witness)
         return hunt(spec, decl, plan, options, progress, run.witness)
 
     return run.each(explore, timeout=options.timeout, memory=options.memory)

@@ -31,7 +31,7 @@ DEAD_ENDS = 16
 
 
 @dataclass
-class Journey:
+class SteeredSearch:
     """The state of a steered search. `runs` lead to the states in which the next search begins, from an initial state.
 
     `found` has a whole run for each subject. The run of a later search replaces an earlier one, since it passes more

@@ -1,0 +1,50 @@
+"""A hunt from the end of a saved run, through waypoints."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+from functools import partial
+from random import Random
+
+from quorate.explore.engine import Unavailable
+from quorate.explore.problem import Options, Problem
+from quorate.explore.search import Answer, OnProgress
+from quorate.hunt.hunt import concluded, question_for, uncompiled
+from quorate.hunt.rounds import Hunt, search
+from quorate.language import ir
+from quorate.steering.route import Route, follow
+from quorate.steering.searches import Solve
+from quorate.verdict import Verdict
+
+
+def hunt_along(
+    spec: ir.Spec,
+    decl: ir.InstanceDecl,
+    route: Route,
+    plan: Hunt,
+    options: Options,
+    progress: OnProgress = None,
+    witnesses: Collection[str] = (),
+) -> Verdict:
+    """Like `hunt`, along a route. Also raises SpecError like `follow`."""
+    attempts = _attempts(plan) if route.waypoints else [partial(_search, plan)]
+    try:
+        verdict = follow(spec, decl, route, attempts, options, progress, partial(question_for, witnesses=witnesses))
+    except Unavailable as reason:
+        raise uncompiled(reason) from None
+    verdict = replace(verdict, seed=plan.seed)
+    return concluded(verdict) if verdict.violations else verdict
+
+
+def _attempts(plan: Hunt) -> Iterator[Solve]:
+    """Hunts with new seeds, which reach each waypoint in other states, and with ever more rounds for each."""
+    seeds = Random(plan.seed)
+    for number in itertools.count(1) if plan.rounds is None else [1]:
+        rounds = plan.rounds or number * len(plan.portfolio)
+        yield partial(_search, replace(plan, seed=seeds.getrandbits(64), rounds=rounds))
+
+
+def _search(plan: Hunt, question: Problem, options: Options, progress: OnProgress) -> Answer:
+    return search(question, plan, options, progress)
