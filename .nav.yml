@@ -5,6 +5,7 @@ nav:
       - docs/playground.md
       - docs/tutorial.md
       - docs/tutorial-liveness.md
+      - docs/finding-bugs.md
       - Gallery: specs/README.md
       - docs/from-tla.md
       - docs/comparison.md

@@ -32,7 +32,7 @@ size" means that `quorate prove` proves the properties for any number of nodes. 
 fair step is necessary: without its fairness, one of them is violated.
 
 The specs in `bugs/` are models of public bug reports, not of the code of these systems. Each has an instance `bug`, and
-an instance `repaired` for the repaired design.
+an instance `repaired` for the repaired design. [A page of the manual](../docs/finding-bugs.md) shows the method.
 
 To see a counterexample step by step, run `quorate check specs/FILE -i INSTANCE`. The page is generated from the files
 by `python -m specs`.
