@@ -31,6 +31,7 @@ nav:
       - docs/proofs.md
       - docs/html-reports.md
       - docs/hunting.md
+      - docs/steering.md
       - docs/scaling.md
       - docs/ci.md
       - docs/editors.md
