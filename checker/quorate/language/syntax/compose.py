@@ -311,13 +311,15 @@ class _Merging:
         wanted = key(new)
         shown = _shown(wanted)
         positions = self._positions(new)
+        other = _kind(self.items[positions[0]]) if positions else ""
         if self.extension.head is None:
             message = f"`{shown}` replaces nothing: this spec does not extend another"
             self._say("Q0216", message, span, "delete `replace`, or start the file with `spec Name extends base`")
-        elif not positions:
+        elif not positions or (_kind(new) == "liveness") != (other == "liveness"):
             bases = " or ".join(f"`{word.text}`" for word in self.extension.head.bases)
             message = f"`{shown}` replaces nothing: there is no such {_kind(new)} in {bases}"
-            self._say("Q0216", message, span, "delete `replace`, or correct the name")
+            hint = f"it is declared as `{other}`: write `replace {other} {shown}`"
+            self._say("Q0216", message, span, hint if other else "delete `replace`, or correct the name")
         elif wanted in self.taken:
             self._changed_twice(wanted, span)
         else:
