@@ -117,7 +117,7 @@ def _sizes(spec: ir.Spec, instance: ir.InstanceDecl) -> str:
 
 
 def _outcome(instance: ir.InstanceDecl) -> str:
-    return "; ".join(_expected(e) for e in instance.expected)
+    return "; ".join(_expected(e) for e in instance.expected) or "holds"
 
 
 def _expected(expected: ir.Expected) -> str:

@@ -99,6 +99,9 @@ role Server
             if supported
                 mode := leader
 
+invariant OneLeaderInATerm
+    forall m, n in Server: m.mode == leader and n.mode == leader and m.term == n.term => m == n
+
 # Some leader stays in office for several election timeouts.
 liveness LeaderLasts
     always eventually exists n in Server: n.tenure == 8 and not n.stopped
@@ -135,3 +138,13 @@ instance repaired
     fixed = true
     crashes <= 1
     expect states 1284
+
+# Both designs are safe, also if a majority stops.
+instance safety
+    Server = 3
+    Term = 3
+    left = s0
+    right = s2
+    crashes <= 2
+    check OneLeaderInATerm, LeaderChanges
+    expect states 17021

@@ -33,4 +33,3 @@ instance repaired
     Ballot = 4
     fixed = true
     check Agreement, SomethingIsChosen
-    expect states 710709

@@ -92,6 +92,6 @@ instance repaired
     Round = 4
     fixed = true
     timeouts <= 1
-    crashes <= 0
+    crashes <= 1
     check ReadsAreFresh, ReadIsAnswered
-    expect states 7005
+    expect states 71632

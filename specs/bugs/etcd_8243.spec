@@ -90,4 +90,3 @@ instance repaired
     timeouts <= 4
     crashes <= 1
     allow deadlock
-    expect states 743198

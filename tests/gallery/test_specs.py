@@ -36,6 +36,11 @@ SPECS = ROOT / "specs"
 INSTANCES = [(path, name) for path in FILES for name in names(path.read_text(encoding="ascii"))]
 
 
+UNCOUNTED = {("bugs/epaxos_20", "repaired"), ("bugs/etcd_8243", "repaired")}
+"""These need the sizes that show the bug, and a count would take millions of states without symmetry reduction. Each
+checks a `reachable` property."""
+
+
 def _name(path: Path) -> str:
     return path.relative_to(SPECS).with_suffix("").as_posix()
 
@@ -50,7 +55,7 @@ def _explore(path: Path, name: str) -> Verdict:
 @pytest.mark.parametrize(("path", "name"), INSTANCES, ids=[f"{_name(p)}-{n}" for p, n in INSTANCES])
 def test_every_instance_expects_a_count_or_a_violation(path: Path, name: str) -> None:
     kinds = {type(expected) for expected in instance(loaded(path).spec, name).expected}
-    assert kinds & {ir.ExpectStates, ir.ExpectViolated}
+    assert kinds & {ir.ExpectStates, ir.ExpectViolated} or (_name(path), name) in UNCOUNTED
 
 
 @pytest.mark.parametrize("path", FILES, ids=_name)
