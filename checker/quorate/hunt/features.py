@@ -40,7 +40,7 @@ class Aspect(IntFlag):
 
 
 class Reading(IntEnum):
-    """What a leaf contributes: its value, whether that is the `operand`, or the number of its bits that are set."""
+    """The contribution of a leaf: its value, whether that is the `operand`, or the number of its bits that are set."""
 
     VALUE = 0
     EQUALS = 1
@@ -196,7 +196,7 @@ class _Parts:
 
 
 def _name(type_: ty.Type, code: int) -> str:
-    """What distinguishes a node from the others of its type: nothing, unless they are ordered."""
+    """The name of a node in the paths of leaves. Only ordered nodes have different ones."""
     return str(code) if isinstance(type_, ty.Order) else "node"
 
 

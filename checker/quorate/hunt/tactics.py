@@ -2,7 +2,7 @@
 
 No tactic is best for all bugs, and one that suits a bug finds it many times sooner than the others. So rounds take
 turns with several, and draw their details at random. Coarse features come first: they keep the archive small, so that
-walks get far. Each tactic goes on with finer features when its own run out, and ends with whole states.
+walks get far. Each tactic continues with finer features when its own run out, and ends with whole states.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _DETAIL = _CORE | Aspect.PEERS
 
 
 class ViewScope(IntEnum):
-    """What one feature is about: a node, a pair of nodes, or the whole state with all its details."""
+    """The subject of one feature: a node, a pair of nodes, or the whole state with all its details."""
 
     SINGLES = 0
     PAIRS = 1
@@ -59,7 +59,7 @@ class Tactic:
 
 @frozen
 class Terrain:
-    """What tactics know about a spec: the aspect of each field, the fields that goals read, and the actions."""
+    """The facts that tactics use: the aspect of each field, the fields that goals read, and the actions."""
 
     aspects: Mapping[int, Aspect]
     watched: frozenset[int]
