@@ -99,6 +99,12 @@ def test_a_witness_that_was_asked_for_ends_the_hunt():
     assert (steps(verdict, "Halfway"), verdict.violations, verdict.outcome) == (15, (), Outcome.UNKNOWN)
 
 
+def test_witnesses_alone_pass_unless_liveness_is_left_open():
+    text = LOCK.replace("instance i", "liveness Opens\n    eventually depth == 30\ninstance i")
+    assert hunted(text, "check Halfway").outcome is Outcome.PASSED
+    assert hunted(text, "check Halfway, Opens").outcome is Outcome.UNKNOWN
+
+
 def test_a_hunt_begins_in_the_start_states_of_its_problem():
     spec = spec_of(LOCK.replace("{line}", ALL))
     question, start = question_of(spec, first(spec), Options()), (28, (True,) * 3, 0)

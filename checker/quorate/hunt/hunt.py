@@ -47,7 +47,10 @@ def hunt(
         except Unavailable as reason:
             raise uncompiled(reason) from None
         verdict = verdict_of(question, answer, plan, options)
-    return with_unchecked_liveness(verdict, for_instance(spec, decl))
+    checked = for_instance(spec, decl)
+    if checked.liveness and verdict.assurance is Assurance.SAMPLED and not verdict.violations:
+        verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason="a hunt does not check liveness")
+    return with_unchecked_liveness(verdict, checked)
 
 
 def as_expected(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress = None) -> Verdict:
