@@ -239,7 +239,7 @@ class _Writer:
     def when(self, when: c.When) -> None:
         condition = self.text(when.condition)
         then, otherwise = self.inside(lambda: self.body(when.then)), self.inside(lambda: self.body(when.otherwise))
-        if len(then) == 1 and not otherwise:
+        if len(then) == 1 and not otherwise and isinstance(when.then[-1], c.Leave | c.Return | c.Do | c.Assign):
             self.lines.append(f"if ({condition}) {then[0]}")
             return
         self.braces(f"if ({condition})", then)

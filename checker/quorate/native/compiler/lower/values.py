@@ -55,8 +55,8 @@ class Lowered:
         assert isinstance(shape, sh.Tuple)
         index = shape.index(name)
         part = shape.fields[index][1]
-        if sh.bits(part) == 0:
-            return of_code(part, c.ZERO)
+        if sh.bits(part) == 0:  # the record may still be undefined
+            return after(named(self, "record")[0] if c.may_leave(self.term) else (), of_code(part, c.ZERO))
         if self.is_wide:
             return self.part(sum(sh.bits(s) for _, s in shape.fields[:index]), part)
         above = self.term // stride(shape, index)

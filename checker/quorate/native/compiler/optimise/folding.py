@@ -20,6 +20,8 @@ _COMPARED = {"==": op.eq, "!=": op.ne, "<": op.lt, "<=": op.le, ">": op.gt, ">="
 _OPPOSITE = {"==": "!=", "!=": "==", "<": ">=", ">=": "<", ">": "<=", "<=": ">"}
 _NEUTRAL = {"+": 0, "-": 0, "|": 0, "^": 0, "&~": 0, "<<": 0, "*": 1, "/": 1}
 """Right operands that leave the left one as it is."""
+_ABSORBING = {"*": 0, "&": 0, "%": 1}
+"""Right operands that make the result zero."""
 
 
 def fold(body: c.Body) -> c.Body:
@@ -182,9 +184,7 @@ def _with_constant(node: c.Operation, left: c.Term, value: int) -> c.Term:
             return c.Constant(int(_COMPARED[operator](other, value)))
         case operator, _ if _NEUTRAL.get(operator) == value:
             return left
-        case ("*" | "&", _) if value == 0:
-            return c.ZERO
-        case "%", _ if value == 1:
+        case operator, _ if _ABSORBING.get(operator) == value and not c.may_leave(left):
             return c.ZERO
         case "+", c.Operation("+", (inner, c.Constant(other))):
             return simplified(inner + c.Constant(other + value, c.type_of(node)))
