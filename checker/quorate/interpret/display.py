@@ -75,7 +75,8 @@ def from_value(domains: Domains, type_: ty.Type, shown: ShownValue) -> Value:
         case ty.Int(), int() if not isinstance(shown, bool):
             return shown
         case ((ty.Order() | ty.Range()), int()) if not isinstance(shown, bool):
-            return _known(shown, domains.values(type_, domains.spec.span), type_)
+            values = domains.values(type_, domains.spec.span)
+            return values[_position(shown, values, type_)]
         case ty.Sort(name), str():
             names = [element(domains.spec, type_, i) for i in range(domains.sizes[name])]
             return _position(shown, names, type_)
@@ -122,12 +123,6 @@ def _from_collection(domains: Domains, type_: ty.Type, shown: ShownValue) -> Val
             return tuple((name, from_value(domains, ty.Message(name), x)) for name, x in pairs_)
         case _:
             raise ValueError(f"not a value of {ty.show(type_)}: {shown!r}")
-
-
-def _known(value: Value, values: tuple[Value, ...], type_: ty.Type) -> Value:
-    if value not in values:
-        raise ValueError(f"not a value of {ty.show(type_)}: {value!r}")
-    return value
 
 
 def _position(value: Value, values: tuple[Value, ...] | list[Value], type_: ty.Type) -> int:

@@ -322,8 +322,7 @@ class _Worlds:
                     todo.append(self.definitions[part.name])
                 elif isinstance(part, ty.Record | ty.Message) and f"type {part.name}" not in called:
                     called.add(f"type {part.name}")
-                    todo.extend(r.fields for r in self.spec.records if r.name == part.name)
-                    todo.extend(m.layout for m in self.spec.messages if m.name == part.name)
+                    todo.append(ty.fields(self.spec, part))
         return frozenset(found)
 
     # --- values -------------------------------------------------------------------------------------

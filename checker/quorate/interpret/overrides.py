@@ -60,13 +60,13 @@ class _Reader:
         sorts = {d.name for d in (*self.spec.sorts, *self.spec.orders)}
         constants = {c.name: c for c in self.spec.constants}
         if name in sorts:
-            self._size(name, text)
+            self._number(self.sizes, name, text, "a number of elements", least=1)
         elif name in constants:
             self._constant(constants[name], text)
         elif name in {q.name for q in self.spec.quorums}:
             self._quorum(name, text)
         elif name in LIMITS:
-            self._limit(name, text)
+            self._number(self.limits, name, text, "an upper limit", least=0)
         else:
             known = [*sorts, *constants, *(q.name for q in self.spec.quorums), *LIMITS]
             hint = did_you_mean(name, known) or "you can set sizes of sorts and orders, quorums, constants and limits"
@@ -76,19 +76,12 @@ class _Reader:
         message = f"`{name}` cannot be set to `{text}`"
         self.problems.append(Diagnostic("Q0503", message, hint=f"give {wanted}"))
 
-    def _size(self, name: str, text: str) -> None:
-        size = _integer(text)
-        if size is None or size < 1:
-            self._wrong(name, text, "a number of elements, 1 or more")
+    def _number(self, numbers: dict[str, int], name: str, text: str, what: str, *, least: int) -> None:
+        number = _integer(text)
+        if number is None or number < least:
+            self._wrong(name, text, f"{what}, {least} or more")
         else:
-            self.sizes[name] = size
-
-    def _limit(self, name: str, text: str) -> None:
-        most = _integer(text)
-        if most is None or most < 0:
-            self._wrong(name, text, "an upper limit, 0 or more")
-        else:
-            self.limits[name] = most
+            numbers[name] = number
 
     def _quorum(self, name: str, text: str) -> None:
         size = _integer(text)

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -76,13 +75,8 @@ class Analysis:
 
     def field_names(self, type_: ty.Type) -> tuple[str, ...]:
         """The names of the fields of a record or message type, in order of layout."""
-        match type_:
-            case ty.Record(name):
-                return tuple(f for r in self.spec.records if r.name == name for f, _ in r.fields)
-            case ty.Message(name):
-                return tuple(f for m in self.spec.messages if m.name == name for f, _ in m.layout)
-            case _:
-                raise ValueError(f"{ty.show(type_)} has no fields")
+        assert isinstance(type_, ty.Record | ty.Message)
+        return tuple(name for name, _ in ty.fields(self.spec, type_))
 
     # --- simplification
 
@@ -189,18 +183,6 @@ def _differ(left: ir.Expr, right: ir.Expr) -> bool:
 
 def has_range(type_: ty.Type, spec: ir.Spec) -> bool:
     """Whether the type contains a range, so that an assigned value can be out of range."""
-    match type_:
-        case ty.Range():
-            return True
-        case ty.Option(item) | ty.Set(item) | ty.Bag(item) | ty.Seq(_, item) | ty.Map(_, item):
-            return has_range(item, spec)
-        case ty.Record(name):
-            return any(has_range(t, spec) for r in spec.records if r.name == name for _, t in r.fields)
-        case ty.Message(name):
-            return any(has_range(t, spec) for m in spec.messages if m.name == name for _, t in m.layout)
-        case ty.Queue(kinds):
-            return any(has_range(ty.Message(kind), spec) for kind in kinds)
-        case ty.Bool() | ty.Int() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
-            return False
-        case _:
-            assert_never(type_)
+    parts = ty.component_types(type_, spec)
+    values = parts[1:] if isinstance(type_, ty.Map | ty.Seq) else parts  # without keys and positions
+    return isinstance(type_, ty.Range) or any(has_range(part, spec) for part in values)

@@ -270,6 +270,7 @@ class Or(Node):
 BinaryOperator: TypeAlias = Literal[
     "=>", "<=>", "==", "!=", "<", "<=", ">", ">=", "+", "-", "*", "in", "subset", "union", "intersect", "minus"
 ]
+OPPOSITES: dict[str, BinaryOperator] = {"==": "!=", "!=": "==", "<": ">=", "<=": ">", ">": "<=", ">=": "<"}
 
 
 @frozen

@@ -41,11 +41,11 @@ def _shows_a_violation(spec: ir.Spec) -> bool:
     return any(isinstance(e, ir.ExpectViolated) for i in spec.instances for e in i.expected)
 
 
-def _bodies(spec: ir.Spec) -> Iterator[tuple[ir.Statement, ...]]:
+def _statements(spec: ir.Spec) -> Iterator[ir.Statement]:
     for action in spec.actions:
-        yield (*action.body, *action.history)
+        yield from statements((*action.body, *action.history))
     for procedure in spec.procedures:
-        yield procedure.body
+        yield from statements(procedure.body)
 
 
 # --- unused declarations --------------------------------------------------------------------------------
@@ -72,11 +72,10 @@ def _read_variables(spec: ir.Spec) -> set[str]:
     """All variables that are read, except those read only in assignments to themselves."""
     analysis = Analysis(spec)
     found: set[str] = set()
-    for body in _bodies(spec):
-        for statement in statements(body):
-            own = {statement.variable} if isinstance(statement, ir.Assign) else set()
-            for expr in expressions(statement):
-                found |= analysis.reads(expr) - own
+    for statement in _statements(spec):
+        own = {statement.variable} if isinstance(statement, ir.Assign) else set()
+        for expr in expressions(statement):
+            found |= analysis.reads(expr) - own
     for expr in (*_domains(spec), *_clauses(spec)):
         found |= analysis.reads(expr)
     return found
@@ -108,7 +107,7 @@ def _bounds(type_: t.Type) -> tuple[ir.Expr, ...]:
 
 def _unused_names(spec: ir.Spec) -> Iterator[Diagnostic]:
     used = {part.name for expr in _all_expressions(spec) for part in subterms(expr) if isinstance(part, ir.Call)}
-    invoked = {s.procedure for body in _bodies(spec) for s in statements(body) if isinstance(s, ir.Invoke)}
+    invoked = {s.procedure for s in _statements(spec) if isinstance(s, ir.Invoke)}
     places = {definition.span for definition in spec.definitions if definition.name in used}  # `synced` uses copies
     for definition in spec.definitions:
         if definition.span not in places:
@@ -183,9 +182,8 @@ def _clauses(spec: ir.Spec) -> Iterator[ir.Expr]:
 
 
 def _all_expressions(spec: ir.Spec) -> Iterator[ir.Expr]:
-    for body in _bodies(spec):
-        for statement in statements(body):
-            yield from expressions(statement)
+    for statement in _statements(spec):
+        yield from expressions(statement)
     yield from _domains(spec)
     yield from _clauses(spec)
     yield from (definition.body for definition in spec.definitions)

@@ -17,7 +17,7 @@ from quorate.language import types as t
 from quorate.language.analysis import Analysis
 from quorate.language.endless import reached
 from quorate.language.liveness import formulas, without_liveness
-from quorate.language.traverse import everything, free, subterms
+from quorate.language.traverse import everything, free, statements, subterms
 from quorate.source import Span
 
 
@@ -172,16 +172,7 @@ def _needed(updates: tuple[ir.Statement, ...], used: set[int]) -> tuple[ir.State
 
 def _idle(body: tuple[ir.Statement, ...]) -> bool:
     """Whether the body only binds names."""
-    for statement in body:
-        match statement:
-            case ir.Choice(branches, otherwise):
-                if not all(_idle(part) for _, part in branches) or not _idle(otherwise):
-                    return False
-            case ir.Let():
-                pass
-            case _:
-                return False
-    return True
+    return all(isinstance(statement, ir.Choice | ir.Let) for statement in statements(body))
 
 
 def _is_history(spec: ir.Spec, variable: ir.VariableDecl) -> bool:
@@ -292,20 +283,13 @@ def _count(variable: ir.VariableDecl, span: Span) -> ir.Expr:
 def _adds(body: Iterable[ir.Statement], spec: ir.Spec) -> set[str]:
     """The network variables to which the body may add messages."""
     found: set[str] = set()
-    for statement in body:
+    for statement in statements(body):
         match statement:
+            case ir.Assign(variable, ir.Binary(operator="union")):
+                found.add(variable)
             case ir.Assign(variable, value):
-                if any(isinstance(e, ir.BagWith | ir.BagWithAll | ir.Enqueue) for e in subterms(value)) or (
-                    isinstance(value, ir.Binary) and value.operator == "union"
-                ):
+                if any(isinstance(e, ir.BagWith | ir.BagWithAll | ir.Enqueue) for e in subterms(value)):
                     found.add(variable)
-            case ir.Choice(branches, otherwise):
-                for _, inner in branches:
-                    found |= _adds(inner, spec)
-                found |= _adds(otherwise, spec)
             case ir.Invoke(name, _):
-                procedure = next(p for p in spec.procedures if p.name == name)
-                found |= _adds(procedure.body, spec)
-            case _:
-                pass
+                found |= _adds(next(p.body for p in spec.procedures if p.name == name), spec)
     return found

@@ -5,12 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import fields, is_dataclass, replace
 from functools import cache
-from typing import Any, TypeVar, assert_never, cast
+from typing import Any, assert_never, cast
 
 from quorate.language import ir
 from quorate.source import Source, Span
-
-T = TypeVar("T")
 
 
 @cache
