@@ -15,6 +15,7 @@ from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, Update, paths
+from quorate.language.elaborate import build
 from quorate.language.traverse import bottom_up, statements
 from quorate.support.frozen import frozen
 
@@ -94,7 +95,7 @@ class Actions:
         match item:
             case Guard(condition):
                 if self._is_false(condition):
-                    return [replace(item, condition=ir.Const(False, type=ty.Bool(), span=item.span))]
+                    return [replace(item, condition=build.truth(False, item.span))]
                 if isinstance(condition, ir.Not) and self._is_false(condition.operand):
                     return []
                 parts = condition.items if isinstance(condition, ir.And) else (condition,)
@@ -145,7 +146,7 @@ class Actions:
                 rest = self._steps(place.next(scope, bounds))
                 return [*before, *self._let(name, item, place, rest)]
             case Choose(binder):
-                head, scope = self._chosen(binder, place)
+                head, scope = self.expressions.quantifiers("\\E", (binder,), place.scope)
                 return [*before, [head, *indented(conjunction(self._steps(place.next(scope, bounds))), 4)]]
             case _:
                 assert_never(item)
@@ -188,9 +189,6 @@ class Actions:
         if len(value) == 1:
             return [[f"LET {name} == {value[0]} IN", *conjunction(rest)]]
         return [[f"LET {name} ==", *indented(value, 8), "IN", *conjunction(rest)]]
-
-    def _chosen(self, binder: ir.Binder, place: PathPosition) -> tuple[str, TlaScope]:
-        return self.expressions.quantifiers("\\E", (binder,), place.scope)
 
     def test(self, condition: ir.Expr, scope: TlaScope) -> Formula:
         return self.guard(condition, scope).lines()
@@ -271,7 +269,7 @@ class Actions:
                 inside = self._let(name, item, place, [disjunction(rest)]) if rest else []
                 return [*here, *_if_any(inside, passed)]
             case Choose(binder):
-                head, scope = self._chosen(binder, place)
+                head, scope = self.expressions.quantifiers("\\E", (binder,), place.scope)
                 rest = self._cut(place.next(scope, bounds))
                 inside = [[head, *indented(disjunction(rest), 4)]] if rest else []
                 return [*here, *_if_any(inside, passed)]
@@ -295,9 +293,7 @@ class Actions:
 
     def _false(self, conditions: Sequence[ir.Expr], scope: TlaScope) -> Formula:
         """Whether one of the conditions is false."""
-        span = conditions[0].span
-        whole = conditions[0] if len(conditions) == 1 else ir.And(tuple(conditions), type=ty.Bool(), span=span)
-        return self.expressions.lines(ir.Not(whole, type=ty.Bool(), span=span), scope)
+        return self.expressions.lines(build.not_(build.all_of(conditions)), scope)
 
 
 def unchanged(variables: Sequence[str]) -> Formula:

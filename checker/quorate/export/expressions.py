@@ -20,6 +20,7 @@ from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
+from quorate.language.elaborate import build
 from quorate.language.traverse import free, subterms
 from quorate.support.frozen import frozen
 
@@ -28,10 +29,6 @@ _OPERATORS = {
     "<=>": "<=>",
     "==": "=",
     "!=": "#",
-    "<": "<",
-    "<=": "<=",
-    ">": ">",
-    ">=": ">=",
     "+": "+",
     "-": "-",
     "*": "*",
@@ -40,16 +37,6 @@ _OPERATORS = {
     "union": "\\union",
     "intersect": "\\intersect",
     "minus": "\\",
-}
-
-
-_OPPOSITES: Mapping[str, ir.BinaryOperator] = {
-    "==": "!=",
-    "!=": "==",
-    "<": ">=",
-    "<=": ">",
-    ">": "<=",
-    ">=": "<",
 }
 
 
@@ -112,8 +99,7 @@ class TlaExpressions:
 
     def fields(self, type_: ty.Record | ty.Message) -> list[tuple[str, ty.Type]]:
         """The fields of a record or message, with their names in TLA+."""
-        layouts = {**{r.name: r.fields for r in self.spec.records}, **{m.name: m.layout for m in self.spec.messages}}
-        return [(self.names[f"field {type_.name}", name], item) for name, item in layouts[type_.name]]
+        return [(self.names[f"field {type_.name}", name], item) for name, item in ty.fields(self.spec, type_)]
 
     def _longest(self, type_: ty.Type) -> Tla:
         assert isinstance(type_, ty.Seq)
@@ -293,7 +279,7 @@ class TlaExpressions:
         """The only element whose key is greater, or less, than that of all others."""
         if isinstance(expr.key.type, ty.Option) and not isinstance(expr.key.type.item, ty.Order):
             raise unsupported(f"the {expr.kind} of `{expr.key.span.text}`, an optional number,", expr.span)
-        candidates = self._set_of((expr.binder,), expr.where, _local(expr.binder), scope)
+        candidates = self._set_of((expr.binder,), expr.where, build.use(expr.binder), scope)
         name, inner = self.bind(expr.binder, scope)
         key = Tla(f"LAMBDA {name} : {self.term(expr.key, inner).text}")
         return call("Greatest" if expr.kind == "max" else "Least", candidates, key)
@@ -340,7 +326,7 @@ class TlaExpressions:
             case ir.Binary(operator="in", left=left, right=right):
                 return infix(self.term(left, scope), "\\notin", self.term(right, scope))
             case ir.Binary(operator="==" | "!=" | "<" | "<=" | ">" | ">=" as operator):
-                return self._binary(replace(operand, operator=_OPPOSITES[operator]), scope)
+                return self._binary(replace(operand, operator=ir.OPPOSITES[operator]), scope)
             case ir.SentMatch(fields=fields) if all(fields) or not any(fields):
                 return self._sent(operand, scope, negated=True)
             case _:
@@ -446,10 +432,6 @@ def _none(type_: ty.Type) -> Tla:
 def _single(message: Tla) -> Tla:
     """The bag with one message."""
     return call("SetToBag", terms.set_of([message]))
-
-
-def _local(binder: ir.Binder) -> ir.Expr:
-    return ir.Local(binder.name, binder.uid, type=binder.type, span=binder.span)
 
 
 def _is_part(operand: ir.Expr, whole: ir.WithField | ir.WithAt) -> bool:

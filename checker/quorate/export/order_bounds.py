@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.elaborate import build
 from quorate.language.traverse import children, subterms
 from quorate.source import Span
 
@@ -43,11 +44,11 @@ class OrderBounds:
             case ir.And(items=items):
                 return self._in_turn(items, items)
             case ir.Or(items=items):
-                return self._in_turn(items, [_not(item) for item in items])
+                return self._in_turn(items, [build.not_(item) for item in items])
             case ir.Binary(operator="=>", left=left, right=right):
                 return (*self.conditions(left), *_if(left, self.conditions(right)))
             case ir.If(condition=test, then=then, otherwise=other):
-                branches = (*_if(test, self.conditions(then)), *_if(_not(test), self.conditions(other)))
+                branches = (*_if(test, self.conditions(then)), *_if(build.not_(test), self.conditions(other)))
                 return (*self.conditions(test), *branches)
             case ir.Quantified(binders=binders, where=where, body=body):
                 return self._for_each(binders, where, body)
@@ -70,7 +71,7 @@ class OrderBounds:
         found: list[ir.Expr] = []
         for i, item in enumerate(items):
             conditions = self.conditions(item)
-            found += _if(_both(passed[:i]), conditions) if i else conditions
+            found += _if(build.all_of(passed[:i]), conditions) if i else conditions
         return tuple(found)
 
     def _for_each(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, body: ir.Expr) -> tuple[ir.Expr, ...]:
@@ -82,7 +83,7 @@ class OrderBounds:
             inner = self.conditions(body)
         else:
             inner = (*self.conditions(where), *_if(where, self.conditions(body)))
-        return (*domain, *(_every(first, condition) for condition in inner))
+        return (*domain, *(build.quantified("forall", (first,), condition) for condition in inner))
 
 
 def _last(expr: ir.Expr) -> ir.Expr | None:
@@ -103,17 +104,5 @@ def _compare(left: ir.Expr, operator: ir.BinaryOperator, order: str, span: Span)
     return ir.Binary(operator, left, last, type=ty.Bool(), span=span)
 
 
-def _not(expr: ir.Expr) -> ir.Expr:
-    return ir.Not(expr, type=ty.Bool(), span=expr.span)
-
-
-def _both(items: Sequence[ir.Expr]) -> ir.Expr:
-    return items[0] if len(items) == 1 else ir.And(tuple(items), type=ty.Bool(), span=items[0].span)
-
-
 def _if(premise: ir.Expr, conditions: Iterable[ir.Expr]) -> tuple[ir.Expr, ...]:
     return tuple(ir.Binary("=>", premise, c, type=ty.Bool(), span=c.span) for c in conditions)
-
-
-def _every(binder: ir.Binder, body: ir.Expr) -> ir.Expr:
-    return ir.Quantified("forall", (binder,), None, body, type=ty.Bool(), span=body.span)

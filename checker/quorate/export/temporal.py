@@ -12,7 +12,7 @@ from quorate.export.actions import Actions, Formula, conjunction
 from quorate.export.expressions import TlaScope
 from quorate.export.terms import AND, OR, Row, Tla, after, bullets, call, headed, infix, is_true, junction, of_rows
 from quorate.language import ir
-from quorate.language import types as ty
+from quorate.language.elaborate import build
 
 
 class Temporal:
@@ -47,8 +47,7 @@ class Temporal:
         conditions: list[ir.Expr] = []
         for binder in parameters:
             if binder.domain is not None and self.expressions.analysis.reads(binder.domain):
-                value = ir.Local(binder.name, binder.uid, type=binder.type, span=binder.span)
-                conditions.append(ir.Binary("in", value, binder.domain, type=ty.Bool(), span=binder.span))
+                conditions.append(build.compare(build.use(binder), "in", binder.domain))
                 binder = replace(binder, domain=None)
             found.append(binder)
         return tuple(found), conditions

@@ -20,6 +20,7 @@ from quorate.interpret.closures import Env
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.elaborate.build import compare, quantified, use
 from quorate.native.build import FAIR_RUNS, BuildError, Work, build
 from quorate.native.compiler.interchangeable_sorts import permuted_sorts
 from quorate.native.compiler.lower.encoding import encoding_of
@@ -114,20 +115,9 @@ def _for(binders: Sequence[ir.Binder], values: Sequence[int], formula: ir.Expr) 
     """The formula for one choice of the names, and false if the choice is outside of their domains."""
     if not binders:
         return formula
-    equal = [
-        ir.Binary(
-            type=ty.Bool(),
-            span=b.span,
-            operator="==",
-            left=ir.Local(type=b.type, span=b.span, name=b.name, uid=b.uid),
-            right=ir.Const(type=b.type, span=b.span, value=value),
-        )
-        for b, value in zip(binders, values, strict=True)
-    ]
-    both = ir.And(type=ty.Bool(), span=formula.span, items=(*equal, formula))
-    return ir.Quantified(
-        type=ty.Bool(), span=formula.span, kind="exists", binders=tuple(binders), where=None, body=both
-    )
+    chosen = zip(binders, values, strict=True)
+    equal = [compare(use(b), "==", ir.Const(value, type=b.type, span=b.span)) for b, value in chosen]
+    return quantified("exists", binders, ir.And((*equal, formula), type=ty.Bool(), span=formula.span))
 
 
 @dataclass

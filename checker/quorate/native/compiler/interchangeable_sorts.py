@@ -100,8 +100,6 @@ def mentions(encoding: Encoding, shape: Shape, sorts: set[str]) -> bool:
                 return True
             case Finite(ty.Quorum(name), _) if _elements(encoding, name) in sorts:
                 return True
-            case _:
-                pass
     return False
 
 
