@@ -7,7 +7,7 @@ state violates the property. The explorer then checks whether a run from an init
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import replace
 
 from quorate.explore.search import End, Limits, Watch, search
@@ -221,14 +221,11 @@ def _fewest(
     """
     if any(size < 1 for size in scope.sizes.values()):
         return None, 0.0
-    check = FiniteCheck(scope, seconds)
-    try:
+    with closing(FiniteCheck(scope, seconds)) as check:
         model = check.smallest((*o.givens, *o.hypotheses), o.goal)
         found = None if model is None else confirmed(plan, o, model, check)
         smallest = None if model is None or found is None else (found, _relevant(plan, o, model, check))
         return smallest, check.grounder.circuit.count / LITERALS_PER_SECOND + check.spent / PER_SECOND
-    finally:
-        check.close()
 
 
 # --- classification ---------------------------------------------------------------------------------

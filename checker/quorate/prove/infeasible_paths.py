@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Collection, Iterable
+from contextlib import closing
 
 from quorate.language import ir
 from quorate.language.control_paths import Path
@@ -46,10 +47,8 @@ def contradictory(spec: ir.Spec, deadline: float | None = None) -> frozenset[Pat
     Raises SpecError (Q0901, Q0902) if the spec cannot be turned into obligations.
     """
     queries = _PathQueries(spec)
-    try:
+    with closing(queries.discharger):
         return queries.never(queries.steps, deadline, with_invariants=False)
-    finally:
-        queries.discharger.close()
 
 
 def excluded(spec: ir.Spec, ways: Collection[PathName], deadline: float | None = None) -> Excluded:
@@ -58,13 +57,11 @@ def excluded(spec: ir.Spec, ways: Collection[PathName], deadline: float | None =
     Raises SpecError (Q0901, Q0902) if the spec cannot be turned into obligations.
     """
     queries = _PathQueries(spec)
-    try:
+    with closing(queries.discharger):
         found = queries.never(
             [step for step in queries.steps if _name(step.path) in ways], deadline, with_invariants=True
         )
         return Excluded(found, bool(found) and queries.all_proved())
-    finally:
-        queries.discharger.close()
 
 
 def _name(path: Path) -> PathName:

@@ -6,6 +6,7 @@ Contradictory premises would prove everything, so such a spec is reported instea
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import closing
 
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, further_scopes
@@ -50,12 +51,9 @@ def _possible_anywhere(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternat
         return True
     formulas = {fact.formula: None for facts in alternatives for fact in facts}
     for scope in further_scopes(plan, tuple(formulas)):
-        check = FiniteCheck(scope, _SECONDS)
-        try:
+        with closing(FiniteCheck(scope, _SECONDS)) as check:
             if _possible([check], *alternatives):
                 return True
-        finally:
-            check.close()
     return False
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
+from contextlib import closing
 
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine
@@ -80,8 +81,7 @@ class _BoundedSearch:
 
     def world(self, world: int) -> None:
         left = 60.0 if self.end is None else max(0.1, self.end - time.monotonic())
-        unrolling = Unrolling(self.problem.interpreter, world, left)
-        try:
+        with closing(Unrolling(self.problem.interpreter, world, left)) as unrolling:
             assumed: list[int] = []
             for number in range(self.depth + 1):
                 if number > self.last:
@@ -98,8 +98,6 @@ class _BoundedSearch:
                         self.look(unrolling, assumed, subject, target, number)
                         self.look(unrolling, assumed, FAULT, t.not_(defined), number)
                 self.searched[world] = number
-        finally:
-            unrolling.close()
 
     def look(self, unrolling: Unrolling, assumed: list[int], subject: int, target: Term, last: int) -> None:
         """Search for a run that ends in `target`, and keep it if it is the shortest for its subject."""

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import closing
 from dataclasses import replace
 
 from quorate.explore.check import undefined
@@ -91,13 +92,11 @@ def prove_instance(
 def _add(found: dict[str, ObligationResult], induction: _Induction, progress: Callable[[ProofProgress], None]) -> None:
     """Check one more interpretation of the constants, for the items that hold in all earlier ones."""
     items = list(_items(induction.interpreter.spec))
-    try:
+    with closing(induction.unrolling):
         for i, item in enumerate(items):
             progress(ProofProgress(i, len(items)))
             if item.name not in found or found[item.name].status is Status.HOLDS:
                 found[item.name] = induction.result(item)
-    finally:
-        induction.close()
 
 
 def _items(spec: ir.Spec) -> Iterator[InductionClaim]:
@@ -189,9 +188,6 @@ class _Induction:
                 fault = met
         return fault, None if fault is None else Clause(fault.message, (), place(fault.span))
 
-    def close(self) -> None:
-        self.unrolling.close()
-
 
 def _result(
     item: InductionClaim,
@@ -209,12 +205,9 @@ def _result(
         action="",
         status=status,
         how=how,
-        used=(),
         seconds=seconds,
         place=where,
-        action_place=None,
         message=message,
-        tried=(),
         failure=failure,
     )
 

@@ -15,7 +15,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.control_paths import Path, paths
+from quorate.language.control_paths import paths
 from quorate.prove.instance.integers import named
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
@@ -125,10 +125,7 @@ class Unrolling:
         self.states.append(state)
         if number:
             before = self.states[-2]
-            self.taken.append([self.transition(path, before, number) for path in self.paths])
-
-    def transition(self, path: Path, before: dict[str, SymbolicValue], number: int) -> Transition:
-        return transition(self.e, path, before, number)
+            self.taken.append([transition(self.e, path, before, number) for path in self.paths])
 
     def initial(self) -> Term:
         """The formula stating that state 0 is an initial state."""

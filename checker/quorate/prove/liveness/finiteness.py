@@ -13,6 +13,7 @@ from typing import TypeAlias
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.elaborate import build
 from quorate.language.endless import endless_orders, parts
 from quorate.language.traverse import everything, free
 
@@ -21,8 +22,6 @@ _Part: TypeAlias = tuple[int | str, ...]
 
 _Fact: TypeAlias = tuple[ir.Expr, bool]
 """A formula with its truth value."""
-
-_OPPOSITE = {"<": ">=", "<=": ">", ">": "<=", ">=": "<", "==": "!=", "!=": "=="}
 
 
 class Finiteness:
@@ -105,8 +104,8 @@ class Finiteness:
                 return any(_covers(field, part) for field in given) and self._finite(formula.messages, loose, known)
             case ir.Binary(operator="in") if truth and _covers(formula.left, part):
                 return self._finite(formula.right, loose, known)
-            case ir.Binary(operator=operator, left=left, right=right) if operator in _OPPOSITE:
-                relation = operator if truth else _OPPOSITE[operator]
+            case ir.Binary(operator=operator, left=left, right=right) if operator in ir.OPPOSITES:
+                relation = operator if truth else ir.OPPOSITES[operator]
                 if relation in ("<", "<=", "==") and _covers(left, part) and loose.isdisjoint(free(right)):
                     return True
                 if relation in (">", ">=", "==") and _covers(right, part) and loose.isdisjoint(free(left)):
@@ -182,10 +181,7 @@ class Finiteness:
 
 
 def _memberships(binders: Sequence[ir.Binder]) -> Iterator[_Fact]:
-    for b in binders:
-        if b.domain is not None:
-            name = ir.Local(b.name, b.uid, type=b.type, span=b.span)
-            yield ir.Binary("in", name, b.domain, type=ty.Bool(), span=b.span), True
+    return ((build.compare(build.use(b), "in", b.domain), True) for b in binders if b.domain is not None)
 
 
 def _covers(expr: ir.Expr, part: _Part) -> bool:

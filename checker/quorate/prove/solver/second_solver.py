@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from contextlib import closing
 from functools import partial
 
 from quorate.prove.solver.discharge import Discharged
@@ -33,18 +34,13 @@ def opinions(results: Iterable[Discharged], seconds: float, jobs: int) -> tuple[
     """The answers of cvc5 for all obligations that a solver proved; None if cvc5 is not installed."""
     proved = [r for r in results if r.script is not None]
     threads: Threads[Discharged, Opinion] = Threads(jobs)
-    try:
+    with closing(threads):
         found = tuple(future.result() for future in [threads.submit(partial(_ask, seconds), r) for r in proved])
-    finally:
-        threads.close()
     return None if any(o.answer == "missing" for o in found) else found
 
 
 def _ask(seconds: float, r: Discharged) -> Opinion:
     assert r.script is not None
-    child = Child()
-    try:
+    with closing(Child()) as child:
         answer = child.ask({"op": "recheck", "text": r.script.text, "ms": int(seconds * 1000)}, seconds + 1.0)
-    finally:
-        child.close()
     return Opinion(r.obligation.name, str(answer["answer"]))
