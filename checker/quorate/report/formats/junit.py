@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import re
 import xml.etree.ElementTree as ET
-from collections.abc import Iterable
 
 from quorate.report.cases import Case, cases, numbers
 from quorate.report.results import Report, Result
@@ -69,8 +68,7 @@ def _class(path: str, result: Result) -> str:
     return ".".join([*parts, *([result.name] if result.name else [])])
 
 
-def _totals(suites: Iterable[ET.Element]) -> dict[str, str]:
-    suites = list(suites)
+def _totals(suites: list[ET.Element]) -> dict[str, str]:
     names = ("tests", "failures", "errors")
     totals = {name: str(sum(int(s.get(name, "0")) for s in suites)) for name in names}
     return {**totals, "time": f"{sum(float(s.get('time', '0')) for s in suites):.3f}"}

@@ -45,17 +45,9 @@ def sequence_diagram(trace: Trace) -> str:
 
 def _participants(steps: list[Step]) -> list[str]:
     """Nodes in the order of their names, after the environment if it takes part."""
-    nodes: set[str] = set()
-    needs = False
-    for step in steps:
-        if step.node is not None:
-            nodes.add(step.node)
-        if step.received is not None:
-            sender, receiver = _ends(step)
-            nodes |= {sender, receiver} - {_ENVIRONMENT}
-            needs = needs or _ENVIRONMENT in (sender, receiver)
-        elif step.node is None:
-            needs = True
+    ends = {name for step in steps if step.received is not None for name in _ends(step)}
+    nodes = {step.node for step in steps if step.node is not None} | (ends - {_ENVIRONMENT})
+    needs = _ENVIRONMENT in ends or any(step.node is None and step.received is None for step in steps)
     return [*([_ENVIRONMENT] if needs or not nodes else []), *sorted(nodes, key=_by_number)]
 
 
@@ -76,22 +68,17 @@ def _ends(step: Step) -> tuple[str, str]:
 
 
 def _step(trace: Trace, n: int, step: Step, lanes: dict[str, str]) -> Iterator[str]:
-    own = lanes[step.node if step.node is not None else _ENVIRONMENT] if _has_lane(step) else ""
     if step.received is not None:
         sender, receiver = _ends(step)
         arrow = "-x" if step.kind == "lose" else "->>"
         text = message(step.received, sender, receiver)
         yield f"{lanes[sender]}{arrow}{lanes[receiver]}: {n}. {_text(text)}{' is lost' if step.kind == 'lose' else ''}"
         lines = effects(trace, n, _LOOK)
-        own = own or lanes[receiver]
     else:
+        receiver = _ENVIRONMENT
         lines = [f"{n}. {event(step).removeprefix(f'{step.node} ')}", *effects(trace, n, _LOOK)]
     if lines:
-        yield f"Note over {own}: {'<br/>'.join(map(_text, lines))}"
-
-
-def _has_lane(step: Step) -> bool:
-    return step.node is not None or step.received is None
+        yield f"Note over {lanes[receiver if step.node is None else step.node]}: {'<br/>'.join(map(_text, lines))}"
 
 
 def _text(text: str) -> str:

@@ -389,17 +389,12 @@ class _Slices:
 def _title(way: Journey) -> str:
     """The description of a message's path."""
     begun = f"sent in step {way.sent}" if way.sent else "sent before this run"
-    match way.fate:
-        case "received":
-            ended = f"received by {way.target} in step {way.ended}"
-        case "again":
-            ended = f"received again by {way.target} in step {way.ended}"
-        case "lost":
-            ended = f"lost in step {way.ended}"
-        case "open":
-            ended = "not received by any step of the spec"
-        case "next":
-            ended = "received when the steps repeat"
-        case "waiting":
-            ended = "not received in this run"
-    return printable(f"{message(way.message)}: {begun}, {ended}")
+    ended: dict[Fate, str] = {
+        "received": f"received by {way.target} in step {way.ended}",
+        "again": f"received again by {way.target} in step {way.ended}",
+        "lost": f"lost in step {way.ended}",
+        "open": "not received by any step of the spec",
+        "next": "received when the steps repeat",
+        "waiting": "not received in this run",
+    }
+    return printable(f"{message(way.message)}: {begun}, {ended[way.fate]}")

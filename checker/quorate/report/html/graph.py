@@ -116,20 +116,13 @@ def _chosen(graph: StateGraph, by: Sequence[str] | None) -> list[int]:
     return sorted({known[name] for name in by})
 
 
-def _classes(graph: StateGraph, chosen: list[int], *, merge: bool) -> tuple[list[int], list[list[int]]]:
+def _classes(graph: StateGraph, chosen: list[int], *, merge: bool) -> tuple[dict[int, int], list[list[int]]]:
     """The node number of each state, and the states of each node."""
-    if not merge:
-        return list(range(len(graph.states))), [[s] for s in range(len(graph.states))]
-    numbers: dict[tuple[object, ...], int] = {}
-    members: list[list[int]] = []
-    node_of = []
+    classes: dict[object, list[int]] = {}
     for s, state in enumerate(graph.states):
-        number = numbers.setdefault(tuple(state[i] for i in chosen), len(members))
-        if number == len(members):
-            members.append([])
-        members[number].append(s)
-        node_of.append(number)
-    return node_of, members
+        classes.setdefault(tuple(state[i] for i in chosen) if merge else s, []).append(s)
+    members = list(classes.values())
+    return {s: number for number, states in enumerate(members) for s in states}, members
 
 
 def heading(drawing: Drawing) -> str:

@@ -10,7 +10,7 @@ from typing import Any
 from quorate.report.formats.json import encode
 from quorate.report.text.exploration import labelled, witnesses
 from quorate.report.text.style import TIED, Look, Tone, count, printable, seconds, table, wrap
-from quorate.report.text.trace import View, render_trace
+from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
 from quorate.verdict import (
     Assurance,
     Census,
@@ -29,7 +29,7 @@ _TONES: dict[Conforms, Tone] = {Conforms.YES: "good", Conforms.NO: "bad", Confor
 _LONGEST = 240  # characters of an event that is quoted
 
 
-def report(found: Conformance, look: Look, view: View | None = None) -> str:
+def report(found: Conformance, look: Look, view: View = DEFAULT_VIEW) -> str:
     """The complete report: the answer, the last accepted steps, the rejected event with the reasons, and statistics."""
     blocks = [_title(found, look), "\n".join(_answer(found, look))]
     if found.trace is not None:

@@ -10,19 +10,18 @@ from collections.abc import Iterator
 from quorate.bounds import Bound, Limit, stored_bound
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import TIED, Cell, Look, Tone, count, printable, seconds, sentence, table, wrap
-from quorate.report.text.trace import View, forever, render_trace, state_lines
+from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
 from quorate.verdict import Assurance, Clause, Expectation, Place, PropertyResult, Status, Verdict
 
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
 _LIMITS = ("crashes", "timeouts", "partitions", "messages")
 
 
-def report(verdict: Verdict, look: Look, view: View | None = None, witness: frozenset[str] = frozenset()) -> str:
+def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, witness: frozenset[str] = frozenset()) -> str:
     """The complete report: violations with their traces, the verdict line, tables, and statistics.
 
     `witness` names the `reachable` properties whose witnesses are shown as traces too.
     """
-    view = view or View()
     against = (*verdict.violations, *verdict.doubts)
     traced = [p for p in verdict.properties if p in against or (p.name in witness and p.trace)]
     blocks = [render_result(p, verdict, look, view) for p in traced] or [_title(verdict, look)]
@@ -143,9 +142,8 @@ def _when(result: PropertyResult) -> str:
 # --- one property -----------------------------------------------------------------------------------
 
 
-def render_result(result: PropertyResult, verdict: Verdict, look: Look, view: View | None = None) -> str:
+def render_result(result: PropertyResult, verdict: Verdict, look: Look, view: View = DEFAULT_VIEW) -> str:
     """The report for one property: a headline, its trace, and the clauses that fail."""
-    view = view or View()
     expected = result in verdict.violations and result not in verdict.failures
     opening = f"{headline(result, verdict)}{', as expected' if expected else ''} ({instance(verdict)})"
     good = expected or result.status is Status.REACHED

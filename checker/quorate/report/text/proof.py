@@ -10,7 +10,7 @@ from dataclasses import replace
 from quorate.report.text.exploration import labelled, qualified, render_result
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, Look, printable, seconds, sentence, table, wrap
-from quorate.report.text.trace import View, render_trace
+from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
 from quorate.verdict import (
     Assurance,
     InductionFailure,
@@ -30,12 +30,11 @@ _MOST_DEPENDENCIES = 20  # lines of the tree in a short report
 _OF_RANKINGS = ("start", "pending", "ranking", "helpful", "stays")  # kinds of obligations
 
 
-def report(verdict: Verdict, look: Look, view: View | None = None) -> str:
+def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW) -> str:
     """The report: counterexamples to induction, the verdict line, properties, dependencies, and statistics.
 
     Without `view.full`, the report of a failed proof is short: one counterexample, and no dependencies.
     """
-    view = view or View()
     blocks = counterexamples(verdict, look, view)
     if not blocks and not verdict.violations:
         blocks.append(look.paint(printable(f"{verdict.spec}, {verdict.instance}"), "strong"))
@@ -94,9 +93,9 @@ def _sizes(sizes: tuple[tuple[str, str], ...]) -> str:
     return ", ".join(f"{name} {size}" for name, size in sizes)
 
 
-def render_failure(o: ObligationResult, look: Look, view: View | None = None) -> str:
+def render_failure(o: ObligationResult, look: Look, view: View = DEFAULT_VIEW) -> str:
     """A counterexample to induction: the state, the step, the clause that fails, and whether the state is reachable."""
-    failure, view = o.failure, view or View()
+    failure = o.failure
     assert failure is not None
     run = failure.run if failure.run is not None and failure.run.steps else None
     only_run = run is not None and not view.full

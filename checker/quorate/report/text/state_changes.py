@@ -32,9 +32,9 @@ def changes(before: ShownValue, after: ShownValue, arrow: str = "→") -> list[C
                 for change in changes(old_field, new_field, arrow)
             ]
         case SetValue(old_items), SetValue(new_items) if _is_long(before, after):
-            return _members([(x, 1) for x in old_items], [(x, 1) for x in new_items])
+            return _members(dict.fromkeys(old_items, 1), dict.fromkeys(new_items, 1))
         case BagValue(old_counts), BagValue(new_counts):
-            return _members(old_counts, new_counts)
+            return _members(dict(old_counts), dict(new_counts))
         case SeqValue(), SeqValue() if _is_long(before, after):
             return _elements(before, after, arrow)
         case _:
@@ -97,12 +97,8 @@ def _entries(
     ]
 
 
-def _members(
-    old: tuple[tuple[ShownValue, int], ...] | list[tuple[ShownValue, int]],
-    new: tuple[tuple[ShownValue, int], ...] | list[tuple[ShownValue, int]],
-) -> list[Change]:
+def _members(before: dict[ShownValue, int], after: dict[ShownValue, int]) -> list[Change]:
     """Elements added and removed, with their numbers if greater than one."""
-    before, after = dict(old), dict(new)
     marks = []
     for item in [*after, *(x for x in before if x not in after)]:
         more = after.get(item, 0) - before.get(item, 0)

@@ -6,7 +6,9 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
+from itertools import groupby
 
 from quorate.report.text.state_changes import brief, changes
 from quorate.report.text.style import Look, count, flow, printable, wrap
@@ -35,6 +37,9 @@ class View:
         return variable.ghost and re.search(rf"\b{re.escape(variable.short_name)}\b", mentioned) is not None
 
 
+DEFAULT_VIEW = View()
+
+
 @frozen
 class _Row:
     """One step before layout: number or range, event, changes, messages sent, and the state after it."""
@@ -46,10 +51,9 @@ class _Row:
     state: tuple[tuple[str, str, bool], ...] = ()
 
 
-def render_trace(trace: Trace, look: Look, view: View | None = None, mentioned: str = "") -> str:
+def render_trace(trace: Trace, look: Look, view: View = DEFAULT_VIEW, mentioned: str = "") -> str:
     """The trace with one event on each line and its effects beside it. Ghosts named in the text `mentioned` are
     shown."""
-    view = view or View()
     shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v, mentioned))
     rows = list(_rows(trace, shown, look, view))
     lines = _layout(rows if view.full else list(_collapse(rows)), look)
@@ -167,9 +171,8 @@ def sends(step: Step) -> Iterator[tuple[str, str]]:
         yield name, printable(f"sends {text}" + (f" to {', '.join(receivers)}" if receivers else ""))
 
 
-def effects(trace: Trace, n: int, look: Look, view: View | None = None) -> list[str]:
+def effects(trace: Trace, n: int, look: Look, view: View = DEFAULT_VIEW) -> list[str]:
     """The changes of step `n` (from 1) and the messages that it sent, as texts."""
-    view = view or View()
     shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v))
     return [*_changed(trace, n, shown, look, view), *(text for _, text in sends(trace.steps[n - 1]))]
 
@@ -226,27 +229,18 @@ def _whole_state(trace: Trace, n: int, shown: tuple[int, ...]) -> tuple[tuple[st
 
 def _collapse(rows: list[_Row]) -> Iterator[_Row]:
     """Combines three or more consecutive steps without a visible effect into one line that counts them."""
-    run: list[_Row] = []
-    for row in [*rows, None]:
-        if row is not None and not (row.changed or row.sent) and row.number != "0":
-            run.append(row)
-            continue
-        if len(run) > 2:
-            counts: dict[str, int] = {}
-            for quiet in run:
-                counts[quiet.event] = counts.get(quiet.event, 0) + 1
+    for visible, group in groupby(rows, lambda row: bool(row.changed or row.sent) or row.number == "0"):
+        run = list(group)
+        if visible or len(run) <= 2:
+            yield from run
+        else:
+            counts = Counter(row.event for row in run)
             what = ", ".join(name + (f" x{n}" if n > 1 else "") for name, n in counts.items())
             yield _Row(f"{run[0].number}..{run[-1].number}", f"{len(run)} steps without visible effect: {what}")
-        else:
-            yield from run
-        run = []
-        if row is not None:
-            yield row
 
 
-def state_lines(trace: Trace, n: int, look: Look, view: View | None = None, indent: int = 2) -> list[str]:
+def state_lines(trace: Trace, n: int, look: Look, view: View = DEFAULT_VIEW, indent: int = 2) -> list[str]:
     """The complete state `n` of a trace, with one variable on each line."""
-    view = view or View()
     shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v))
     return _state(_whole_state(trace, n, shown), look, indent)
 

@@ -6,11 +6,11 @@ from collections.abc import Iterable
 
 from quorate.report.text import exploration, proof
 from quorate.report.text.style import Cell, Look, sentence, table
-from quorate.report.text.trace import View
+from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.verdict import Verdict
 
 
-def report(verdict: Verdict, look: Look, view: View | None = None, witness: frozenset[str] = frozenset()) -> str:
+def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, witness: frozenset[str] = frozenset()) -> str:
     """The whole answer. `witness` names the `reachable`s whose witnesses are shown as traces too."""
     if is_proof(verdict):
         return proof.report(verdict, look, view)
