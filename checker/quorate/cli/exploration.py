@@ -15,15 +15,15 @@ from quorate.cli.output.console import Console
 from quorate.cli.output.progress import SearchProgress
 from quorate.cli.output.report_files import Formats, report_of
 from quorate.explore.resource_limits import Exceeded, ResourceGuard
+from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
+from quorate.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
     from quorate.explore.search import Progress
     from quorate.language.ir import InstanceDecl, Spec
-    from quorate.report.results import Result
     from quorate.steering.route import Route
-    from quorate.verdict import Verdict
 
 Explore: TypeAlias = "Callable[[Spec, InstanceDecl, Callable[[Progress], None]], Verdict]"
 
@@ -80,9 +80,6 @@ class Exploration:
         self, found: LoadedSpecs, explore: Explore, single: str, guard: Callable[[], ResourceGuard]
     ) -> Iterator[Result]:
         """The result of each instance, until an interrupt. Errors are printed immediately."""
-        from quorate.report.results import interrupted, of_verdict, unknown
-        from quorate.verdict import Outcome
-
         try:
             self._check_witnesses(found)
             chosen = list(self._chosen(found))
@@ -117,8 +114,6 @@ class Exploration:
                 return
 
     def _refuse(self, error: SpecError, path: str = "", name: str = "") -> Result:
-        from quorate.report.results import invalid
-
         self.console.diagnose(error.diagnostics)
         return invalid(error.diagnostics, path, name)
 

@@ -115,8 +115,11 @@ def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) 
     unexpected violation. Raises SpecError (Q0512) if there is no initial state."""
     spec, decl = interpreter.spec, interpreter.instance.decl
     first_state(interpreter)
-    properties = [p for p in spec.properties if p.kind in ("invariant", "lemma", "step", "reachable")]
-    goals = [_goal(p) for p in properties]
+    goals = [
+        Goal(p.name, p.kind, p.clauses, p.span)
+        for p in spec.properties
+        if p.kind in ("invariant", "lemma", "step", "reachable")
+    ]
     goals += [Goal(probe.property, "probe", (probe.condition,), probe.span) for probe in probes(spec)]
     wanted = decl.only is None or "Deadlock" in decl.only
     deadlock = options.deadlock and wanted and not decl.allow_deadlock
@@ -144,11 +147,3 @@ def first_state(interpreter: Interpreter) -> State:
     empty = next(v for v in spec.variables if v.initial is None and not domains.size(v.type))
     message = f"`{spec.name}` has no initial state in `{name}`: `{empty.name}` has no possible initial value"
     raise SpecError([Diagnostic("Q0512", message, empty.span, "change the type or the sizes that it depends on")])
-
-
-def _goal(property_: ir.Property) -> Goal:
-    match property_.kind:
-        case "invariant" | "lemma" | "step" | "reachable":
-            return Goal(property_.name, property_.kind, property_.clauses, property_.span)
-        case kind:
-            raise ValueError(f"a search has no goal for `{kind}`")

@@ -130,7 +130,6 @@ class _Walker:
         self.watches: list[Watch] = [watch(self.question.interpreter, goal) for goal in self.question.goals]
         actions = len(self.question.interpreter.spec.actions)
         self.counts, self.news = [0] * actions, [0] * actions
-        end = End.COMPLETE
         try:
             end = self._all()
         except Ended as ended:

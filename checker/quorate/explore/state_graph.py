@@ -108,17 +108,13 @@ class _Walk:
     def expand(self, state: State, at: int, writer: TraceWriter) -> None:
         stuck = True
         for taken in self.interpreter.steps(state):
-            match taken:
-                case Taken():
-                    to = self.number(taken.state, self.depths[at] + 1)
-                    broken = self.broken_by(state, taken.state)
-                    self.edges.setdefault(Edge(at, to, writer.step(state, taken), broken))
-                    stuck = False
-                case FailedStep():
-                    self.violated[at].add("undefined operation")
-                    stuck = False
-                case _:  # cut off by a bound
-                    stuck = False
+            stuck = False  # also if a bound cuts the step off
+            if isinstance(taken, Taken):
+                to = self.number(taken.state, self.depths[at] + 1)
+                broken = self.broken_by(state, taken.state)
+                self.edges.setdefault(Edge(at, to, writer.step(state, taken), broken))
+            elif isinstance(taken, FailedStep):
+                self.violated[at].add("undefined operation")
         if stuck and self.deadlock and not self.may_stop(state):
             self.violated[at].add("Deadlock")
 

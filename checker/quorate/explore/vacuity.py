@@ -13,6 +13,7 @@ from typing import TypeAlias
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.elaborate.build import all_of
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -50,7 +51,7 @@ def _of_items(name: str, items: Sequence[ir.Expr], around: _Around, analysis: An
         if i == 0 or analysis.total(item):
             yield from _probes(name, item, around, analysis)
         else:
-            yield from _probes(name, item, lambda e, before=items[:i]: around(_all(*before, e)), analysis)  # type: ignore[misc]
+            yield from _probes(name, item, lambda e, before=items[:i]: around(all_of((*before, e))), analysis)  # type: ignore[misc]
 
 
 def _probes(name: str, expr: ir.Expr, around: _Around, analysis: Analysis) -> Iterator[Probe]:
@@ -59,22 +60,18 @@ def _probes(name: str, expr: ir.Expr, around: _Around, analysis: Analysis) -> It
             yield from _of_items(name, items, around, analysis)
         case ir.Binary(operator="=>", left=left, right=right):
             yield Probe(name, around(left), expr.span)
-            yield from _probes(name, right, lambda e: around(_all(left, e)), analysis)
+            yield from _probes(name, right, lambda e: around(all_of((left, e))), analysis)
         case ir.Quantified(kind="forall", where=where, body=body):
             if where is not None:
                 yield Probe(name, around(_exists(expr, where)), expr.span)
             yield from _probes(
-                name, body, lambda e: around(_exists(expr, e if where is None else _all(where, e))), analysis
+                name, body, lambda e: around(_exists(expr, e if where is None else all_of((where, e)))), analysis
             )
         case ir.Call(name=called, arguments=arguments):
             definition = analysis.definitions[called]
             yield from _probes(name, definition.body, lambda e: around(_bound(definition, arguments, e)), analysis)
         case _:
             pass
-
-
-def _all(*items: ir.Expr) -> ir.Expr:
-    return ir.And(type=ty.Bool(), span=items[0].span, items=items)
 
 
 def _exists(forall: ir.Quantified, body: ir.Expr) -> ir.Expr:

@@ -5,7 +5,7 @@ An operation that failed had no effect and is left out. An operation without a k
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Iterator
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
@@ -57,6 +57,12 @@ class Inconsistency:
 def unwritten(read: Operation) -> Inconsistency:
     """The fault of a read whose result no operation had written."""
     return Inconsistency("the value that was read had not been written", (read,), "to")
+
+
+def moments(operations: Sequence[Operation]) -> list[tuple[int, Operation]]:
+    """Each operation at its begin and, if that is known, at its end, in the order of time."""
+    found = [(o.begin, o) for o in operations] + [(o.end, o) for o in operations if o.end is not None]
+    return sorted(found, key=lambda each: each[0])
 
 
 class Exchange(NamedTuple):

@@ -84,10 +84,8 @@ def _rename(document: Document, params: lsp.RenameParams) -> lsp.WorkspaceEdit:
 
 
 def _symbols(document: Document, _: lsp.DocumentSymbolParams) -> list[lsp.DocumentSymbol] | list[lsp.SymbolInformation]:
-    symbols, wanted = (
-        [document.convert.symbol(entry) for entry in document.index.outline],
-        document.client.document_symbol,
-    )
+    symbols = [document.convert.symbol(entry) for entry in document.index.outline]
+    wanted = document.client.document_symbol
     if wanted is not None and wanted.hierarchical_document_symbol_support:
         return symbols
     return list(_flat(document.convert.uri(document.name), symbols, None))

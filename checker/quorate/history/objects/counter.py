@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any, Literal
 
 from quorate.history.objects.base import Lookahead, Object, ObjectState, first_read, is_answer
-from quorate.history.operations import Inconsistency, Operation
+from quorate.history.operations import Inconsistency, Operation, moments
 
 
 class SharedCounter(Object):
@@ -51,7 +51,7 @@ class SharedCounter(Object):
         """The first read that lacks adds that had completed before it, or has more than those that had begun."""
         begun, done = [0, 0], [0, 0]  # the sums of the negative and of the positive amounts
         certain: dict[int, tuple[int, ...]] = {}  # `done` at the begin of each read
-        for moment, o in _moments(operations):
+        for moment, o in moments(operations):
             if o.f == "add":
                 (begun if moment == o.begin else done)[_number(o) > 0] += _number(o)
             elif moment == o.begin:
@@ -73,15 +73,10 @@ def _only_grows(operations: Sequence[Operation]) -> bool:
     return all(_number(o) >= 0 for o in operations if o.f == "add")
 
 
-def _moments(operations: Sequence[Operation]) -> list[tuple[int, Operation]]:
-    moments = [(o.begin, o) for o in operations] + [(o.end, o) for o in operations if o.end is not None]
-    return sorted(moments, key=lambda each: each[0])
-
-
 def _decrease(operations: Sequence[Operation]) -> Inconsistency | None:
     """A read that gives less than an earlier one, although no amount is negative."""
     largest: Operation | None = None
-    for moment, read in _moments([o for o in operations if is_answer(o)]) if _only_grows(operations) else ():
+    for moment, read in moments([o for o in operations if is_answer(o)]) if _only_grows(operations) else ():
         if moment == read.end:
             largest = max(largest or read, read, key=_number)
         elif largest is not None and _number(read) < _number(largest):

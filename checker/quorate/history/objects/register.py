@@ -8,7 +8,7 @@ from math import inf
 from typing import Any, Literal
 
 from quorate.history.objects.base import NO_ORDER, KeyedValue, Lookahead, Object, ObjectState
-from quorate.history.operations import Inconsistency, Operation
+from quorate.history.operations import Inconsistency, Operation, moments
 from quorate.history.values import shown
 
 
@@ -159,11 +159,10 @@ def stale_read(operations: Sequence[Operation], initial: Hashable = None) -> tup
 
     The result has the last write of the value, unless it is the initial one, then a later write, then the read.
     """
-    moments = [(o.begin, o) for o in operations] + [(o.end, o) for o in operations if o.end is not None]
     last: dict[Hashable, tuple[float, tuple[Operation, ...]]] = {initial: (-1, ())}  # by value: its last write
     newest: Operation | None = None  # of the completed writes, the one that began last
     before: dict[int, Operation | None] = {}  # `newest` at the begin of each read
-    for moment, o in sorted(moments, key=lambda each: each[0]):
+    for moment, o in moments(operations):
         if o.f == "read":
             if moment == o.begin:
                 before[id(o)] = newest
