@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 import pytest
 from quorate.report.text.style import Look
-from quorate.report.text.trace import View, event, render_trace
+from quorate.report.text.trace import DEFAULT_VIEW, View, event, render_trace
 from quorate.report.text.verdicts import report
 from quorate.verdict import MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable
 from report_examples import disagreement, holding, violated, violated_as_expected
@@ -55,7 +55,7 @@ def tiny(*states: tuple[ShownValue, ...], variables: tuple[Variable, ...], steps
     return Trace(variables, states, steps)
 
 
-def rows(trace: Trace, view: View | None = None, mentioned: str = "") -> list[str]:
+def rows(trace: Trace, view: View = DEFAULT_VIEW, mentioned: str = "") -> list[str]:
     return [" ".join(line.split()) for line in render_trace(trace, Look(120), view, mentioned).split("\n")]
 
 
