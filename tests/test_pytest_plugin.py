@@ -168,6 +168,7 @@ def test_an_instance_is_explored_once_for_all_its_tests(project: Path) -> None:
     assert not (project / "explored").exists(), "the verdicts of the first run were kept"
 
 
+@pytest.mark.slow
 def test_a_proof_has_a_test_for_each_property(project: Path) -> None:
     (project / "token.spec").write_text(TOKEN)
     ran = run(project, "-q", "-rA", "token.spec")

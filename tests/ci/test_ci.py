@@ -108,6 +108,7 @@ def test_only_a_changed_spec_is_checked_again(ten: tuple[Project, Ran]) -> None:
     assert "from the cache" not in project.quorate("ci", "--no-cache", "specs/good1.spec").out
 
 
+@pytest.mark.slow
 def test_changed_selects_specs_by_git(tmp_path: Path) -> None:
     project = ten_specs(tmp_path)
     project.git("init", "-q", "-b", "main")
@@ -145,6 +146,7 @@ def test_fail_fast_skips_the_rest_and_reports_it(tmp_path: Path) -> None:
 # --- settings ---------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_a_known_violation_is_reported_and_does_not_fail(project: Project) -> None:
     project.write("a.spec", BROKEN)
     project.write("quorate.toml", 'baseline = ["a.spec:two:Alone"]\n')
@@ -189,6 +191,7 @@ def test_proofs_can_be_required_for_specs_without_lemmas(project: Project) -> No
     assert ran.code == 0 and "1 proof" in ran.out
 
 
+@pytest.mark.slow
 def test_a_failed_proof_shows_one_counterexample_and_names_the_others(project: Project) -> None:
     actions = "".join(f"action to{n}\n    require x == 1\n    x := {n}\n" for n in (2, 3, 4))
     project.write("a.spec", f"spec A\nstate x: 0..4 = 0\n{actions}lemma Small\n    x < 2\n")
@@ -198,6 +201,7 @@ def test_a_failed_proof_shows_one_counterexample_and_names_the_others(project: P
     assert (project.root / "all.json").read_text().count('"not-inductive"') == 3
 
 
+@pytest.mark.slow
 def test_a_failed_proof_is_not_a_success(project: Project) -> None:
     more = "\nstate seen: Set[Node] = {}\naction see(n in Node)\n    require n in seen\n    token := n\n"
     project.write("a.spec", PROVED + more + "lemma Unseen\n    forall n in Node: n in seen => n != token\n")
@@ -211,6 +215,7 @@ def test_a_failed_proof_is_not_a_success(project: Project) -> None:
     assert ran.code == 2 and outcomes == {"small": "passed", "proof": "invalid"} and "error[Q0902]" in ran.err
 
 
+@pytest.mark.slow
 def test_warnings_can_fail_the_build(project: Project) -> None:
     project.write("a.spec", PROVED)
     project.write("quorate.toml", "deny-warnings = true\n")
@@ -281,6 +286,7 @@ def test_a_spec_with_errors_does_not_hide_the_others(project: Project) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_a_timeout_is_not_a_success_and_is_not_cached(project: Project) -> None:
     project.write("a.spec", ENDLESS)
     for _ in range(2):
@@ -307,6 +313,7 @@ def started(project: Project) -> subprocess.Popen[str]:
         )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
 def test_interrupted_runs_keep_their_results(project: Project, number: signal.Signals) -> None:
     project.write("a.spec", good(2))
@@ -351,6 +358,7 @@ def test_jobs_of_a_background_shell_can_be_interrupted(project: Project) -> None
             child.send_signal(signal.SIGTERM)
 
 
+@pytest.mark.slow
 def test_a_killed_job_is_reported_as_an_internal_error(project: Project) -> None:
     """The job is killed from outside, as by a system that is out of memory."""
     project.write("a.spec", ENDLESS)
@@ -392,6 +400,7 @@ def _leader_of_a_group(ancestor: int) -> int:
 # --- GitHub -----------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_github_actions_is_recognised(project: Project) -> None:
     project.write("a.spec", BROKEN)
     variables = {

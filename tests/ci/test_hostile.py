@@ -79,6 +79,7 @@ def forge(cache: Path) -> None:
             store.put(path.name, json.dumps(data).encode())
 
 
+@pytest.mark.slow
 def test_a_forged_verdict_is_not_used(
     project: Project, quorate: Callable[..., Ran], monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -187,6 +187,7 @@ def test_a_job_that_does_not_stop_is_killed(here: Path, monkeypatch: pytest.Monk
     assert isinstance(events[-1].answer, Overrun)
 
 
+@pytest.mark.slow
 def test_an_interrupt_reaches_a_job_that_is_being_started(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The job was not in the list of running jobs yet, so it used to continue until its time limit."""
     text = good(9).replace("0..9", "0..99999").replace("expect states 10", "")

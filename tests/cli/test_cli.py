@@ -662,6 +662,7 @@ main()
 """Run the command, and send it the signal when it first calls the function named before its arguments."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("place", "arguments"),
     [

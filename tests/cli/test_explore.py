@@ -254,6 +254,7 @@ def test_a_terminal_has_prompts_and_survives_errors(counter: Path) -> None:
     os.close(terminal.leader)
 
 
+@pytest.mark.slow
 def test_an_interrupt_ends_only_the_search(counter: Path) -> None:
     """The state space is endless for a test, so only the interrupt can end the search."""
     text = "spec Endless\nstate a: 0..999999 = 0\nstate b: 0..999999 = 0\n"

@@ -35,6 +35,7 @@ def test_too_many_states_are_reported_with_their_number(tmp_path: Path, capsys: 
     assert not page.exists()
 
 
+@pytest.mark.slow
 def test_a_limited_depth_makes_any_instance_small_enough(tmp_path: Path) -> None:
     dot = tmp_path / "raft.dot"
     spec = str(ROOT / "specs" / "raft.spec")

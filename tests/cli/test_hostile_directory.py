@@ -89,6 +89,7 @@ def assert_safe(hostile: Path, ran: subprocess.CompletedProcess[str]) -> None:
     assert ran.returncode == 0, ran.stdout + ran.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "arguments",
     [
@@ -122,6 +123,7 @@ def test_modules_are_not_imported_with_the_package_run_as_a_module(hostile: Path
     assert_safe(hostile, subprocess.run(command, cwd=hostile, env=environment, capture_output=True, text=True))
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
 def test_headers_in_the_working_directory_are_not_included(hostile: Path) -> None:
     """An empty entry in C_INCLUDE_PATH is the working directory of the compiler."""

@@ -74,7 +74,7 @@ def test_naive_specs(path: Path, output: Output, golden: Golden, monkeypatch: py
 
 
 @pytest.mark.parametrize(
-    ("spec", "instance"), one_in(3, EXPECTED_VIOLATIONS), ids=["_".join(one) for one in EXPECTED_VIOLATIONS]
+    ("spec", "instance"), one_in(9, EXPECTED_VIOLATIONS), ids=["_".join(one) for one in EXPECTED_VIOLATIONS]
 )
 def test_expected_violations(
     spec: str, instance: str, output: Output, golden: Golden, monkeypatch: pytest.MonkeyPatch

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import loaded, one_in
+from catalogue import loaded
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.read.events import TraceFiles
 from quorate.conform.resolve.map_file import read_map
@@ -209,7 +209,8 @@ def put(value: Any, path: tuple[Any, ...], new: Any) -> None:
     value[path[-1]] = new
 
 
-@pytest.mark.parametrize("batch", one_in(4, range(4)))
+@pytest.mark.slow
+@pytest.mark.parametrize("batch", range(4))
 def test_invalid_input_gives_a_verdict_or_diagnostics(batch: int, tmp_path: Path) -> None:
     verdicts = 0
     for seed in range(100 * batch, 100 * batch + 100):

@@ -54,7 +54,7 @@ NAMED = {
 BY_NAME = {bug.name: bug for bug in BUGS}
 
 
-@pytest.mark.parametrize("name", one_in(5, NAMED))
+@pytest.mark.parametrize("name", one_in(12, NAMED))
 def test_conformance_names_the_cause(name: str, tmp_path: Path) -> None:
     bug = BY_NAME[name]
     for plan in bug.plans:

@@ -273,6 +273,7 @@ def compared(seeds: Iterable[int], directory: Path) -> int:
     return count
 
 
+@pytest.mark.slow
 def test_random_traces_of_small_specs(tmp_path: Path) -> None:
     assert compared(range(60), tmp_path) >= 50
 

@@ -62,6 +62,7 @@ graphs = st.builds(
 )
 
 
+@pytest.mark.slow
 @given(graphs)
 def test_each_state_is_expanded_and_counted_once(graph: Graph) -> None:
     answer, distance = run(graph), levels(graph)

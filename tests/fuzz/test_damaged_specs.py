@@ -8,7 +8,6 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from catalogue import one_in
 from effort import counted
 from mutate import ALL, SMALL, Damage, mutated
 from pages import read
@@ -51,7 +50,8 @@ def load(text: str) -> Loaded | None:
         return None
 
 
-@pytest.mark.parametrize("batch", one_in(BATCHES, range(BATCHES)))
+@pytest.mark.slow
+@pytest.mark.parametrize("batch", range(BATCHES))
 def test_damaged_specs_give_only_diagnostics(batch: int) -> None:
     loaded = 0
     for seed in range(batch * READ_EACH, (batch + 1) * READ_EACH):
@@ -66,7 +66,8 @@ def test_work_on_damaged_specs_is_limited_by_their_length() -> None:
         assert calls < 1_000 * len(text), f"seed {seed}"
 
 
-@pytest.mark.parametrize("batch", one_in(BATCHES, range(BATCHES // 2)))
+@pytest.mark.slow
+@pytest.mark.parametrize("batch", range(BATCHES // 2))
 def test_damaged_specs_are_explored_or_refused(batch: int) -> None:
     explored = 0
     for seed in range(1_000_000 + batch * EXPLORED_EACH, 1_000_000 + (batch + 1) * EXPLORED_EACH):

@@ -70,6 +70,7 @@ def test_exported_formulas_agree() -> None:
     assert campaign.checked["names_for_tla"] - campaign.unsupported["names_for_tla"] > 20
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", FOUND, ids=lambda path: path.stem)
 def test_engines_agree_where_they_did_not(path: Path) -> None:
     case, campaign = Case(path.read_text(encoding="utf-8")), Campaign(0)

@@ -153,6 +153,7 @@ def test_answers_agree_with_all_executions(model, runs):
     assert len(answers) == 4 and answers["linearizable", False] > runs / 20
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("runs", RUNS)
 def test_a_bank_without_a_start_value_may_have_any(runs):
     answers = set()

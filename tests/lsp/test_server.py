@@ -141,6 +141,7 @@ def at(line: int, character: int) -> dict[str, int]:
     return {"line": line, "character": character}
 
 
+@pytest.mark.slow
 def test_a_name_is_broken_and_fixed_and_an_instance_is_checked(editor: Editor) -> None:
     (error,) = editor.change(LOCK.replace("require holders", "require holdrs"))
     assert (error["code"], error["range"]) == ("Q0201", {"start": at(5, 12), "end": at(5, 18)})

@@ -12,7 +12,6 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from catalogue import one_in
 from click.testing import CliRunner
 from processes import ends, interruptible, runs
 from quorate.conform.conformance import conform
@@ -46,9 +45,10 @@ def demonstrated(cluster: Cluster, clients: int, operations: int) -> tuple[list[
 SPECS = {("raft", False): "raft_membership", ("raft", True): "raft_complete", ("zab", False): "zab_election"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("protocol", "size", "snapshots"),
-    one_in(4, [("raft", 3, 40), ("raft", 5, None), ("multi-paxos", 3, None), ("zab", 3, None)]),
+    [("raft", 3, 40), ("raft", 5, None), ("multi-paxos", 3, None), ("zab", 3, None)],
 )
 def test_no_acknowledged_write_is_lost(protocol: str, size: int, snapshots: int | None, tmp_path: Path) -> None:
     cluster = Cluster(protocol, size, tmp_path, snapshots, sync=False)  # a kill loses no written data
@@ -184,6 +184,7 @@ def test_servers_end_when_their_cluster_is_killed(tmp_path: Path) -> None:
     assert all(ends(server) for server in servers)
 
 
+@pytest.mark.slow
 def test_the_prompt(tmp_path: Path) -> None:
     script = "put x 5\nget x\ncas x 5 six\ncas x 5 7\nkill s1\nget x\nrestart s1\nadd s3\nstatus\nkill s9\nquit\n"
     done = subprocess.run(
@@ -214,6 +215,7 @@ def test_the_prompt(tmp_path: Path) -> None:
     assert [event["type"] for event in history] == ["invoke", "ok"] * 3 + ["invoke", "fail"] + ["invoke", "ok"]
 
 
+@pytest.mark.slow
 def test_invalid_commands_at_the_prompt(tmp_path: Path) -> None:
     """A node that has died on its own can be killed and restarted. Unknown names are refused."""
 
@@ -237,6 +239,7 @@ def test_invalid_commands_at_the_prompt(tmp_path: Path) -> None:
     assert [line.split()[1] for line in status.splitlines()] == ["up", "up", "up"]
 
 
+@pytest.mark.slow
 def test_the_history_of_an_interrupted_run_is_saved(tmp_path: Path) -> None:
     files = tmp_path / "files"
     with interruptible():

@@ -84,7 +84,7 @@ def agree(spec: Spec, name: str, **options: object) -> None:
 
 
 @pytest.mark.parametrize(
-    ("source", "name"), instances(map(read_source, LITTLE), quick=lambda number, _: number % 6 == 0)
+    ("source", "name"), instances(map(read_source, LITTLE), quick=lambda number, _: number % 18 == 0)
 )
 def test_little_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name, stop_at_first=False)
@@ -100,7 +100,7 @@ def test_specs(source: Source, name: str) -> None:
 
 @pytest.mark.parametrize(
     ("source", "name"),
-    instances((block.source for block in BLOCKS if block.kind == "good"), quick=lambda number, _: number % 3 == 0),
+    instances((block.source for block in BLOCKS if block.kind == "good"), quick=lambda number, _: number % 10 == 0),
 )
 def test_examples_of_the_documentation(source: Source, name: str) -> None:
     agree(spec_of(source, read), name)

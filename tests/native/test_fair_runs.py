@@ -177,7 +177,7 @@ def agreed(
     return runs[0]
 
 
-@pytest.mark.parametrize("seed", one_in(7, range(50)))
+@pytest.mark.parametrize("seed", one_in(25, range(50)))
 def test_a_fair_run_is_found_exactly_if_there_is_one(seed: int, compiled: CompiledRuns | None) -> None:
     random, found = Random(seed), 0
     for _ in range(200):

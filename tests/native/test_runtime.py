@@ -19,7 +19,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import one_in
 from quorate.native import build as native
 from quorate.native.library import Library, SearchEnd, Settings, Stop
 
@@ -137,6 +136,7 @@ def test_many_initial_states_are_level_zero(toy: Toy) -> None:
     assert sum(answer["discovered"]) == ALL - 2**K
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("flags", [("-DLARGE_AT=20", *more) for more in ((), ("-DHASH_COMPACT",), (COMPRESSED,))])
 def test_violation_is_the_same_for_any_number_of_threads(toy: Toy, flags: tuple[str, ...]) -> None:
     one = toy(Run(1, stop_on=1 << LARGE_SUM), *flags)
@@ -219,7 +219,8 @@ def test_state_that_does_not_fit_ends_the_search(toy: Toy) -> None:
     assert toy(Run(2), "-DOVERFLOW_AT=6")["outcome"] == CAPACITY
 
 
-@pytest.mark.parametrize("group", one_in(2, [1, 3]))  # a key with ties, and a key that is always equal
+@pytest.mark.slow
+@pytest.mark.parametrize("group", [1, 3])  # a key with ties, and a key that is always equal
 @pytest.mark.parametrize("flags", [(), ("-DHASH_COMPACT",)])
 def test_symmetry_stores_one_state_of_each_multiset(toy: Toy, group: int, flags: tuple[str, ...]) -> None:
     answer = toy(Run(2), f"-DGROUP={group}", "-DLARGE_AT=20", *flags)

@@ -53,6 +53,7 @@ def test_obligations_have_different_labels():
     assert len(set(names)) == len(names) and "Done: the order of `least` is total #2" in names
 
 
+@pytest.mark.slow
 def test_obligations_with_one_label_have_their_own_results(monkeypatch):
     plan = prover.planned(spec(NOT_TOTAL))
     same = replace(plan, obligations=tuple(replace(o, name="same") for o in plan.obligations))
@@ -63,6 +64,7 @@ def test_obligations_with_one_label_have_their_own_results(monkeypatch):
         assert sum(o.status is not Status.HOLDS for o in found.obligations) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", [pytest.param(TRUE, id="true"), pytest.param(NOT_TOTAL, id="false")])
 def test_proof_that_is_cut_at_any_obligation_is_not_proved(text):
     loaded = spec(text)

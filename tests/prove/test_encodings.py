@@ -6,6 +6,7 @@ from contextlib import closing
 from itertools import product
 from random import Random
 
+import pytest
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Stored, Uninterpreted
 from quorate.prove.solver.finite_scope import Core, FiniteCheck
@@ -13,6 +14,7 @@ from quorate.prove.solver.grounding import FiniteScope
 from quorate.support import processes
 
 
+@pytest.mark.slow
 def test_each_literal_of_a_circuit_is_satisfiable_exactly_where_its_formula_is_true() -> None:
     random, rows = Random(1), set(product((1, -1), repeat=4))
     with closing(FiniteCheck(FiniteScope({}, ()), 10.0)) as check:

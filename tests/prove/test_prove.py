@@ -424,6 +424,7 @@ def test_missing_reachable_is_noted() -> None:
     assert any("no `reachable`" in note for note in found.notes)
 
 
+@pytest.mark.slow
 def test_suggested_lemma_is_true_and_completes_the_proof() -> None:
     text = (SPECS / "paxos.spec").read_text(encoding="utf-8")
     lost = "SilentPromiseMeansNoVote"

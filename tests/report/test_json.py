@@ -65,6 +65,7 @@ def through_text(data: Any) -> Any:
     return json.loads(json.dumps(data))
 
 
+@pytest.mark.slow
 @given(values)
 def test_values_survive_the_round_trip(value: ShownValue) -> None:
     back = value_from_json(through_text(value_to_json(value)))
