@@ -38,7 +38,7 @@ def rules() -> tuple[TokenRule, ...]:
     unnamed = words("assume fair strongly replace extend require buffered send")
     declarations = (starts["item"] | starts["member"]) - unnamed
     lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
-    inside = all_keywords() - operators - VALUES - TYPES
+    inside = all_keywords() - operators - VALUES - TYPES - words("extend")
     return (
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(
@@ -51,6 +51,7 @@ def rules() -> tuple[TokenRule, ...]:
         TokenRule(r"(?<!\w)([A-Z]\w*)", ("type",)),
         TokenRule(rf"(?<=[ (])({_any(inside)})(?= +(?!(?:{_any(after_operands)})\b)(?:[\w({{]|\.\./))", ("keyword",)),
         TokenRule(rf"(?<=\w )({_any(inside)})(?= *(?:#|$))", ("keyword",)),
+        TokenRule(r"(?<=\S after )(sync)(?!\w)", ("keyword",)),
         TokenRule(r"(?<=\.)(on)(?= +[A-Z])", ("keyword",)),
         TokenRule(r"(?<!\w)([0-9][0-9_]*)", ("number",)),
         TokenRule(r"(?<!\w)([a-z_]\w*)", ("name",)),
