@@ -252,3 +252,7 @@ def test_unchecked_liveness_is_never_a_success() -> None:
     assert verdict.reason == "only an exhaustive search checks liveness: IsFree, EachEnters, Often"
     unknown = [p.name for p in verdict.properties if p.status is Status.UNKNOWN and p.kind == "liveness"]
     assert unknown == ["IsFree", "EachEnters", "Often"]
+
+
+def test_a_line_with_only_strongly_is_a_syntax_error() -> None:
+    assert problems("spec S\naction a\n    strongly\n    skip")

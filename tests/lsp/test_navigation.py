@@ -23,7 +23,7 @@ ALL = [
 ]
 PREDEFINED = {*TYPES, *VALUES - {"self"}, *BUILTIN_FUNCTIONS} | words(
     """next prev moved reaches majority Deadlock on lose heal crashes timeouts partitions messages lossy duplicating
-    reordering fifo breaking synchronous crash stop byzantine partition link fair"""
+    reordering fifo breaking synchronous crash stop byzantine partition link fair restart synced queued"""
 )
 GENERATED = words("self from to stopped crash stop")
 

@@ -157,11 +157,11 @@ def _else(failure: Failure) -> Diagnostic | None:
 def _fair(failure: Failure) -> Diagnostic | None:
     """`fair` in the line that declares a step, or below a fault."""
     words_ = [lexeme.text for lexeme in failure.line[:3] if lexeme.text != "strongly"]
-    if words_[0] == "fair" and failure.start != "statement" and {*words_[1:2]} & {"action", "timeout", "on"}:
+    if words_[:1] == ["fair"] and failure.start != "statement" and {*words_[1:2]} & {"action", "timeout", "on"}:
         hint = f"start the line with `{words_[1]}`, and write `fair` as the first line of its block"
         return Diagnostic("Q0423", "`fair` is a line of its own", failure.line[0].span, hint)
     below = failure.span.source.line(failure.span.line).split()
-    if words_[0] == "fault" and failure.found == "_INDENT" and below[0] in ("fair", "strongly"):
+    if words_[:1] == ["fault"] and failure.found == "_INDENT" and below[0] in ("fair", "strongly"):
         hint = "delete this line: a fault may happen, but never has to; for the end of a partition, declare `fair heal`"
         return failure.diagnostic("a fault cannot be fair", hint, "Q0426")
     return None
