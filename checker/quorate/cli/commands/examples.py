@@ -87,7 +87,7 @@ def _contains(path: Path, text: str) -> bool:
 
 
 def _commands(path: Path) -> str:
-    """What to try first. Later instances of a spec can take many minutes."""
+    """The commands to try first. Later instances of a spec can take many minutes."""
     from quorate.language.load import load
 
     spec, file = load(path).spec, shlex.quote(str(path))
