@@ -1,0 +1,486 @@
+"""The types and expressions of the typed form. They refer to each other: the bounds of a range are expressions."""
+
+from __future__ import annotations
+
+from dataclasses import field
+from typing import Literal, TypeAlias
+
+from quorate.source import Span
+from quorate.support.frozen import frozen
+
+# --- types ------------------------------------------------------------------------------------------
+#
+# Types compare by structure. A named type contains only its name. Its declaration is in the `Spec`.
+
+
+@frozen
+class Bool:
+    pass
+
+
+@frozen
+class Int:
+    """Unbounded integers, the type of integer expressions. Variables have the type `Range` instead."""
+
+
+@frozen
+class Range:
+    """Integers from `low` to `high`, both included; the bounds are constant expressions of type Int.
+
+    Ranges are types of variables, fields and binders. An expression that reads one of these has type Int.
+    """
+
+    low: Expr
+    high: Expr
+
+
+@frozen
+class Sort:
+    """Interchangeable elements without literals."""
+
+    name: str
+
+
+@frozen
+class Order:
+    """Totally ordered elements."""
+
+    name: str
+
+
+@frozen
+class Quorum:
+    """A quorum of a family. It can be iterated and tested for membership like a set."""
+
+    name: str
+
+
+@frozen
+class Enum:
+    name: str
+
+
+@frozen
+class Record:
+    name: str
+
+
+@frozen
+class Message:
+    """A message of one kind: its declared fields, then `from` and `to` where the kind has them."""
+
+    name: str
+
+
+@frozen
+class Option:
+    """A value of `item` or none. Options are not nested. None is less than all values of an ordered type."""
+
+    item: Type
+
+
+@frozen
+class Map:
+    """A total function."""
+
+    key: Type
+    value: Type
+
+
+@frozen
+class Set:
+    item: Type
+
+
+@frozen
+class Seq:
+    """A sequence whose positions and length are values of `index`: an order from zero, or a range from 0.
+
+    The first element is at the successor of zero. The length is the last position, or zero for an empty sequence.
+    """
+
+    index: Type
+    item: Type
+
+
+@frozen
+class Bag:
+    """A multiset of messages in transit. Only variables of networks have this type."""
+
+    item: Type
+
+
+@frozen
+class Queue:
+    """A queue of messages of several kinds. Only variables of networks have this type."""
+
+    kinds: tuple[str, ...]
+
+
+Type: TypeAlias = (
+    Bool | Int | Range | Sort | Order | Quorum | Enum | Record | Message | Option | Map | Set | Seq | Bag | Queue
+)
+
+# --- expressions ------------------------------------------------------------------------------------
+# `type` is the type of the value; for a range it is Int. Operands have equal types up to ranges (`types.erased`).
+# Operations marked "partial" are undefined for some operands. Engines then report an error at `span`.
+
+
+@frozen
+class Node:
+    type: Type = field(kw_only=True)
+    span: Span = field(kw_only=True, compare=False, repr=False)
+
+
+@frozen
+class Binder:
+    """A name bound by a parameter, quantifier, comprehension, let or pick; `uid` is unique in the spec.
+
+    `domain` is a set, a quorum, or None for all values of `type`. It may use earlier binders.
+    """
+
+    name: str
+    uid: int
+    type: Type
+    domain: Expr | None
+    span: Span = field(compare=False, repr=False)
+
+
+@frozen
+class Const(Node):
+    """A literal of type `type`: a bool, an int, or the position of an enumerator or element (`zero` is 0)."""
+
+    value: bool | int
+
+
+@frozen
+class NoneValue(Node):
+    """The empty option."""
+
+
+@frozen
+class Local(Node):
+    """A bound name."""
+
+    name: str
+    uid: int
+
+
+@frozen
+class Read(Node):
+    """The value of a state variable or constant."""
+
+    name: str
+
+
+@frozen
+class Old(Node):
+    """The operand in the state before the step. Occurs only in `step` properties and `after` blocks."""
+
+    operand: Expr
+
+
+@frozen
+class Lift(Node):
+    """The option that contains a value."""
+
+    operand: Expr
+
+
+@frozen
+class Unwrap(Node):
+    """The value in an option. Partial: undefined for none."""
+
+    operand: Expr
+
+
+@frozen
+class FieldOf(Node):
+    """A field of a record or message; for messages also `from` and `to`."""
+
+    operand: Expr
+    field: str
+
+
+@frozen
+class Construct(Node):
+    """A record or message with all its fields in order of declaration. Messages then have `from` and `to`."""
+
+    fields: tuple[Expr, ...]
+
+
+@frozen
+class WithField(Node):
+    """A record with one field replaced."""
+
+    operand: Expr
+    field: str
+    value: Expr
+
+
+@frozen
+class At(Node):
+    """A map at a key, or a sequence at a position. Partial for sequences: positions run from 1 to the length."""
+
+    operand: Expr
+    key: Expr
+
+
+@frozen
+class WithAt(Node):
+    """A map or sequence with one entry replaced. Partial for sequences, like `At`."""
+
+    operand: Expr
+    key: Expr
+    value: Expr
+
+
+@frozen
+class Call(Node):
+    """The value of a definition for these arguments. Definitions are not recursive."""
+
+    name: str
+    arguments: tuple[Expr, ...]
+
+
+@frozen
+class Not(Node):
+    operand: Expr
+
+
+@frozen
+class And(Node):
+    """Evaluated from left to right up to the first false item."""
+
+    items: tuple[Expr, ...]
+
+
+@frozen
+class Or(Node):
+    """Evaluated from left to right up to the first true item."""
+
+    items: tuple[Expr, ...]
+
+
+BinaryOperator: TypeAlias = Literal[
+    "=>", "<=>", "==", "!=", "<", "<=", ">", ">=", "+", "-", "*", "in", "subset", "union", "intersect", "minus"
+]
+OPPOSITES: dict[str, BinaryOperator] = {"==": "!=", "!=": "==", "<": ">=", "<=": ">", ">": "<=", ">=": "<"}
+
+
+@frozen
+class Binary(Node):
+    """`=>` does not evaluate its right side when the left is false. `in` takes a set or quorum on the right.
+
+    `<` and similar operators compare integers, elements of an order, or options of these. `subset` is not strict, and
+    takes sets or quorums.
+    """
+
+    operator: BinaryOperator
+    left: Expr
+    right: Expr
+
+
+@frozen
+class If(Node):
+    condition: Expr
+    then: Expr
+    otherwise: Expr
+
+
+@frozen
+class Quantified(Node):
+    """`forall binders where w: body` is `w => body` for each choice, `exists` is `w and body` for one."""
+
+    kind: Literal["forall", "exists"]
+    binders: tuple[Binder, ...]
+    where: Expr | None
+    body: Expr
+
+
+@frozen
+class SetOf(Node):
+    """The set of `item` for each choice of the binders for which `where` holds."""
+
+    binders: tuple[Binder, ...]
+    where: Expr | None
+    item: Expr
+
+
+@frozen
+class MapOf(Node):
+    """The map from each value of the binder's type to `body`."""
+
+    binder: Binder
+    body: Expr
+
+
+@frozen
+class SetLiteral(Node):
+    items: tuple[Expr, ...]
+
+
+@frozen
+class SeqLiteral(Node):
+    """A sequence of these items. Partial: undefined if there are more items than positions (see `Next`)."""
+
+    items: tuple[Expr, ...]
+
+
+@frozen
+class Extreme(Node):
+    """The element with the greatest or least `key` among those for which `where` holds.
+
+    Partial: undefined if there is no such element, or if several have the greatest or least key.
+    """
+
+    kind: Literal["max", "min"]
+    binder: Binder
+    where: Expr | None
+    key: Expr
+
+
+@frozen
+class Next(Node):
+    """The next element of an order. After the last element, the step is disabled, and counted in an instance.
+
+    In properties, the value is then undefined.
+    """
+
+    operand: Expr
+
+
+@frozen
+class Previous(Node):
+    """The previous element of an order. Partial: undefined for zero."""
+
+    operand: Expr
+
+
+@frozen
+class Size(Node):
+    """The number of elements of a set or quorum; an Int."""
+
+    operand: Expr
+
+
+@frozen
+class SizeOf(Node):
+    """The number of elements of a sort, order or enum; a constant Int."""
+
+    of: Type
+
+
+@frozen
+class Length(Node):
+    """The length of a sequence: a value of its index type."""
+
+    operand: Expr
+
+
+@frozen
+class Append(Node):
+    """A sequence with one more item.
+
+    After the last position, it behaves like `Next` for an order, and is a range error for a range.
+    """
+
+    operand: Expr
+    item: Expr
+
+
+@frozen
+class Prefix(Node):
+    """The items of a sequence up to position `end`, which can be zero. Partial: `end` is at most the length."""
+
+    operand: Expr
+    end: Expr
+
+
+@frozen
+class SentMatch(Node):
+    """Whether a set of messages contains one with these fields. None matches any value."""
+
+    messages: Expr
+    fields: tuple[Expr | None, ...]
+
+
+# Operations on networks without duplication, which the elaborator generates.
+
+
+@frozen
+class BagWith(Node):
+    """A bag with one more copy of the message."""
+
+    bag: Expr
+    message: Expr
+
+
+@frozen
+class BagWithAll(Node):
+    """A bag with one more copy of each message of the set."""
+
+    bag: Expr
+    messages: Expr
+
+
+@frozen
+class BagWithout(Node):
+    """A bag with one copy less of the message, which it must contain."""
+
+    bag: Expr
+    message: Expr
+
+
+@frozen
+class BagItems(Node):
+    """The set of messages in a bag."""
+
+    bag: Expr
+
+
+@frozen
+class Heads(Node):
+    """The messages of kind `kind` at the head of a queue to `receiver`: a set with at most one for each sender.
+
+    `channels` maps each sender to a map from each receiver to the queue between them.
+    """
+
+    channels: Expr
+    kind: str
+    receiver: Expr
+
+
+@frozen
+class Enqueue(Node):
+    """A queue with the message at its end."""
+
+    queue: Expr
+    message: Expr
+
+
+@frozen
+class Dequeue(Node):
+    """A queue without its head. The queue must not be empty."""
+
+    queue: Expr
+
+
+@frozen
+class QueueLength(Node):
+    """The number of messages in a queue, a bag, or a (nested) map of queues; an Int."""
+
+    operand: Expr
+
+
+@frozen
+class Empty(Node):
+    """The empty bag or queue of type `type`."""
+
+
+Expr: TypeAlias = (
+    Const | NoneValue | Local | Read | Old | Lift | Unwrap | FieldOf | Construct | WithField | At | WithAt | Call
+    | Not | And | Or | Binary | If | Quantified | SetOf | MapOf | SetLiteral | SeqLiteral | Extreme | Next | Previous
+    | Size | SizeOf | Length | Append | Prefix | SentMatch
+    | BagWith | BagWithAll | BagWithout | BagItems | Heads | Enqueue | Dequeue | QueueLength | Empty
+)  # fmt: skip

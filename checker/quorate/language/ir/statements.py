@@ -1,0 +1,80 @@
+"""The statements of the typed form.
+
+A body runs from top to bottom as one atomic step; later reads see earlier writes. The step is disabled if a
+`Require` or `Within` is false, or if it goes past the end of an order. Ghost updates, which are the `history` of an
+action, cannot disable it.
+"""
+
+from __future__ import annotations
+
+from dataclasses import field
+from typing import TypeAlias
+
+from quorate.bounds import Limit
+from quorate.language.ir.expressions import Binder, Expr
+from quorate.source import Span
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Require:
+    condition: Expr
+    span: Span = field(compare=False, repr=False)
+
+
+@frozen
+class Within:
+    """A bound of the instance: like `Require`, but disabled steps are counted under `bound` and reported."""
+
+    condition: Expr
+    bound: Limit
+    span: Span = field(compare=False, repr=False)
+
+
+@frozen
+class Let:
+    binder: Binder
+    value: Expr
+    span: Span = field(compare=False, repr=False)
+
+
+@frozen
+class Pick:
+    """One step for each choice of the binder for which `where` holds."""
+
+    binder: Binder
+    where: Expr | None
+    span: Span = field(compare=False, repr=False)
+
+
+@frozen
+class Assign:
+    """`variable := value`. An update of a part is a `WithAt` or `WithField` of the current value.
+
+    A value that is out of the variable's range is reported as an error at `span`.
+    """
+
+    variable: str
+    value: Expr
+    span: Span = field(compare=False, repr=False)
+
+
+@frozen
+class Choice:
+    """The branches `if` and `elif`, and `else` (empty if missing)."""
+
+    branches: tuple[tuple[Expr, tuple[Statement, ...]], ...]
+    otherwise: tuple[Statement, ...]
+    span: Span = field(compare=False, repr=False)
+
+
+@frozen
+class Invoke:
+    """The body of a procedure, with its parameters bound to these values."""
+
+    procedure: str
+    arguments: tuple[Expr, ...]
+    span: Span = field(compare=False, repr=False)
+
+
+Statement: TypeAlias = Require | Within | Let | Pick | Assign | Choice | Invoke
