@@ -31,7 +31,8 @@ MAY_IMPORT = {
     "explore": SEMANTICS,
     "native": SEMANTICS | {"explore"},
     "hunt": SEMANTICS | {"explore", "native", "steering"},
-    "engines": SEMANTICS | {"explore", "native"},
+    "reduction": SEMANTICS | {"explore", "native"},
+    "engines": SEMANTICS | {"explore", "native", "reduction"},
     "prove": SEMANTICS | {"explore"},
     "conform": SEMANTICS | {"explore"},
     "scenarios": SEMANTICS | {"explore", "conform", "prove"},
@@ -141,7 +142,7 @@ def test_an_import_cycle_is_found() -> None:
 
 def test_each_public_class_has_its_own_name() -> None:
     """The nodes of the three trees are always written with their module, as in `ir.Let`."""
-    modules = [tree(path) for path in MODULES if path.stem not in ("tree", "ir", "code_tree")]
+    modules = [tree(path) for path in MODULES if not {path.stem, path.parent.name} & {"tree", "ir", "code_tree"}]
     names = Counter(node.name for module in modules for node in module.body if isinstance(node, ast.ClassDef))
     assert not [name for name, count in names.items() if count > 1 and not name.startswith("_")]
 
