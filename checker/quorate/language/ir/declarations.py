@@ -6,7 +6,7 @@ from dataclasses import field
 from typing import Literal, TypeAlias, get_args
 
 from quorate.language.ir.expressions import Binder, Expr, Type
-from quorate.language.ir.statements import Statement
+from quorate.language.ir.statements import Let, Pick, Require, Statement
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
 
@@ -355,8 +355,11 @@ class Entries:
 
 @frozen
 class ExpectStates:
+    """`up_to_symmetry`: states that differ only by a renaming of elements count as one."""
+
     count: int
     span: Span = field(compare=False, repr=False)
+    up_to_symmetry: bool = False
 
 
 @frozen
@@ -379,6 +382,7 @@ class ExpectUnreachable:
 
 
 Expected: TypeAlias = ExpectStates | ExpectViolated | ExpectUnreachable
+EngineName: TypeAlias = Literal["auto", "interpreter", "native", "reduced"]
 
 
 @frozen
@@ -387,7 +391,8 @@ class InstanceDecl(Declared):
 
     A constant that is `OfSize` takes each set of that size in turn. `limits` has the maximum for any of `crashes`,
     `timeouts`, `partitions` and `messages`. `only` has the properties to check, or is None for all. With
-    `allow_deadlock`, a state without enabled steps is not an error.
+    `allow_deadlock`, a state without enabled steps is not an error. A step into a state in which one of the
+    `constraints` is false is cut, like a step past the end of an order.
     """
 
     sizes: tuple[tuple[str, int], ...]
@@ -397,6 +402,8 @@ class InstanceDecl(Declared):
     expected: tuple[Expected, ...]
     only: tuple[str, ...] | None = None
     allow_deadlock: bool = False
+    engine: EngineName | None = field(repr=False, default=None)  # not part of the identity of a search on disk
+    constraints: tuple[Expr, ...] = ()
 
     @property
     def is_hunted(self) -> bool:
@@ -412,11 +419,40 @@ class RoleDecl(Declared):
 
 
 @frozen
+class AbstractStep(Declared):
+    """A path through the abstract action `name`, about the images before a step (`Old`) and after it.
+
+    A `Let` is a choice that the image after the step determines. `effects` has a formula for each of the `images`: it
+    has the value that the path gives it.
+    """
+
+    body: tuple[Let | Pick | Require, ...]
+    effects: tuple[Expr, ...]
+
+
+@frozen
+class Refinement(Declared):
+    """What the properties that a `refinement` generates are made of. Engines need only the properties.
+
+    The first clause of the step property `name` says that the `images` of the abstract variables stay as they are, or
+    change by one of the `steps`. Each property `P` of the `abstract` spec that is `inherited` is called `name.P` here.
+    """
+
+    abstract: Source = field(compare=False, repr=False)
+    images: tuple[tuple[str, Expr], ...]
+    steps: tuple[AbstractStep, ...]
+    inherited: tuple[str, ...]
+
+
+@frozen
 class Spec(Declared):
     """A whole specification, in order of declaration.
 
     `properties` does not contain `liveness`: an engine that decides properties of states and steps cannot mistake one
     for the other. `claims` has both.
+
+    In an initial state, each variable has its initial value, and the formulas `initially` are true. They are evaluated
+    in order, like the items of an `And`.
     """
 
     source: Source = field(compare=False, repr=False)
@@ -440,6 +476,8 @@ class Spec(Declared):
     step_proofs: tuple[Proof, ...]
     rankings: tuple[Ranking, ...]
     instances: tuple[InstanceDecl, ...]
+    refinements: tuple[Refinement, ...] = field(default=(), repr=False)
+    initially: tuple[Expr, ...] = field(default=(), repr=False)
 
     @property
     def claims(self) -> tuple[Property | Liveness, ...]:
