@@ -1,0 +1,277 @@
+"""The polarity of each `sent`: whether more messages can only enable more steps, and show more findings.
+
+A kind of messages is *monotone* if this is true of all its uses, and otherwise *exact*. Take two states that differ
+only in that the second has more monotone messages. Then the second has each step of the first with the same effect,
+each of its findings and each of its undefined operations, unless it shows a finding or an undefined operation instead.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from enum import Enum, auto
+
+from quorate.explore.problem import Goal
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.endless import reached
+from quorate.language.traverse import children
+from quorate.source import Span
+from quorate.support.frozen import frozen
+
+
+class Cause(Enum):
+    """Why a use of `sent` makes its kind exact."""
+
+    GUARD = auto()  # a new message can disable the step
+    BRANCH = auto()  # it is in the condition of an `if`
+    VALUE = auto()  # a value is computed from it
+    PROPERTY = auto()  # a new message can repair a violation, or spoil a witness
+    STEP_PROPERTY = auto()
+    PARTIAL = auto()  # it decides whether an operation that may be undefined is evaluated
+
+
+@frozen
+class Use:
+    """A place that reads the sent messages of a kind, other than the parameter of a handler.
+
+    `pattern` has the literals that a message must have to matter there, each with its position in the layout. `cause`
+    is None if the use is monotone. `owner` is the action or property, which is also true of uses in definitions.
+    """
+
+    kind: str
+    pattern: tuple[tuple[int, bool | int], ...]
+    cause: Cause | None
+    owner: ir.ActionDecl | Goal
+    span: Span
+
+
+@frozen
+class Polarity:
+    """All uses of `sent` in the actions of a spec and in the goals of a search."""
+
+    uses: tuple[Use, ...]
+
+    @property
+    def exact(self) -> dict[str, Use]:
+        """The exact kinds, each with the first use that makes it so."""
+        found: dict[str, Use] = {}
+        for use in self.uses:
+            if use.cause is not None:
+                found.setdefault(use.kind, use)
+        return found
+
+    def patterns(self, kind: str) -> frozenset[tuple[tuple[int, bool | int], ...]]:
+        """The patterns of the uses of a kind. Only handlers can see a message that matches none of them."""
+        return frozenset(use.pattern for use in self.uses if use.kind == kind)
+
+
+def polarity(spec: ir.Spec, goals: Iterable[Goal]) -> Polarity:
+    """The uses of `sent` in a spec that is specialised for an instance."""
+    analysis, uses = Analysis(spec), list[Use]()
+    for action in spec.actions:
+        uses += _Walk(analysis, action).action(action)
+    for goal in goals:
+        uses += _Walk(analysis, goal).goal(goal)
+    return Polarity(tuple(uses))
+
+
+@frozen
+class _Place:
+    """How the value of an expression may change with more messages.
+
+    `rises` is True if it may grow (from false to true, as a set or as a number), False if it may shrink, and None if it
+    must stay. `cause` applies to a `sent` that breaks this. `settles` is the truth value, if any, with which the
+    expression disables its step or shows its finding, whatever else is evaluated.
+    """
+
+    rises: bool | None
+    cause: Cause
+    settles: bool | None = None
+
+    def negated(self, really: bool = True) -> _Place:
+        return _Place(_not(self.rises), self.cause, _not(self.settles)) if really else self
+
+    def fixed(self, cause: Cause) -> _Place:
+        return _Place(None, self.cause if self.rises is None else cause)
+
+    def part(self, decisive: bool | None = None) -> _Place:
+        """The place of a part that gives the whole its own value if this is `decisive`."""
+        return self if self.settles is decisive else replace(self, settles=None)
+
+
+def _not(value: bool | None) -> bool | None:
+    return None if value is None else not value
+
+
+_GUARD = _Place(True, Cause.GUARD, settles=False)
+_VALUE = _Place(None, Cause.VALUE)
+
+
+class _Walk:
+    """Collects the uses in one action or goal."""
+
+    def __init__(self, analysis: Analysis, owner: ir.ActionDecl | Goal) -> None:
+        self.analysis, self.spec, self.owner = analysis, analysis.spec, owner
+        self.kinds = {v.name: v.message for v in self.spec.variables if v.kind == "sent" and v.message is not None}
+        self.seen: set[tuple[str, _Place | None]] = set()
+        self.uses: list[Use] = []
+
+    def action(self, action: ir.ActionDecl) -> list[Use]:
+        for binder in action.parameters:
+            if binder.domain is not None and not self.is_inbox(action, binder):
+                self.expr(binder.domain, _GUARD.part())
+        self.body((*action.body, *action.history))
+        return self.uses
+
+    def is_inbox(self, action: ir.ActionDecl, binder: ir.Binder) -> bool:
+        return action.receives and binder is action.parameters[-1] and isinstance(binder.domain, ir.Read)
+
+    def goal(self, goal: Goal) -> list[Use]:
+        place = _Place(not goal.is_violation, Cause.PROPERTY, settles=not goal.is_violation)
+        if goal.kind == "step":
+            place = _Place(None, Cause.STEP_PROPERTY)
+        self.junction([(clause, False) for clause in goal.clauses], False, place)
+        return self.uses
+
+    # --- statements
+
+    def body(self, body: Iterable[ir.Statement]) -> None:
+        for statement in body:
+            match statement:
+                case ir.Require(condition) | ir.Within(condition):
+                    self.expr(condition, _GUARD)
+                case ir.Pick(binder, where):
+                    self.each(binder.domain, place=_GUARD.part())
+                    self.each(where, place=_GUARD)
+                case ir.Assign(name, ir.Binary("union", ir.Read(same), new)) if name in self.kinds and same == name:
+                    self.expr(new, _VALUE)
+                case ir.Assign(name, value):
+                    self.expr(value, _VALUE)
+                    self.use(name, _VALUE, statement.span)
+                case ir.Choice(branches, otherwise):
+                    for condition, inner in branches:
+                        self.expr(condition, _Place(None, Cause.BRANCH))
+                        self.body(inner)
+                    self.body(otherwise)
+                case ir.Invoke(name, arguments):
+                    self.each(*arguments, place=_VALUE)
+                    if self.is_new(name, None):
+                        self.body(next(p.body for p in self.spec.procedures if p.name == name))
+                case _:
+                    for part in reached(self.spec, statement):
+                        if isinstance(part, ir.Read):
+                            self.use(part.name, _VALUE, part.span)
+
+    def is_new(self, name: str, place: _Place | None) -> bool:
+        new = (name, place) not in self.seen
+        self.seen.add((name, place))
+        return new
+
+    # --- expressions
+
+    def use(self, variable: str, place: _Place, span: Span, fields: Sequence[ir.Expr | None] = ()) -> None:
+        if variable in self.kinds:
+            pattern = tuple((i, field.value) for i, field in enumerate(fields) if isinstance(field, ir.Const))
+            self.uses.append(Use(self.kinds[variable], pattern, None if place.rises else place.cause, self.owner, span))
+
+    def reads_sent(self, expr: ir.Expr) -> bool:
+        return not self.analysis.reads(expr).isdisjoint(self.kinds)
+
+    def each(self, *exprs: ir.Expr | None, place: _Place) -> None:
+        for expr in exprs:
+            if expr is not None:
+                self.expr(expr, place)
+
+    def expr(self, expr: ir.Expr, place: _Place) -> None:
+        if not self.reads_sent(expr):
+            return
+        value = place.fixed(Cause.VALUE)
+        match expr:
+            case ir.Read(name):
+                self.use(name, place, expr.span)
+            case ir.SentMatch(ir.Read(name), fields):
+                self.use(name, place, expr.span, fields)
+                self.each(*fields, place=value)
+            case ir.Not(operand):
+                self.expr(operand, place.negated())
+            case ir.And(items) | ir.Or(items):
+                self.junction([(item, False) for item in items], isinstance(expr, ir.Or), place)
+            case ir.Binary():
+                self.binary(expr, place)
+            case ir.If(condition, then, otherwise):
+                self.expr(condition, place.fixed(Cause.BRANCH))
+                self.each(then, otherwise, place=place)
+            case ir.Quantified(kind, binders, where, body):
+                exists = kind == "exists"
+                self.domains(binders, expr, place.part().negated(not exists))
+                test = [] if where is None else [(where, not exists)]
+                self.junction([*test, (body, False)], not exists, place.part(exists))
+            case ir.SetOf(binders, where, item):
+                self.domains(binders, expr, place)
+                self.each(where, place=self.before([item], True, place))
+                self.expr(item, value)
+            case ir.Size(operand):
+                self.expr(operand, place)
+            case ir.Call(name, arguments):
+                self.each(*arguments, place=value)
+                if self.is_new(name, place):
+                    self.expr(self.analysis.definitions[name].body, place)
+            case _:
+                self.each(*children(expr), place=value)
+
+    def binary(self, expr: ir.Binary, place: _Place) -> None:
+        same = place.part()
+        opposite, fixed = same.negated(), place.fixed(Cause.VALUE)
+        match expr.operator, expr.left, expr.right:
+            case "=>", _, _:
+                self.junction([(expr.left, True), (expr.right, False)], True, place)
+                return
+            case "union" | "intersect" | "+", _, _:
+                left, right = same, same
+            case ("*", ir.Const(factor), _) | ("*", _, ir.Const(factor)) if factor >= 0:
+                left, right = same, same
+            case ("minus" | "-" | ">" | ">=", _, _) | ("!=", _, ir.SetLiteral(())):
+                left, right = same, opposite
+            case ("subset" | "<" | "<=", _, _) | ("==", _, ir.SetLiteral(())):
+                left, right = opposite, same
+            case "in", _, _:
+                left, right = fixed, same
+            case _:
+                left, right = fixed, fixed
+        self.expr(expr.left, left)
+        self.expr(expr.right, right)
+
+    def junction(self, items: Sequence[tuple[ir.Expr, bool]], decisive: bool, place: _Place) -> None:
+        """Items, each perhaps negated, that are evaluated up to the first with the value `decisive`."""
+        for i, (item, negated) in enumerate(items):
+            if self.reads_sent(item):
+                rest = [later for later, _ in items[i + 1 :]]
+                mine = place.part(decisive) if rest else place
+                if mine.settles is not decisive:
+                    mine = self.before(rest, not decisive, mine)
+                self.expr(item, mine.negated(negated))
+
+    def domains(self, binders: Sequence[ir.Binder], whole: ir.Expr, place: _Place) -> None:
+        for binder in binders:
+            if binder.domain is not None and self.reads_sent(binder.domain):
+                self.expr(binder.domain, self.before([whole], True, place))
+
+    def before(self, rest: Sequence[ir.Expr], opens: bool, place: _Place) -> _Place:
+        """The place of an expression that causes the evaluation of `rest` when it rises (`opens`), or when it falls.
+
+        More messages must not hide an undefined operation, or reveal one that disables a step at the end of an order.
+        """
+        if place.rises is opens:
+            harmless = isinstance(self.owner, Goal) or not any(map(self.may_pass_an_end, rest))
+        else:
+            harmless = all(map(self.analysis.total, rest))
+        return place if harmless else place.fixed(Cause.PARTIAL)
+
+    def may_pass_an_end(self, expr: ir.Expr) -> bool:
+        parts = (part for part in reached(self.spec, expr) if isinstance(part, ir.Node))
+        return any(
+            isinstance(part, ir.Next) or (isinstance(part.type, ty.Seq) and not self.analysis.total(part))  # type: ignore[arg-type]
+            for part in parts
+        )
