@@ -51,6 +51,16 @@ class RecordDecl(Declared):
 
 
 @frozen
+class UnionDecl(RecordDecl):
+    """An `enum` whose cases have fields. Its first field is the case, a value of a generated enum.
+
+    The other fields are options, which are none unless the case has them. `cases` has the declared fields of each case.
+    """
+
+    cases: tuple[tuple[tuple[str, Type], ...], ...]
+
+
+@frozen
 class MessageDecl(Declared):
     """A kind of messages. `sender` and `receiver` are types of nodes, or None if the declaration has none.
 
