@@ -67,7 +67,7 @@ def _disturbed_row(text: str, lexemes: list[Lexeme], random: Random) -> str:
         start = lexeme.span.column - 1
         gap = text[end:start]
         if before is not None and len(gap) < 2 and "symbol" in (before.kind, lexeme.kind):
-            gap = random.choice(("", " "))
+            gap = gap if before.text in ("always", "initially", "constraint") else random.choice(("", " "))
         row += gap + lexeme.text
         end = start + len(lexeme.text)
     return row + text[end:]

@@ -238,3 +238,33 @@ role Client
         sync
         sync log
         send Ping to each p in Server where synced(p in queued(Ping)) after sync
+
+enum Place = outside, floor(number: 1..N/2)
+
+define later = [x for x in log[2..] where x is floor] + log[1..N%2]
+define total = sum n in Node where n.up: fold x in log from a = 0: a + x
+define connected = reach n in {first} by neighbours[n]
+define depth(n in 0..N): 0..N = if n == 0 then 0 else 1 + depth(n / 2)
+    decreases n
+
+initially Start
+    total in 0..2
+    forall n in Node: send Ping to n
+
+action reset
+    forall n in Node where n.up: n.count := 0
+
+forall n in Node: fair any put(n, _) or Node.on Ping(n, _)
+
+liveness Settles
+    initially total == 0: eventually always (later == [] or total > 0)
+    always eventually taken reset
+
+refinement Counts of counter
+    Node.count = [n in Node -> total]
+
+instance constrained
+    constraint total < 3
+    engine native
+    check Counts.initially
+    expect states 3 up to symmetry

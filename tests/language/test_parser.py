@@ -236,7 +236,7 @@ DECLARATIONS = {
     "order Term from zero": "OrderItem[Term; True]",
     "order Ballot": "OrderItem[Ballot; False]",
     "quorum Q of A meets P, Q": "QuorumItem[Q; A; P, Q]",
-    "enum E = a, b": "EnumItem[E; a, b]",
+    "enum E = a, b": "EnumItem[E; a, b; ]",
     "record R()": "RecordItem[R; ]",
     "record R(value: V, in: W)": "RecordItem[R; Parameter[value; V], Parameter[in; W]]",
     "message M": "MessageItem[M; ; -; -]",
@@ -252,8 +252,8 @@ DECLARATIONS = {
     "timeout t\n    skip": "ActionItem[timeout; t; ; SkipStatement[]]",
     "procedure p()\n    skip": "ActionItem[procedure; p; ; SkipStatement[]]",
     "action a(x, y in S, z in T)\n    skip": "ActionItem[action; a; Binding[x, y; S], Binding[z; T]; SkipStatement[]]",
-    "define d = a": "DefineItem[d; ; a]",
-    "define d(x in S) =\n    a": "DefineItem[d; Binding[x; S]; a]",
+    "define d = a": "DefineItem[d; ; a; -; -]",
+    "define d(x in S) =\n    a": "DefineItem[d; Binding[x; S]; a; -; -]",
     "after a\n    skip": "AfterItem[a; ; SkipStatement[]]",
     "after R.a(n, x)\n    skip": "AfterItem[R, a; n, x; SkipStatement[]]",
     "after R.on M(n, m)\n    skip": "AfterItem[R, on, M; n, m; SkipStatement[]]",
@@ -281,29 +281,29 @@ def test_declarations(text: str) -> None:
 
 
 LIVENESS_LINES = {
-    "a leads to b": "TemporalClause[leads to; a; b; ; ]",
+    "a leads to b": "TemporalClause[leads to; a; b; ; ; ]",
     "a => b leads to\n        forall x in S: c": (
-        "TemporalClause[leads to; (a => b); (forall Binding[x; S] where -: c); ; ]"
+        "TemporalClause[leads to; (a => b); (forall Binding[x; S] where -: c); ; ; ]"
     ),
-    "eventually a": "TemporalClause[eventually; -; a; ; ]",
-    "eventually (a) or b": "TemporalClause[eventually; -; (a or b); ; ]",
-    "eventually not a": "TemporalClause[eventually; -; (not a); ; ]",
-    "always eventually a": "TemporalClause[always eventually; -; a; ; ]",
+    "eventually a": "TemporalClause[eventually; -; a; ; ; ]",
+    "eventually (a) or b": "TemporalClause[eventually; -; (a or b); ; ; ]",
+    "eventually not a": "TemporalClause[eventually; -; (not a); ; ; ]",
+    "always eventually a": "TemporalClause[always eventually; -; a; ; ; ]",
     # `forall` at the start applies to the whole line
-    "forall x in S: a leads to b": "TemporalClause[leads to; a; b; Binding[x; S]; ]",
+    "forall x in S: a leads to b": "TemporalClause[leads to; a; b; Binding[x; S]; ; ]",
     "forall x in S where c: forall y in T: eventually a": (
-        "TemporalClause[eventually; -; a; Binding[x; S], Binding[y; T]; c]"
+        "TemporalClause[eventually; -; a; Binding[x; S], Binding[y; T]; c; ]"
     ),
-    "(forall x in S: a) leads to b": "TemporalClause[leads to; (forall Binding[x; S] where -: a); b; ; ]",
+    "(forall x in S: a) leads to b": "TemporalClause[leads to; (forall Binding[x; S] where -: a); b; ; ; ]",
     "assuming a": "AssumingLine[a]",
     "assuming (a) or b": "AssumingLine[(a or b)]",
     "assuming no a": "AssumingNoLine[a]",
     "assuming no R.crash": "AssumingNoLine[R, crash]",
     # words that are keywords in other places
-    "eventually leads to always": "TemporalClause[leads to; eventually; always; ; ]",
-    "assuming == 1 leads to no": "TemporalClause[leads to; (assuming == 1); no; ; ]",
-    "always and leads leads to leads": "TemporalClause[leads to; (always and leads); leads; ; ]",
-    "a == max leads to b": "TemporalClause[leads to; (a == max); b; ; ]",
+    "eventually leads to always": "TemporalClause[leads to; eventually; always; ; ; ]",
+    "assuming == 1 leads to no": "TemporalClause[leads to; (assuming == 1); no; ; ; ]",
+    "always and leads leads to leads": "TemporalClause[leads to; (always and leads); leads; ; ; ]",
+    "a == max leads to b": "TemporalClause[leads to; (a == max); b; ; ; ]",
     "assuming no == 1": "AssumingLine[(no == 1)]",
     "assuming no": "AssumingLine[no]",
 }
@@ -461,7 +461,8 @@ def test_the_position_of_each_node_covers_its_text(path: Path) -> None:
         if isinstance(node, s.Word | s.Name) and not text.startswith("("):
             assert text == node.text
         elif type(node) in EXPRESSIONS and "#" not in text:
-            assert expression(text) == node
+            whole = expression(text)
+            assert whole == node or (isinstance(whole, s.Suffix | s.Unary) and whole.operand == node)  # `s[i..j]`
             seen += 1
         elif isinstance(node, s.RangeType | s.OptionType | s.GenericType | s.NamedType):
             assert item(f"constant c: {text}").type == node
@@ -473,7 +474,7 @@ def test_the_position_of_each_node_covers_its_text(path: Path) -> None:
 EXPRESSIONS = (
     s.Number, s.Dot, s.Apply, s.Method, s.Subscript, s.Slice, s.Unary, s.BinaryOperation, s.Connective, s.Comparison,
     s.Conditional, s.Quantifier, s.SetFilter, s.SetImage, s.MapImage, s.SetDisplay, s.SeqDisplay, s.Extremum, s.Sent,
-    s.SentDomain,
+    s.SentDomain, s.Suffix, s.Is, s.SeqImage, s.Sum, s.Fold, s.Reach,
 )  # fmt: skip
 
 
@@ -486,7 +487,7 @@ def test_positions_are_nested_and_ordered(path: Path) -> None:
             inner = part.span
             assert last <= (inner.line, inner.column) <= (inner.end_line, inner.end_column)
             assert (inner.end_line, inner.end_column) <= (outer.end_line, outer.end_column)
-            last = (inner.end_line, inner.end_column)
+            last = last if inner == outer else (inner.end_line, inner.end_column)
 
 
 def nodes_below(node: s.Tree) -> Iterator[s.Tree]:

@@ -54,7 +54,7 @@ FORMULAS = {
     "a =< b": "7 =< Q0103: `=<` is not a symbol of the language; write `<=`",
     "a === b": "7 === Q0103: `===` is not a symbol of the language; write `==`",
     "a \u2264 b": "7 \u2264 Q0103: `\u2264` is not a symbol of the language; write `<=`",
-    "a / b": "7 / Q0103: `/` is not a symbol of the language; division is not",
+    "a ^ b": "7 ^ Q0103: `^` is not a symbol of the language; powers are not",
     'a == "b"': '10 "b" Q0103: strings are not supported; declare an',
     "a' == b": "6 ' Q0103: primed variables are not supported",
     "a\u00a0== b": "6 Q0103: there is an invisible character here (no-break space); use ordinary spaces",
@@ -66,7 +66,7 @@ FORMULAS = {
     "a -> b": "7 -> Q0101: `->` is not an operator; write `=>` for implication",
     "a | b": "7 | Q0101: `|` is not an operator; write",
     "a ? b : c": "7 ? Q0101: `?` is not an operator; write `if c then a else b`",
-    "a in 1..3": "11 .. Q0101: a range is not a value; write `low <= x and x <=",
+    "a == 1..3": "10 1..3 Q0101: a range is not a value; write the set `{i for i in 1..3}`",
     "if a then b": "16 Q0101: the line ends too early: expected `else` or an operator after `b`; the syntax is",
     "if a b else c": "10 b Q0101: unexpected `b`: expected `then` or an operator after `a`; the syntax is `if c then",
     "forall a in B c": "19 c Q0101: unexpected `c`: expected `:` after `B`; the syntax is `forall x in",
@@ -114,8 +114,8 @@ STATEMENTS = {
 # Lines of a `liveness` property, with the text, message and hint of the error.
 LIVENESS_LINES = {
     "a": "5 a Q0113: this line has no temporal operator; write `P leads to Q` or `eventually Q`; declare what is",
-    "always a": "5 always Q0113: `always` is not allowed here; write `always eventually Q` for",
-    "eventually always a": "16 always Q0113: `always` is not allowed here",
+    "always a": "5 always Q0113: `always` is not allowed here; write `always eventually Q`,",
+    "always always a": "5 always Q0113: `always` is not allowed here",
     "a => eventually b": "10 eventually Q0113: `eventually` is not allowed here; write `P leads to Q`:",
     "a leads to eventually b": "16 eventually Q0113: `eventually` is not allowed here; write `P leads to Q`:",
     "a leads to b leads to c": "18 leads Q0113: `leads to` is not allowed here; write one clause on each line",
@@ -260,7 +260,7 @@ instance i
 sort A
 """
     assert [line.split(" ")[0] for line in reported(text)] == [
-        "2:9", "4:19", "6:19", "8:15", "9:16", "12:18", "14:5", "17:5", "19:11", "21:7", "23:7", "25:11",
+        "2:9", "4:19", "6:19", "8:15", "9:16", "12:18", "14:5", "17:11", "19:11", "21:7", "23:7", "25:11",
     ]  # fmt: skip
 
 

@@ -9,7 +9,7 @@ from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, words
 from quorate.language.syntax.logical_lines import Lexeme
 
 _OPENING, _CLOSING = words("( [ {"), words(") ] }")
-_ARITHMETIC = words("+ - *")
+_ARITHMETIC = words("+ - * / %")
 _BEFORE_OPERANDS = (
     BINARY
     | PREFIX
@@ -17,6 +17,9 @@ _BEFORE_OPERANDS = (
     | words("elif where for by from to of require assume assuming eventually while decreases")
 )
 """Words after which an expression can begin. After any other word, a bracket contains arguments or an index."""
+
+_BEFORE_FORMULAS = words("always initially constraint")
+"""Words that are the name of a function if a parenthesis follows at once, and keywords otherwise."""
 
 
 def blanks(line: Sequence[Lexeme]) -> list[int]:
@@ -30,6 +33,8 @@ def _between(line: Sequence[Lexeme], i: int) -> int:
     before, here = line[i - 1].text, line[i].text
     if before in _OPENING or here in _CLOSING or before in (".", "..", "../") or here in words(", : ? . .."):
         return 0
+    if here == "(" and before in _BEFORE_FORMULAS:
+        return int(line[i].span.column != line[i - 1].span.end_column)
     if before == "-" and not _is_binary(line, i - 1):
         return 0
     return 0 if here in ("(", "[") and _ends_operand(line, i - 1) else 1

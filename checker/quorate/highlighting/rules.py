@@ -35,7 +35,7 @@ def rules() -> tuple[TokenRule, ...]:
     starts = {start: keywords(start) for start in ("item", "member", "statement", "premise_line", "instance_line")}
     operators = BINARY | PREFIX | CONDITIONAL | words("elif where")
     after_operands = BINARY | words("then else where")
-    unnamed = words("assume fair strongly replace extend require buffered send")
+    unnamed = words("assume initially forall fair strongly replace extend require buffered send")
     declarations = (starts["item"] | starts["member"]) - unnamed
     lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
     inside = all_keywords() - operators - VALUES - TYPES - words("extend")
@@ -55,7 +55,7 @@ def rules() -> tuple[TokenRule, ...]:
         TokenRule(r"(?<=\.)(on)(?= +[A-Z])", ("keyword",)),
         TokenRule(r"(?<!\w)([0-9][0-9_]*)", ("number",)),
         TokenRule(r"(?<!\w)([a-z_]\w*)", ("name",)),
-        TokenRule(r"(\.\./|[-+*<>=!:|?.,(){}\[\]])", ("symbol",)),
+        TokenRule(r"(\.\./|[-+*/%<>=!:|?.,(){}\[\]])", ("symbol",)),
     )
 
 

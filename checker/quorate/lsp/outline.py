@@ -91,8 +91,10 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _named(kind, item, name, (name, *parameters)[-1], "name" if kind == "procedure" else "step", role)
         case s.PropertyItem():
             return _named(item.kind, item, item.name, item.name, "property") if item.name is not None else None
-        case s.LivenessItem(_, name):
+        case s.LivenessItem(_, name) | s.RefinementItem(_, name):
             return _named(keyword, item, name, name, "property")
+        case s.InitiallyItem(_, name):
+            return _unnamed(keyword, item, name.span) if name is not None else None
         case s.RoleItem(_, name):
             return _unnamed(keyword, item, name.span, _entries(item.members, name.text))
         case s.HandlerItem():
@@ -103,7 +105,9 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _unnamed(keyword, item, item.target[0].span.to(item.target[-1].span))
         case s.ProofItem(_, name, step):
             return _unnamed(keyword, item, name.span.to((name, *step)[-1].span))
-        case s.NetworkItem() | s.FaultItem() | s.FairItem() | s.GuardItem() | s.BufferedItem() | s.WaitItem():
+        case s.FairItem() | s.FairChoiceItem():
+            return None
+        case s.NetworkItem() | s.FaultItem() | s.GuardItem() | s.BufferedItem() | s.WaitItem():
             return None
         case _:
             assert_never(item)

@@ -9,6 +9,7 @@ spec must replace it again.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from os import PathLike
@@ -18,7 +19,7 @@ from typing import TypeAlias, cast
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.extended_steps import extended, misfits
-from quorate.language.syntax.parser import parse, parse_head, read_source
+from quorate.language.syntax.parser import parse, parse_head, parse_refinements, read_source
 from quorate.source import SUFFIXES, Diagnostic, Severity, Source, Span, SpecError, has_spec_suffix, most_similar
 from quorate.support.frozen import frozen
 
@@ -27,16 +28,27 @@ Reader: TypeAlias = Callable[[str], Source]
 
 
 def sources(path: str | PathLike[str]) -> tuple[Source, ...]:
-    """The source of a spec, followed by those of all specs that it extends, the nearest first.
+    """The source of a spec, followed by those of all specs that it extends, the nearest first, or refines.
 
-    Parses only the first declaration of each file, so it is fast enough to compute cache keys. Raises SpecError like
-    `read_source`, and with Q0214 or Q0215 if a base is missing or the extension is cyclic.
+    Parses only the first declaration and the refinements of each file, so it is fast enough to compute cache keys.
+    Raises SpecError like `read_source`, and with Q0214 or Q0215 if a base is missing or the extension is cyclic.
     """
-    return chain(read_source(path), read_source)
+    return with_abstract_specs(chain(read_source(path), read_source), read_source)
+
+
+def with_abstract_specs(known: Sequence[Source], read: Reader) -> tuple[Source, ...]:
+    """The sources, followed by those that they refine, directly or not, with their bases. Skips unreadable ones."""
+    found = list(known)
+    for source in found:
+        for item in parse_refinements(source):
+            with suppress(SpecError):
+                paths = set(map(_path, found))
+                found += [new for new in chain(read(base_file(item.abstract, source)), read) if _path(new) not in paths]
+    return tuple(found)
 
 
 def chain(source: Source, read: Reader) -> tuple[Source, ...]:
-    """Like `sources`, for a source already in memory."""
+    """A source, followed by those of all specs that it extends, the nearest first. Raises SpecError like `sources`."""
     return tuple(reversed(_in_order([source], read, {})))
 
 
@@ -383,6 +395,8 @@ def _shown(wanted: Key) -> str:
 def _kind(item: AnyDeclaration) -> str:
     if isinstance(item, s.LivenessItem):
         return "liveness"
+    if isinstance(item, s.RefinementItem):
+        return "refinement"
     return item.kind if isinstance(item, s.PropertyItem) else key(item)[0]
 
 
@@ -407,9 +421,13 @@ def key(item: AnyDeclaration) -> Key:
             return "after", *(word.text for word in target)
         case s.FairItem(_, _, target):
             return "fair", *(word.text for word in target)
+        case s.FairChoiceItem(_, _, steps):
+            return "fair", "any", " or ".join(" ".join(word.text for word in step.target) for step in steps)
+        case s.InitiallyItem(_, name):
+            return ("initially",) if name is None else ("initially", name.text)
         case s.ProofItem(_, name, step):
             return "proof", name.text, *(word.text for word in step)
-        case s.PropertyItem(name=s.Word() as name) | s.LivenessItem(name=name):
+        case s.PropertyItem(name=s.Word() as name) | s.LivenessItem(name=name) | s.RefinementItem(name=name):
             return "property", name.text
         case s.PropertyItem(_, kind):
             return (kind,)

@@ -67,11 +67,12 @@ def explain(failure: Failure) -> Diagnostic:
 _KEYWORDS = {
     "item": words(
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
-        define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend"""
+        define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend
+        initially refinement"""
     ),
     "member": words("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
     "statement": words("fair strongly require let pick send sync if elif else skip"),
-    "instance_line": words("check allow expect"),
+    "instance_line": words("check allow expect constraint engine"),
     "premise_line": words("from decreases while least by"),
 }
 _PLACES = {
@@ -195,7 +196,7 @@ def _temporal(failure: Failure) -> Diagnostic | None:
 
 
 _NESTED = {
-    "always": "write `always eventually Q` for what happens repeatedly, and an `invariant` for what is always true",
+    "always": "write `always eventually Q`, `eventually always Q`, or an `invariant` for what is always true",
     "eventually": "write `P leads to Q`: whenever P is true, Q is true then or later",
     "leads to": "write one clause on each line: `P leads to Q`, and below it `Q leads to R`",
 }
@@ -407,10 +408,12 @@ def _advice(failure: Failure) -> str:
 def _wanted(failure: Failure) -> str:
     """What the parser would have accepted, the most informative first."""
     expected, previous = failure.expected, failure.previous
-    if "forall" in expected:
+    if "the" in expected:
         return "a type or a set" if "Set" in expected else "an expression"
     if {"NAME", "NUMBER", "("} <= expected:
         return "a type" if previous is not None and previous.text in (":", "[", ",") else "a number"
+    if {":", "="} <= expected and failure.first == "define":
+        return "`=`"
     closing = [text for text in _CLOSING if text in expected]
     if closing and closing[0] in (")", "]", "}") and "," in expected:
         closing.insert(0, ",")

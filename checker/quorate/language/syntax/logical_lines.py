@@ -86,7 +86,7 @@ _LEXEME = re.compile(
     r"""(?P<word>[A-Za-z_][A-Za-z0-9_]*)
       | (?P<number>[0-9][A-Za-z0-9_]*)
       | (?P<alias>===|!==|=<(?!=)|<>|/=|\|\|)
-      | (?P<symbol><=>|=>|==|!=|<=|>=|:=|->|\.\./?|[-+*<>=:,.?|(){}\[\]])
+      | (?P<symbol><=>|=>|==|!=|<=|>=|:=|->|\.\./?|/(?![/*\\])|[-+*%<>=:,.?|(){}\[\]])
       | (?P<blank>[ \t\r\f\v]+|\A\ufeff)
       | (?P<comment>\#.*)
       | (?P<foreign_comment>(?://|/\*|\\\*).*)
@@ -102,8 +102,6 @@ _HABITS = {
     "===": "==", "!==": "!=", "=<": "<=", "<>": "!=", "/=": "!=", "||": "or",
 }  # fmt: skip
 _HINTS = {
-    "/": "division is not supported; multiply the other side instead",
-    "%": "the remainder is not supported; use a counter with a range such as `0..N-1`",
     "^": "powers are not supported",
     ";": "delete it: a statement ends with its line",
     "@": "names consist of letters, digits and `_`",
@@ -226,8 +224,8 @@ _PAIRS = {"(": ")", "[": "]", "{": "}"}
 
 # A line continues if it ends with one of the first set, or the next one starts with one of the second. `-` and `else`
 # depend on the context, see `_continues`.
-_GOES_ON_AFTER = BINARY | words("<=> => == != < <= > >= := = -> .. + - * , | : not where then")
-_GOES_ON_BEFORE = BINARY | words("<=> => == != < <= > >= := = -> .. + * , | : ) ] } where")
+_GOES_ON_AFTER = BINARY | words("<=> => == != < <= > >= := = -> .. + - * / % , | : not where then")
+_GOES_ON_BEFORE = BINARY | words("<=> => == != < <= > >= := = -> .. + * / % , | : ) ] } where")
 _CLAUSE_HEADS = words("invariant lemma step reachable terminal liveness assume")
 _HEADS = _CLAUSE_HEADS | words("role on action timeout procedure after proof instance if elif else")
 # Keywords that start a declaration or statement if a word follows them. Such a line ends an unclosed bracket.

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import io
 import os
+import re
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from pathlib import Path
@@ -23,6 +24,7 @@ from quorate.language.syntax import tree as s
 from quorate.language.syntax.errors import Failure, explain
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, words
 from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_head, read_lines
+from quorate.language.syntax.soft_keywords import is_name
 from quorate.language.syntax.tree_builder import Builder, Leaf
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean, has_spec_suffix
 from quorate.support.cache_directory import directory
@@ -33,6 +35,7 @@ from quorate.support.store import Store
 MAX_BYTES = 4 * 1024 * 1024
 MAX_DEPTH = 100  # nesting of operations and statements; later stages recurse over the tree
 MAX_ERRORS = 100  # reported for one file
+_REFINEMENT = re.compile(r"^(replace\s+)?refinement\b", re.MULTILINE)
 
 
 def read_source(path: str | os.PathLike[str], errors: str = "replace") -> Source:
@@ -100,6 +103,15 @@ def parse_head(source: Source) -> s.SpecHead | None:
     return tree if isinstance(tree, s.SpecHead) else None
 
 
+def parse_refinements(source: Source) -> list[s.RefinementItem]:
+    """The refinements that a source declares, without their blocks."""
+    lines = read_lines(source)[0] if _REFINEMENT.search(source.text) else ()
+    heads = (LogicalLine(line.column, line.lexemes) for line in lines if _keyword(line) == "refinement")
+    trees = (_parse_unit([head], "item", _Work([])) for head in heads)
+    items = (tree.item if isinstance(tree, s.ReplaceItem) else tree for tree in trees)
+    return [item for item in items if isinstance(item, s.RefinementItem)]
+
+
 def _head_problems(source: Source, lines: tuple[LogicalLine, ...]) -> Iterator[Diagnostic]:
     """Reports a file that does not start with its only `spec NAME`."""
     hint = "start the file with `spec` and a name, such as `spec Paxos`"
@@ -148,12 +160,14 @@ Unit: TypeAlias = list[LogicalLine]  # one line with its block; or an `if` with 
 _INNER = {
     "item": dict.fromkeys(("action", "timeout", "procedure", "after", "extend"), "statement")
     | dict.fromkeys(("invariant", "lemma", "step", "reachable", "terminal", "assume"), "clause")
-    | {"role": "member", "liveness": "liveness_line", "proof": "premise_line", "instance": "instance_line"},
+    | {"role": "member", "liveness": "liveness_line", "proof": "premise_line", "instance": "instance_line"}
+    | {"initially": "initial_line", "refinement": "refinement_line"},
     "member": dict.fromkeys(("on", "action", "timeout", "procedure", "extend"), "statement"),
     "statement": dict.fromkeys(("if", "elif", "else"), "statement"),
 }
 _STUBS = {
     "statement": ["skip"], "clause": ["true"], "liveness_line": ["eventually", "true"], "premise_line": ["from", "it"],
+    "initial_line": ["true"],
 }  # fmt: skip
 
 
@@ -334,16 +348,12 @@ def _too_deep(tree: object) -> Span | None:
 
 # --- the grammar ------------------------------------------------------------------------------------
 
-_STARTS = ["item", "member", "statement", "clause", "liveness_line", "premise_line", "instance_line"]
-# Words that are keywords only if a name follows them, so that they can be names of variables.
-_SOFT = words("max min sent flying check allow expect always no strongly buffered")
-# Words that are keywords only if a name or a formula follows them.
-_SOFT_BEFORE_FORMULA = words("assuming eventually")
-# `fair` is a keyword only at the end of a line or before `where`.
-_AFTER_FAIR = words("_NL where")
+_STARTS = [
+    "item", "member", "statement", "clause", "liveness_line", "premise_line", "instance_line", "initial_line",
+    "refinement_line",
+]  # fmt: skip
 # Words that can be names of fields only.
 _RESERVED = BINARY | PREFIX | CONDITIONAL | words("elif where")
-_AFTER_OPERANDS = BINARY | words("not then else where by from to for of")
 
 
 @frozen
@@ -360,12 +370,12 @@ class _Grammar:
         match leaf.type:
             case "word":
                 following = symbols[position + 1].leaf
+                before = symbols[position - 1].leaf.text if position else ""
                 keyword = self.terminals.get(leaf.text, "NAME")
                 if keyword not in choices:
-                    before = symbols[position - 1].leaf.text if position else ""
                     field = before == "." or (before in ("(", ",") and following.text == ":")
                     keyword = keyword if leaf.text in _RESERVED and not field else "NAME"
-                elif "NAME" in choices and _is_name(leaf.text, symbols[position + 1 : position + 3]):
+                elif "NAME" in choices and is_name(before, [each.leaf for each in symbols[position : position + 5]]):
                     keyword = "NAME"
                 return Leaf(keyword, leaf.text, leaf.span)
             case "number":
@@ -374,23 +384,6 @@ class _Grammar:
                 return Leaf(self.terminals[leaf.text], leaf.text, leaf.span)
             case _:
                 return leaf
-
-
-def _is_name(word: str, rest: Sequence[_Symbol]) -> bool:
-    """Whether a word that can also be a keyword is used as a name. The next two symbols decide this."""
-    following = rest[0].leaf
-    leads_to = [symbol.leaf.text for symbol in rest] == ["leads", "to"] and word not in ("sent", "flying")
-    ends = leads_to or [symbol.leaf.text for symbol in rest] == ["after", "sync"]
-    operand = following.type == "word" and following.text not in _AFTER_OPERANDS and not ends
-    if word == "sync":
-        return not operand and following.type != "_NL"
-    if word in _SOFT:
-        return not operand
-    if word in _SOFT_BEFORE_FORMULA:
-        return not operand and following.type != "number" and following.text not in ("not", "(", "{")
-    if word == "inherited":
-        return following.type != "_NL"
-    return word == "fair" and (following.text or following.type) not in _AFTER_FAIR
 
 
 @lru_cache(maxsize=1)

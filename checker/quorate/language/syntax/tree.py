@@ -117,6 +117,14 @@ class Slice(Tree):
 
 
 @frozen
+class Suffix(Tree):
+    """`operand[start..]`: the items from position `start` on. `s[i..j]` is the suffix of the prefix `s[..j]`."""
+
+    operand: ExprTree
+    start: ExprTree
+
+
+@frozen
 class Unary(Tree):
     """`not x`, `-x`, `the x` (the value in an option)."""
 
@@ -126,7 +134,7 @@ class Unary(Tree):
 
 @frozen
 class BinaryOperation(Tree):
-    """A binary operation. `operator` is one of `=>`, `<=>`, `+`, `-`, `*`, `union`, `intersect`, `minus`."""
+    """A binary operation: `=>`, `<=>`, `+`, `-`, `*`, `/`, `%`, `union`, `intersect` or `minus`."""
 
     operator: str
     left: ExprTree
@@ -145,11 +153,19 @@ class Connective(Tree):
 class Comparison(Tree):
     """`a < b <= c`: operands (at least two) and the operators between them.
 
-    Operators: `==`, `!=`, `<`, `<=`, `>`, `>=`, `in`, `not in`, `subset`.
+    Operators: `==`, `!=`, `<`, `<=`, `>`, `>=`, `in`, `not in`, `subset`. `x in a..b` becomes `a <= x <= b`.
     """
 
     operands: tuple[ExprTree, ...]
     operators: tuple[str, ...]
+
+
+@frozen
+class Is(Tree):
+    """`operand is case`: whether a value of an enum is of this case, whatever its fields are."""
+
+    operand: ExprTree
+    case: Word
 
 
 @frozen
@@ -208,6 +224,15 @@ class SetImage(Tree):
 
 
 @frozen
+class SeqImage(Tree):
+    """`[item for x in D where condition]`"""
+
+    item: ExprTree
+    binding: Binding
+    where: ExprTree | None
+
+
+@frozen
 class MapImage(Tree):
     """`[k in K -> value]`"""
 
@@ -240,8 +265,35 @@ class Extremum(Tree):
 
 
 @frozen
+class Sum(Tree):
+    """`sum x in D, y in E where w: body`"""
+
+    bindings: tuple[Binding, ...]
+    where: ExprTree | None
+    body: ExprTree
+
+
+@frozen
+class Fold(Tree):
+    """`fold x in D from accumulator = initial: body`"""
+
+    binding: Binding
+    accumulator: Word
+    initial: ExprTree
+    body: ExprTree
+
+
+@frozen
+class Reach(Tree):
+    """`reach x in S by successors`: the least set that includes S, and the successors of each of its elements."""
+
+    binding: Binding
+    successors: ExprTree
+
+
+@frozen
 class Wildcard(Tree):
-    """`_` in a `sent` pattern."""
+    """`_` in the pattern of a message or a step."""
 
 
 @frozen
@@ -258,7 +310,7 @@ class Sent(Tree):
 ExprTree: TypeAlias = (
     Number | Name | Dot | Apply | Method | Subscript | Slice | Unary | BinaryOperation | Connective | Comparison
     | Conditional | Quantifier | SetFilter | SetImage | MapImage | SetDisplay | SeqDisplay | Extremum | Wildcard
-    | Sent | SentDomain
+    | Sent | SentDomain | Suffix | Is | SeqImage | Sum | Fold | Reach
 )  # fmt: skip
 
 # --- statements -------------------------------------------------------------------------------------
@@ -313,6 +365,15 @@ class SendStatement(Tree):
 
 
 @frozen
+class ForallStatement(Tree):
+    """`forall x in D where w: statement`, which assigns or sends for all choices at once."""
+
+    bindings: tuple[Binding, ...]
+    where: ExprTree | None
+    statement: AssignStatement | SendStatement
+
+
+@frozen
 class SyncStatement(Tree):
     """`sync a, b`; `fields` is empty for all of them."""
 
@@ -358,7 +419,7 @@ class ExtensionStatement(Tree):
 
 StatementTree: TypeAlias = (
     FairStatement | RequireStatement | LetStatement | PickStatement | AssignStatement | SendStatement | IfStatement
-    | CallStatement | SyncStatement | SkipStatement | InheritedStatement | ExtensionStatement
+    | CallStatement | SyncStatement | SkipStatement | InheritedStatement | ExtensionStatement | ForallStatement
 )  # fmt: skip
 
 # --- declarations -----------------------------------------------------------------------------------
@@ -408,10 +469,11 @@ class QuorumItem(Tree):
 
 @frozen
 class EnumItem(Tree):
-    """`enum Phase = idle, waiting`"""
+    """`enum Phase = idle, waiting(since: Time)`. `fields` has those of each value, or is empty if none has any."""
 
     name: Word
     values: tuple[Word, ...]
+    fields: tuple[tuple[Parameter, ...], ...] = ()
 
 
 @frozen
@@ -454,6 +516,15 @@ class VariableItem(Tree):
 
 
 @frozen
+class InitiallyItem(Tree):
+    """`initially`, with formulas that are true in the initial states, and the messages that are in transit there."""
+
+    name: Word | None
+    clauses: tuple[ExprTree, ...]
+    sends: tuple[SendStatement | ForallStatement, ...]
+
+
+@frozen
 class ActionItem(Tree):
     kind: Literal["action", "timeout", "procedure"]
     name: Word
@@ -472,9 +543,13 @@ class HandlerItem(Tree):
 
 @frozen
 class DefineItem(Tree):
+    """`define f(x in D): result = body`. A recursive definition has a line `decreases measure` below it."""
+
     name: Word
     parameters: tuple[Binding, ...]
     body: ExprTree
+    result: TypeTree | None = None
+    measure: ExprTree | None = None
 
 
 @frozen
@@ -557,6 +632,25 @@ class FairItem(Tree):
 
 
 @frozen
+class StepPattern(Tree):
+    """`Server.on Vote(s, _)`. `target` is as in `FairItem`; `arguments` is None if there are no parentheses."""
+
+    target: tuple[Word, ...]
+    arguments: tuple[ExprTree, ...] | None
+
+
+@frozen
+class FairChoiceItem(Tree):
+    """`forall bindings where condition: fair any a(p, _) or b(p) where e`: one condition for each binding."""
+
+    strong: bool
+    steps: tuple[StepPattern, ...]
+    where: ExprTree | None
+    bindings: tuple[Binding, ...] = ()
+    condition: ExprTree | None = None
+
+
+@frozen
 class PropertyItem(Tree):
     """A property with its clauses, one for each line. `name` is None for an unnamed `assume` or `terminal`."""
 
@@ -566,14 +660,22 @@ class PropertyItem(Tree):
 
 
 @frozen
-class TemporalClause(Tree):
-    """`forall bindings where conditions: premise leads to goal`. The other operators have no premise."""
+class Taken(Tree):
+    """`taken a(p) or b`, the goal that one of these steps happens."""
 
-    operator: Literal["leads to", "eventually", "always eventually"]
+    steps: tuple[StepPattern, ...]
+
+
+@frozen
+class TemporalClause(Tree):
+    """`forall bindings where conditions: initially P: premise leads to goal`. Other operators have no premise."""
+
+    operator: Literal["leads to", "eventually", "always eventually", "eventually always"]
     premise: ExprTree | None
-    goal: ExprTree
+    goal: ExprTree | Taken
     bindings: tuple[Binding, ...] = ()
     conditions: tuple[ExprTree, ...] = ()
+    initially: tuple[ExprTree, ...] = ()
 
 
 @frozen
@@ -594,6 +696,23 @@ class AssumingNoLine(Tree):
 class LivenessItem(Tree):
     name: Word
     lines: tuple[TemporalClause | AssumingLine | AssumingNoLine, ...]
+
+
+@frozen
+class MappingLine(Tree):
+    """`x = e` or `Role.field = e`: what a name of the abstract spec stands for."""
+
+    target: tuple[Word, ...]
+    value: ExprTree
+
+
+@frozen
+class RefinementItem(Tree):
+    """`refinement Name of abstract`, where `abstract` names a file in the same way as a base."""
+
+    name: Word
+    abstract: Word
+    lines: tuple[MappingLine, ...] = ()
 
 
 @frozen
@@ -703,7 +822,7 @@ class Limit(Tree):
 class ExpectLine(Tree):
     """`expect states 3921`, `expect violated P after 12 steps`, `expect violated P by hunt`, `expect unreachable R`."""
 
-    kind: Literal["states", "violated", "hunted", "unreachable"]
+    kind: Literal["states", "states up to symmetry", "violated", "hunted", "unreachable"]
     name: Word | None
     number: int | None
 
@@ -721,9 +840,28 @@ class AllowDeadlock(Tree):
 
 
 @frozen
+class ConstraintLine(Tree):
+    """`constraint condition`, a state constraint."""
+
+    condition: ExprTree
+
+
+@frozen
+class EngineLine(Tree):
+    """`engine NAME`"""
+
+    name: Word
+
+
+InstanceLine: TypeAlias = (
+    Setting | QuorumOfSize | QuorumListed | Limit | ExpectLine | CheckLine | AllowDeadlock | ConstraintLine | EngineLine
+)
+
+
+@frozen
 class InstanceItem(Tree):
     name: Word
-    lines: tuple[Setting | QuorumOfSize | QuorumListed | Limit | ExpectLine | CheckLine | AllowDeadlock, ...] = ()
+    lines: tuple[InstanceLine, ...] = ()
 
 
 @frozen
@@ -739,7 +877,7 @@ RoleDeclaration: TypeAlias = (
 Declaration: TypeAlias = (
     SpecHead | SortItem | OrderItem | QuorumItem | EnumItem | RecordItem | MessageItem | NetworkItem | ConstantItem
     | VariableItem | ActionItem | DefineItem | RoleItem | AfterItem | FairItem | PropertyItem | LivenessItem | ProofItem
-    | InstanceItem | ReplaceItem | ExtendItem
+    | InstanceItem | ReplaceItem | ExtendItem | InitiallyItem | FairChoiceItem | RefinementItem
 )  # fmt: skip
 
 

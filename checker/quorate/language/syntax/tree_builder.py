@@ -91,12 +91,13 @@ class Builder(Transformer[Any, Any]):
         return part
 
     meets = premises = after_names = proof_by = parameter = clause = premise_line = after_steps = else_block = _only
-    from_role = to_role = from_value = where = by = sent_from = sent_to = _only
+    from_role = to_role = from_value = where = by = sent_from = sent_to = result = measure = _only
 
     def _list(self, _span: Span, *parts: Any) -> Trees:
         return parts
 
     names = fields = members = clauses = instance_lines = block = elif_branch = bindings = arguments = to_value = _list
+    case = initial_lines = step_patterns = refinement_lines = mapped = property_names = _list
 
     def _present(self, _span: Span) -> bool:
         return True
@@ -113,7 +114,6 @@ class Builder(Transformer[Any, Any]):
     sort = s.SortItem
     order = s.OrderItem
     quorum = s.QuorumItem
-    enum = s.EnumItem
     record = s.RecordItem
     field = s.Parameter
     constant = s.ConstantItem
@@ -133,6 +133,10 @@ class Builder(Transformer[Any, Any]):
     def extends(self, span: Span, bases: Words, without_proof: bool | None) -> s.Extends:
         return s.Extends(span, bases, with_proof=not without_proof)
 
+    def enum(self, span: Span, name: s.Word, *cases: tuple[s.Word, Trees | None]) -> s.EnumItem:
+        fields = tuple(own or () for _, own in cases)
+        return s.EnumItem(span, name, tuple(value for value, _ in cases), fields if any(fields) else ())
+
     def message(
         self, span: Span, name: s.Word, fields: Trees | None, sender: s.Word | None, receiver: s.Word | None
     ) -> s.MessageItem:
@@ -150,21 +154,30 @@ class Builder(Transformer[Any, Any]):
     def assume(self, span: Span, expression: s.ExprTree, clauses: Trees | None) -> s.PropertyItem:
         if clauses is None:
             return s.PropertyItem(span, "assume", None, (expression,))
-        if not isinstance(expression, s.Name):
-            message = "an `assume` cannot have both a formula on its line and a block"
-            hint = "move all formulas into the block, or end the first line with an operator"
-            raise SpecError([Diagnostic("Q0101", message, clauses[0].span, hint)])
-        return s.PropertyItem(span, "assume", s.Word(expression.span, expression.text), clauses)
+        return s.PropertyItem(span, "assume", _block_name("assume", expression, clauses), clauses)
 
     def assume_block(self, span: Span, clauses: Trees) -> s.PropertyItem:
         return s.PropertyItem(span, "assume", None, clauses)
+
+    def initially(self, span: Span, first: Any, lines: Trees | None) -> s.InitiallyItem:
+        if lines is None:
+            return self.initially_block(span, (first,))
+        return replace(self.initially_block(span, lines), name=_block_name("initially", first, lines))
+
+    def initially_block(self, span: Span, lines: Trees) -> s.InitiallyItem:
+        sending = s.SendStatement | s.ForallStatement
+        clauses = tuple(line for line in lines if not isinstance(line, sending))
+        return s.InitiallyItem(span, None, clauses, tuple(line for line in lines if isinstance(line, sending)))
 
     @first_word
     def action(self, span: Span, kind: Any, name: s.Word, parameters: Trees | None, body: Trees) -> s.ActionItem:
         return s.ActionItem(span, kind, name, parameters or (), body)
 
-    def define(self, span: Span, name: s.Word, parameters: Trees | None, body: s.ExprTree) -> s.DefineItem:
-        return s.DefineItem(span, name, parameters or (), body)
+    def define(
+        self, span: Span, name: s.Word, parameters: Trees | None, result: s.TypeTree | None, body: s.ExprTree,
+        measure: s.ExprTree | None,
+    ) -> s.DefineItem:  # fmt: skip
+        return s.DefineItem(span, name, parameters or (), body, result, measure)
 
     def after(self, span: Span, target: Words, names: Words | None, body: Trees) -> s.AfterItem:
         return s.AfterItem(span, target, names or (), body)
@@ -192,6 +205,20 @@ class Builder(Transformer[Any, Any]):
     ) -> s.FairItem:
         return s.FairItem(span, word == "strongly", target, names or (), where)
 
+    @first_word
+    def fair_choice(self, span: Span, word: str, steps: Trees, where: s.ExprTree | None) -> s.FairChoiceItem:
+        return s.FairChoiceItem(span, word == "strongly", steps, where)
+
+    def fair_for_each(
+        self, span: Span, bindings: Trees, where: s.ExprTree | None, inner: s.FairChoiceItem
+    ) -> s.FairChoiceItem:
+        if inner.bindings:
+            hint = "bind all names at once, as in `forall p in P, q in Q: fair any step(p, q)`"
+            raise SpecError([Diagnostic("Q0101", "`fair any` can follow only one `forall`", inner.span, hint)])
+        return replace(inner, span=span, bindings=bindings, condition=where)
+
+    step_pattern = s.StepPattern
+
     @all_symbols
     def step_name(self, span: Span, *symbols: Leaf | None) -> Words:
         """The words of the name. Outside of a role, they are a single name."""
@@ -205,18 +232,25 @@ class Builder(Transformer[Any, Any]):
     assuming_no = s.AssumingNoLine
     while_true = s.WhileLine
     least = s.LeastLine
+    taken = s.Taken
 
     def liveness(self, span: Span, name: s.Word, *lines: Any) -> s.LivenessItem:
         return s.LivenessItem(span, name, lines)
 
-    def leads_to(self, span: Span, premise: s.ExprTree, goal: s.ExprTree) -> s.TemporalClause:
+    def leads_to(self, span: Span, premise: s.ExprTree, goal: s.ExprTree | s.Taken) -> s.TemporalClause:
         return s.TemporalClause(span, "leads to", premise, goal)
 
-    def eventually(self, span: Span, goal: s.ExprTree) -> s.TemporalClause:
+    def eventually(self, span: Span, goal: s.ExprTree | s.Taken) -> s.TemporalClause:
         return s.TemporalClause(span, "eventually", None, goal)
 
-    def always_eventually(self, span: Span, goal: s.ExprTree) -> s.TemporalClause:
+    def always_eventually(self, span: Span, goal: s.ExprTree | s.Taken) -> s.TemporalClause:
         return s.TemporalClause(span, "always eventually", None, goal)
+
+    def eventually_always(self, span: Span, goal: s.ExprTree) -> s.TemporalClause:
+        return s.TemporalClause(span, "eventually always", None, goal)
+
+    def if_initially(self, span: Span, condition: s.ExprTree, inner: s.TemporalClause) -> s.TemporalClause:
+        return replace(inner, span=span, initially=(condition, *inner.initially))
 
     def for_each(
         self, span: Span, bindings: Trees, where: s.ExprTree | None, inner: s.TemporalClause
@@ -241,6 +275,16 @@ class Builder(Transformer[Any, Any]):
     def by_strong(self, span: Span, step: Words, arguments: Trees | None, source: s.Word) -> s.ByStrongLine:
         return s.ByStrongLine(span, step, arguments or (), source)
 
+    # --- refinements --------------------------------------------------------------------------------
+
+    refinement_line = s.MappingLine
+
+    def refinement(self, span: Span, name: s.Word, abstract: s.Word, lines: Trees = ()) -> s.RefinementItem:
+        return s.RefinementItem(span, name, abstract, lines)
+
+    def property_name(self, span: Span, *parts: s.Word) -> s.Word:
+        return s.Word(span, ".".join(part.text for part in parts))
+
     # --- instances ----------------------------------------------------------------------------------
 
     instance = s.InstanceItem
@@ -249,6 +293,8 @@ class Builder(Transformer[Any, Any]):
     limit = s.Limit
     check = s.CheckLine
     allow_deadlock = s.AllowDeadlock
+    constraint = s.ConstraintLine
+    engine = s.EngineLine
 
     def map_display(self, span: Span, *entries: s.MapEntry) -> s.MapDisplay:
         return s.MapDisplay(span, entries)
@@ -266,6 +312,9 @@ class Builder(Transformer[Any, Any]):
     def expect_states(self, span: Span, number: int) -> s.ExpectLine:
         return s.ExpectLine(span, "states", None, number)
 
+    def expect_symmetric_states(self, span: Span, number: int) -> s.ExpectLine:
+        return s.ExpectLine(span, "states up to symmetry", None, number)
+
     def expect_violated(self, span: Span, name: s.Word, steps: int | None) -> s.ExpectLine:
         return s.ExpectLine(span, "violated", name, steps)
 
@@ -282,6 +331,7 @@ class Builder(Transformer[Any, Any]):
     pick = s.PickStatement
     skip = s.SkipStatement
     inherited = s.InheritedStatement
+    for_all = s.ForallStatement
 
     @first_word
     def fair(self, span: Span, word: str, where: s.ExprTree | None) -> s.FairStatement:
@@ -366,6 +416,25 @@ class Builder(Transformer[Any, Any]):
     set_filter = s.SetFilter
     set_image = s.SetImage
     map_image = s.MapImage
+    seq_image = s.SeqImage
+    is_case = s.Is
+    total = s.Sum
+    fold = s.Fold
+    reach = s.Reach
+
+    def suffix(self, span: Span, operand: s.ExprTree, start: s.ExprTree, end: s.ExprTree | None) -> s.Suffix:
+        return s.Suffix(span, operand if end is None else s.Slice(span, operand, end), start)
+
+    def is_not_case(self, span: Span, operand: s.ExprTree, case: s.Word) -> s.Unary:
+        return s.Unary(span, "not", s.Is(span, operand, case))
+
+    def in_range(self, span: Span, item: s.ExprTree, operator: str, low: s.ExprTree, high: s.ExprTree) -> s.ExprTree:
+        if operator not in ("in", "not in"):
+            bounds = low.span.to(high.span)
+            hint = f"write the set `{{i for i in {bounds.text}}}`, or test a number with `in`"
+            raise SpecError([Diagnostic("Q0101", "a range is not a value", bounds, hint)])
+        between = s.Comparison(span, (low, item, high), ("<=", "<="))
+        return between if operator == "in" else s.Unary(span, "not", between)
 
     def group(self, span: Span, inner: s.ExprTree) -> s.ExprTree:
         return replace(inner, span=span)
@@ -401,6 +470,15 @@ class Builder(Transformer[Any, Any]):
         if arguments is None and sender is None and receiver is None:
             return s.SentDomain(span, message, word == "flying")
         return s.Sent(span, message, arguments, sender, receiver, word == "flying")
+
+
+def _block_name(keyword: str, first: s.Tree, lines: Trees) -> s.Word:
+    """The name between `assume` or `initially` and its block. The grammar reads it as a formula."""
+    if not isinstance(first, s.Name):
+        message = f"an `{keyword}` cannot have both a formula on its line and a block"
+        hint = "move all formulas into the block, or end the first line with an operator"
+        raise SpecError([Diagnostic("Q0101", message, lines[0].span, hint)])
+    return s.Word(first.span, first.text)
 
 
 def _set_of_names(value: s.ExprTree | s.MapDisplay) -> tuple[s.Word, ...]:

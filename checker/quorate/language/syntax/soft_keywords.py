@@ -1,0 +1,62 @@
+"""Soft keywords: words that are a keyword or a name, in a place where the grammar allows both."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from quorate.language.syntax.keywords import BINARY, words
+from quorate.language.syntax.tree_builder import Leaf
+
+_BEFORE_NAME = words("max min sent flying check allow expect always no strongly buffered engine taken")
+_BEFORE_BINDING = words("sum fold reach")
+_AFTER_OPERANDS = BINARY | words("not then else where by from to for of")
+
+
+def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
+    """Whether the first symbol is used as a name. The text before it and the next four symbols decide this."""
+    word, following = symbols[:2]
+    texts = [symbol.text or symbol.type for symbol in symbols[1:]]
+    match word.text:
+        case "assuming" | "eventually":
+            return not _operand_follows(symbols) and following.type != "number" and texts[0] not in ("not", "(", "{")
+        case "initially" | "always" if word.text == "initially" or before == "eventually":
+            return not _formula_follows(symbols)
+        case text if text in _BEFORE_NAME or (text == "any" and before == "fair"):
+            return not _operand_follows(symbols)
+        case text if text in _BEFORE_BINDING:
+            return following.type != "word" or texts[0] == "not" or texts[1] not in ("in", ",")
+        case "sync":
+            return not _operand_follows(symbols) and texts[0] != "_NL"
+        case "inherited":
+            return texts[0] != "_NL"
+        case "fair":
+            return texts[0] not in ("_NL", "where")
+        case "constraint":
+            return texts[0] in ("=", "<=")
+        case _:
+            return False
+
+
+def _operand_follows(symbols: Sequence[Leaf]) -> bool:
+    """Whether the second symbol is a word that cannot continue an expression."""
+    if len(symbols) < 3 or symbols[1].type != "word":
+        return False
+    first, second = symbols[1].text, symbols[2].text
+    if (first, second) == ("leads", "to"):
+        return symbols[0].text in ("sent", "flying")
+    if first == "is":
+        negated = second == "not" and [symbol.text for symbol in symbols[3:4]] != ["in"]
+        return not negated and not _operand_follows(symbols[1:])
+    return first not in _AFTER_OPERANDS and (first, second) != ("after", "sync")
+
+
+def _formula_follows(symbols: Sequence[Leaf]) -> bool:
+    """Whether the second symbol begins a formula. A parenthesis without a space before it belongs to a call."""
+    word, following = symbols[:2]
+    match following.text:
+        case "not":
+            return symbols[2].text != "in"
+        case "(":
+            return (following.span.line, following.span.column) != (word.span.end_line, word.span.end_column)
+        case _:
+            return following.text == "{" or following.type == "number" or _operand_follows(symbols)
