@@ -14,8 +14,9 @@ from quorate.prove.logic.symbols import BuiltIn, BuiltInKind, LogicVariable, Mem
 
 Op = Literal[
     "var", "app", "int", "true", "false", "not", "and", "or", "iff", "eq", "ite", "le", "add", "sub", "mul",
-    "forall", "exists", "the",
+    "div", "mod", "forall", "exists", "the",
 ]  # fmt: skip
+Arithmetic = Literal["add", "sub", "mul", "div", "mod"]
 
 BOOL = ty.Bool()
 INT = ty.Int()
@@ -194,11 +195,25 @@ def lt(a: Term, b: Term) -> Term:
     return not_(le(b, a))
 
 
-def arithmetic(op: Literal["add", "sub", "mul"], a: Term, b: Term) -> Term:
+def computed(op: Arithmetic, x: int, y: int) -> int:
+    """The result of an operation as SMT-LIB defines it: a remainder is never negative. Division by zero gives zero."""
+    match op:
+        case "add":
+            return x + y
+        case "sub":
+            return x - y
+        case "mul":
+            return x * y
+        case "div":
+            return (x - x % abs(y)) // y if y else 0
+        case "mod":
+            return x % abs(y) if y else 0
+
+
+def arithmetic(op: Arithmetic, a: Term, b: Term) -> Term:
     if a.op == "int" and b.op == "int":
-        x, y = a.number, b.number
-        return integer(x + y if op == "add" else x - y if op == "sub" else x * y)
-    if b.op == "int" and b.number == 0 and op != "mul":
+        return integer(computed(op, a.number, b.number))
+    if b.op == "int" and b.number == 0 and op in ("add", "sub"):
         return a
     return _make(op, INT, args=(a, b))
 
@@ -248,7 +263,7 @@ def rebuild(term: Term, args: tuple[Term, ...]) -> Term:
             return ite(*args)
         case "le":
             return le(args[0], args[1])
-        case "add" | "sub" | "mul":
+        case "add" | "sub" | "mul" | "div" | "mod":
             return arithmetic(term.op, args[0], args[1])
         case "forall" | "exists":
             return _quantifier(term.op, term.bound, args[0])

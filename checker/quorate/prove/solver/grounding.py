@@ -14,7 +14,7 @@ from typing import assert_never
 
 from quorate.language import types as ty
 from quorate.prove.logic.symbols import BuiltIn, Element, Sort
-from quorate.prove.logic.terms import Name, Term
+from quorate.prove.logic.terms import Name, Term, computed
 from quorate.support.frozen import frozen
 
 YES = 1  # the literal that is always true; literals are DIMACS integers
@@ -311,9 +311,9 @@ class Grounder:
                 return self.scalar(x.args[1 if condition == YES else 2], env)
             weighted = [(condition, self.scalar(x.args[1], env)), (-condition, self.scalar(x.args[2], env))]
             return self._merged((v, [c, y]) for c, cases in weighted for v, y in cases.items())
-        if x.op in ("add", "sub", "mul"):
+        if x.op in ("add", "sub", "mul", "div", "mod"):
             left, right = self.scalar(x.args[0], env), self.scalar(x.args[1], env)
-            return self._merged((_computed(x.op, a, b), [p, q]) for a, p in left.items() for b, q in right.items())
+            return self._merged((computed(x.op, a, b), [p, q]) for a, p in left.items() for b, q in right.items())
         if x.op != "app":
             raise TypeError(f"not a scalar: {x.op}")
         if isinstance(x.name, BuiltIn | Element):
@@ -353,7 +353,3 @@ class Grounder:
             elements = self.scope.elements(sort)
             self.scalars[key] = dict(zip(elements, self.circuit.one_of(len(elements)), strict=True))
         return self.scalars[key]
-
-
-def _computed(op: str, a: int, b: int) -> int:
-    return a + b if op == "add" else a - b if op == "sub" else a * b
