@@ -1,14 +1,10 @@
-"""Locality: which variables are fields of nodes, and whose fields each action and each clause of a goal uses.
-
-All other variables, and the messages that `sent` reads outside of the parameter of a handler, are the *centre*.
-"""
+"""Locality: the variables that each step uses only at its own node. All other variables are in the *centre*."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from enum import Enum, auto
+from typing import TypeAlias
 
-from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
@@ -19,213 +15,141 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Footprint:
-    """The state that an action or a clause uses. Sending and receiving messages do not count.
+class Access:
+    """A read or write of a variable by an action. `at` is the position of the parameter that is its key, if any."""
 
-    `nodes` are the parameters, or the names of the outermost quantifiers, whose fields it uses. `others` is a place
-    that uses the fields of any other node, and `centre` one that uses the centre. `reads` and `writes` have variables.
-    """
-
-    nodes: tuple[ir.Binder, ...]
-    others: Span | None
-    centre: Span | None
-    reads: frozenset[str]
-    writes: frozenset[str]
-
-    @property
-    def is_wide(self) -> bool:
-        """Whether it may use the fields of several nodes."""
-        return self.others is not None or len(self.nodes) > 1
-
-    @property
-    def node(self) -> ir.Binder | None:
-        """The only node whose fields it uses, if there is one. The node of a role's step always counts."""
-        return self.nodes[0] if self.nodes and not self.is_wide else None
-
-
-class StepScope(Enum):
-    """What decides a clause of a step property, in a step that changes something that the clause reads."""
-
-    NODE = auto()  # for each node, its fields before and after
-    CENTRE = auto()  # the centre before and after
-    ALL = auto()  # it must be evaluated with all states of the nodes that take no part in the step
+    action: ir.ActionDecl
+    variable: ir.VariableDecl
+    at: int | None
+    span: Span
 
 
 @frozen
 class Locality:
-    """`fields` has the variables with an entry for each node, with the type of these nodes.
+    """`local` has the variables of nodes, and `owners` for each action the position of its node among the parameters.
 
-    `actions` has a footprint for each action, and `goals` one for each clause of each goal.
+    `foreign` has, for each other map from the nodes of a role, the first access at another node than the step's own.
     """
 
-    fields: Mapping[str, ir.Type]
-    actions: tuple[Footprint, ...]
-    goals: tuple[tuple[Footprint, ...], ...]
+    local: frozenset[str]
+    owners: tuple[int | None, ...]
+    foreign: tuple[Access, ...]
 
 
-def step_scope(clause: Footprint) -> StepScope:
-    """The scope of a clause of a step property. A node that the step does not change still has to satisfy it."""
-    if clause.node is not None and clause.centre is None:
-        return StepScope.NODE
-    return StepScope.ALL if clause.nodes or clause.is_wide else StepScope.CENTRE
-
-
-def locality(spec: ir.Spec, goals: Iterable[Goal]) -> Locality:
-    """The locality of a spec that is specialised for an instance.
-
-    The fields of roles are always fields. Any other map from the nodes of a role is one unless this makes an action
-    wide.
-    """
+def locality(spec: ir.Spec) -> Locality:
+    """The locality of a spec that is specialised for an instance. A ghost or a global map can be local, too."""
     analysis, roles = Analysis(spec), {role.type for role in spec.roles}
-    maps = {v: v.type.key for v in spec.variables if isinstance(v.type, ty.Map) and v.type.key in roles}
-    fields = {v.name: key for v, key in maps.items() if v.role is not None}
+    maps = {v.name: v for v in spec.variables if isinstance(v.type, ty.Map) and v.type.key in roles}
+    accesses = [_Walk(analysis, maps, action).run() for action in spec.actions]
+    owners = [_owner(action, found) for action, found in zip(spec.actions, accesses, strict=True)]
+    foreign: dict[str, Access] = {}
+    for owner, found in zip(owners, accesses, strict=True):
+        for access in found:
+            if owner is None or access.at != owner:
+                foreign.setdefault(access.variable.name, access)
+    local = frozenset(maps.keys() - foreign.keys())
+    needed = (
+        owner if action.role is not None or any(access.variable.name in local for access in found) else None
+        for action, owner, found in zip(spec.actions, owners, accesses, strict=True)
+    )
+    return Locality(local, tuple(needed), tuple(foreign.values()))
 
-    def actions(fields: Mapping[str, ir.Type]) -> tuple[Footprint, ...]:
-        return tuple(_of_action(analysis, fields, action) for action in spec.actions)
 
-    known = actions(fields)
-    for variable, key in maps.items():
-        if variable.name not in fields and not variable.of_network:
-            tried = actions(more := {**fields, variable.name: key})
-            if not any(each.is_wide and variable.name in each.reads | each.writes for each in tried):
-                fields, known = more, tried
-    of_goals = tuple(tuple(_of_clause(analysis, fields, goal, clause) for clause in goal.clauses) for goal in goals)
-    return Locality(fields, known, of_goals)
-
-
-def _of_action(analysis: Analysis, fields: Mapping[str, ir.Type], action: ir.ActionDecl) -> Footprint:
-    walk = _Walk(analysis, fields)
-    names = {binder.uid: binder for binder in action.parameters}
+def _owner(action: ir.ActionDecl, accesses: Sequence[Access]) -> int | None:
+    """The node of an action. Outside of roles, it is the parameter that keeps the most variables local."""
     if action.role is not None:
-        walk.nodes.add(action.parameters[0].uid)
-    for binder in action.parameters:
-        inbox = action.receives and binder is action.parameters[-1] and walk.is_sent(binder.domain)
-        if binder.domain is not None and not inbox:
-            walk.expr(binder.domain, names)
-    walk.body((*action.body, *action.history), names)
-    return walk.footprint(action.parameters)
+        return 0
+
+    def lost(at: int) -> int:
+        return len({access.variable.name for access in accesses if access.at != at})
+
+    return min(sorted({access.at for access in accesses if access.at is not None}), key=lost, default=None)
 
 
-def _of_clause(analysis: Analysis, fields: Mapping[str, ir.Type], goal: Goal, clause: ir.Expr) -> Footprint:
-    """The outermost quantifiers are those for which one choice is enough to show the finding."""
-    outer: list[ir.Binder] = []
-    inner = clause
-    while isinstance(inner, ir.Quantified) and (inner.kind == "forall") is goal.is_violation:
-        outer += inner.binders
-        inner = inner.body
-    walk = _Walk(analysis, fields)
-    walk.expr(clause, {binder.uid: binder for binder in outer})
-    return walk.footprint(outer)
+_Names: TypeAlias = Mapping[int, int]
+"""The bound names that are known to equal a parameter of the action, each with the position of this parameter."""
 
 
 class _Walk:
-    """Collects a footprint. `names` maps the bound names that are known to equal a parameter to this parameter."""
+    """Collects the accesses of an action to some maps."""
 
-    def __init__(self, analysis: Analysis, fields: Mapping[str, ir.Type]) -> None:
-        self.analysis, self.spec, self.fields = analysis, analysis.spec, fields
-        self.sent = {v.name for v in self.spec.variables if v.kind == "sent"}
+    def __init__(self, analysis: Analysis, maps: Mapping[str, ir.VariableDecl], action: ir.ActionDecl) -> None:
+        self.analysis, self.maps, self.action = analysis, maps, action
         self.seen: set[tuple[str, frozenset[tuple[int, int]]]] = set()
-        self.nodes: set[int] = set()
-        self.others: Span | None = None
-        self.centre: Span | None = None
-        self.reads: set[str] = set()
-        self.writes: set[str] = set()
+        self.found: list[Access] = []
 
-    def footprint(self, binders: Sequence[ir.Binder]) -> Footprint:
-        nodes = tuple(binder for binder in binders if binder.uid in self.nodes)
-        return Footprint(nodes, self.others, self.centre, frozenset(self.reads), frozenset(self.writes))
+    def run(self) -> list[Access]:
+        action = self.action
+        names = {binder.uid: at for at, binder in enumerate(action.parameters)}
+        self.exprs((binder.domain for binder in action.parameters), names)
+        self.body((*action.body, *action.history), names)
+        return self.found
 
-    def is_sent(self, expr: ir.Expr | None) -> bool:
-        return isinstance(expr, ir.Read) and expr.name in self.sent
+    def access(self, name: str, at: int | None, span: Span) -> None:
+        if name in self.maps:
+            self.found.append(Access(self.action, self.maps[name], at, span))
 
-    def touch(self, name: str, node: ir.Binder | None, span: Span) -> None:
-        if name not in self.fields:
-            self.centre = self.centre or span
-        elif node is None:
-            self.others = self.others or span
-        else:
-            self.nodes.add(node.uid)
-
-    def read(self, name: str, node: ir.Binder | None, span: Span) -> None:
-        if name in self.analysis.variables:
-            self.reads.add(name)
-            self.touch(name, node, span)
-
-    def write(self, name: str, node: ir.Binder | None, span: Span) -> None:
-        self.writes.add(name)
-        self.touch(name, node, span)
-
-    def body(self, body: Iterable[ir.Statement], names: Mapping[int, ir.Binder]) -> None:
+    def body(self, body: Iterable[ir.Statement], names: _Names) -> None:
         for statement in body:
             match statement:
-                case ir.Assign(name, ir.Binary("union", ir.Read(same), new)) if name in self.sent and same == name:
-                    self.expr(new, names)
-                case ir.Assign(name, ir.WithAt(ir.Read(same), key, value)) if name in self.fields and same == name:
-                    self.write(name, _node(key, names), statement.span)
+                case ir.Assign(name, ir.WithAt(ir.Read(same), key, value)) if same == name:
+                    self.access(name, _parameter(key, names), statement.span)
                     self.exprs((key, value), names)
                 case ir.Assign(name, value):
-                    self.write(name, None, statement.span)
-                    self.expr(value, names)
+                    self.access(name, None, statement.span)
+                    self.exprs((value,), names)
                 case ir.Let(binder, value):
-                    self.expr(value, names)
+                    self.exprs((value,), names)
                     names = {**names, **_passed((binder,), (value,), names)}
                 case ir.Require(condition) | ir.Within(condition):
-                    self.expr(condition, names)
+                    self.exprs((condition,), names)
                 case ir.Pick(binder, where):
                     self.exprs((binder.domain, where), names)
                 case ir.Choice(branches, otherwise):
                     for condition, inner in branches:
-                        self.expr(condition, names)
+                        self.exprs((condition,), names)
                         self.body(inner, names)
                     self.body(otherwise, names)
                 case ir.Invoke(name, arguments):
                     self.exprs(arguments, names)
-                    procedure = next(p for p in self.spec.procedures if p.name == name)
+                    procedure = next(p for p in self.analysis.spec.procedures if p.name == name)
                     if self.is_new(name, passed := _passed(procedure.parameters, arguments, names)):
                         self.body(procedure.body, passed)
                 case _:
-                    self.unknown(statement)
+                    self.anywhere(statement)
 
-    def unknown(self, statement: ir.Statement) -> None:
-        for part in reached(self.spec, statement):
-            if isinstance(part, ir.Read):
-                self.read(part.name, None, part.span)
-            elif isinstance(part, ir.Assign):
-                self.write(part.variable, None, part.span)
+    def anywhere(self, statement: ir.Statement) -> None:
+        for part in reached(self.analysis.spec, statement):
+            if isinstance(part, ir.Read | ir.Assign):
+                self.access(part.name if isinstance(part, ir.Read) else part.variable, None, part.span)
 
-    def is_new(self, name: str, passed: Mapping[int, ir.Binder]) -> bool:
-        key = (name, frozenset((uid, binder.uid) for uid, binder in passed.items()))
+    def is_new(self, name: str, passed: _Names) -> bool:
+        key = (name, frozenset(passed.items()))
         new = key not in self.seen
         self.seen.add(key)
         return new
 
-    def exprs(self, exprs: Iterable[ir.Expr | None], names: Mapping[int, ir.Binder]) -> None:
-        for expr in exprs:
-            if expr is not None:
-                self.expr(expr, names)
-
-    def expr(self, expr: ir.Expr, names: Mapping[int, ir.Binder]) -> None:
-        match expr:
-            case ir.At(ir.Read(name) | ir.Old(ir.Read(name)), key):
-                self.read(name, _node(key, names), expr.span)
-                self.expr(key, names)
-            case ir.Read(name):
-                self.read(name, None, expr.span)
-            case ir.Call(name, arguments):
-                self.exprs(arguments, names)
-                definition = self.analysis.definitions[name]
-                if self.is_new(name, passed := _passed(definition.parameters, arguments, names)):
-                    self.expr(definition.body, passed)
-            case _:
-                self.exprs(children(expr), names)
+    def exprs(self, exprs: Iterable[ir.Expr | None], names: _Names) -> None:
+        for expr in filter(None, exprs):
+            match expr:
+                case ir.At(ir.Read(name) | ir.Old(ir.Read(name)), key):
+                    self.access(name, _parameter(key, names), expr.span)
+                    self.exprs((key,), names)
+                case ir.Read(name):
+                    self.access(name, None, expr.span)
+                case ir.Call(name, arguments):
+                    self.exprs(arguments, names)
+                    definition = self.analysis.definitions[name]
+                    if self.is_new(name, passed := _passed(definition.parameters, arguments, names)):
+                        self.exprs((definition.body,), passed)
+                case _:
+                    self.exprs(children(expr), names)
 
 
-def _node(key: ir.Expr, names: Mapping[int, ir.Binder]) -> ir.Binder | None:
+def _parameter(key: ir.Expr, names: _Names) -> int | None:
     return names.get(key.uid) if isinstance(key, ir.Local) else None
 
 
-def _passed(
-    parameters: Sequence[ir.Binder], arguments: Sequence[ir.Expr], names: Mapping[int, ir.Binder]
-) -> dict[int, ir.Binder]:
-    nodes = (_node(argument, names) for argument in arguments)
-    return {parameter.uid: node for parameter, node in zip(parameters, nodes, strict=True) if node is not None}
+def _passed(parameters: Sequence[ir.Binder], arguments: Sequence[ir.Expr], names: _Names) -> _Names:
+    known = (_parameter(argument, names) for argument in arguments)
+    return {parameter.uid: at for parameter, at in zip(parameters, known, strict=True) if at is not None}

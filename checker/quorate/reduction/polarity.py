@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from enum import Enum, auto
+from typing import cast
 
 from quorate.explore.problem import Goal
 from quorate.language import ir
@@ -36,45 +37,34 @@ class Cause(Enum):
 class Use:
     """A place that reads the sent messages of a kind, other than the parameter of a handler.
 
-    `pattern` has the literals that a message must have to matter there, each with its position in the layout. `cause`
-    is None if the use is monotone. `owner` is the action or property, which is also true of uses in definitions.
+    `pattern` has a literal or None for each field that a message must have to matter there; it is empty if all matter.
+    `cause` is None if the use is monotone. `owner` is the action or goal that leads there.
     """
 
     kind: str
-    pattern: tuple[tuple[int, bool | int], ...]
+    pattern: tuple[ir.Expr | None, ...]
     cause: Cause | None
     owner: ir.ActionDecl | Goal
     span: Span
 
 
-@frozen
-class Polarity:
-    """All uses of `sent` in the actions of a spec and in the goals of a search."""
-
-    uses: tuple[Use, ...]
-
-    @property
-    def exact(self) -> dict[str, Use]:
-        """The exact kinds, each with the first use that makes it so."""
-        found: dict[str, Use] = {}
-        for use in self.uses:
-            if use.cause is not None:
-                found.setdefault(use.kind, use)
-        return found
-
-    def patterns(self, kind: str) -> frozenset[tuple[tuple[int, bool | int], ...]]:
-        """The patterns of the uses of a kind. Only handlers can see a message that matches none of them."""
-        return frozenset(use.pattern for use in self.uses if use.kind == kind)
-
-
-def polarity(spec: ir.Spec, goals: Iterable[Goal]) -> Polarity:
+def uses_of_sent(spec: ir.Spec, goals: Iterable[Goal]) -> tuple[Use, ...]:
     """The uses of `sent` in a spec that is specialised for an instance."""
     analysis, uses = Analysis(spec), list[Use]()
     for action in spec.actions:
         uses += _Walk(analysis, action).action(action)
     for goal in goals:
         uses += _Walk(analysis, goal).goal(goal)
-    return Polarity(tuple(uses))
+    return tuple(uses)
+
+
+def exact_kinds(uses: Iterable[Use]) -> dict[str, Use]:
+    """The exact kinds, each with the first use that makes it so."""
+    found: dict[str, Use] = {}
+    for use in uses:
+        if use.cause is not None:
+            found.setdefault(use.kind, use)
+    return found
 
 
 @frozen
@@ -105,6 +95,10 @@ def _not(value: bool | None) -> bool | None:
     return None if value is None else not value
 
 
+def _is_literal(expr: ir.Expr | None) -> bool:
+    return _is_literal(expr.operand) if isinstance(expr, ir.Lift) else isinstance(expr, ir.Const | ir.NoneValue)
+
+
 _GUARD = _Place(True, Cause.GUARD, settles=False)
 _VALUE = _Place(None, Cause.VALUE)
 
@@ -126,7 +120,7 @@ class _Walk:
         return self.uses
 
     def is_inbox(self, action: ir.ActionDecl, binder: ir.Binder) -> bool:
-        return action.receives and binder is action.parameters[-1] and isinstance(binder.domain, ir.Read)
+        return action.handles and binder is action.parameters[-1] and isinstance(binder.domain, ir.Read)
 
     def goal(self, goal: Goal) -> list[Use]:
         place = _Place(not goal.is_violation, Cause.PROPERTY, settles=not goal.is_violation)
@@ -173,7 +167,8 @@ class _Walk:
 
     def use(self, variable: str, place: _Place, span: Span, fields: Sequence[ir.Expr | None] = ()) -> None:
         if variable in self.kinds:
-            pattern = tuple((i, field.value) for i, field in enumerate(fields) if isinstance(field, ir.Const))
+            literals = tuple(field if _is_literal(field) else None for field in fields)
+            pattern = literals if any(literals) else ()
             self.uses.append(Use(self.kinds[variable], pattern, None if place.rises else place.cause, self.owner, span))
 
     def reads_sent(self, expr: ir.Expr) -> bool:
@@ -270,8 +265,8 @@ class _Walk:
         return place if harmless else place.fixed(Cause.PARTIAL)
 
     def may_pass_an_end(self, expr: ir.Expr) -> bool:
-        parts = (part for part in reached(self.spec, expr) if isinstance(part, ir.Node))
+        parts = (cast(ir.Expr, part) for part in reached(self.spec, expr) if isinstance(part, ir.Node))
         return any(
-            isinstance(part, ir.Next) or (isinstance(part.type, ty.Seq) and not self.analysis.total(part))  # type: ignore[arg-type]
+            isinstance(part, ir.Next) or (isinstance(part.type, ty.Seq) and not self.analysis.total(part))
             for part in parts
         )

@@ -1,0 +1,72 @@
+"""The division of a problem into nodes and the centre, and advice about what keeps the centre large."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.explore.problem import Goal, Problem
+from quorate.interpret.replay import text
+from quorate.language import ir
+from quorate.reduction.locality import locality
+from quorate.reduction.native.task import Observed, Split
+from quorate.reduction.polarity import Cause, Use, exact_kinds, uses_of_sent
+from quorate.source import Span
+
+
+def split(problem: Problem) -> Split:
+    """What the kernel needs to know about a problem on the set network."""
+    spec = problem.interpreter.spec
+    places = locality(spec)
+    observed = (Observed(use.kind, use.pattern, use.cause is not None) for use in uses_of_sent(spec, problem.goals))
+    return Split(places.local, places.owners, tuple(dict.fromkeys(observed)))
+
+
+def is_promising(problem: Problem) -> bool:
+    """Whether the reduced search is likely to be faster than the plain one, which is faster for each state.
+
+    It is if handlers receive most kinds of messages, no step makes these exact, and all fields of roles are local.
+    """
+    spec = problem.interpreter.spec
+    reduced = {action.message for action in spec.actions if action.handles} - exact_kinds(uses_of_sent(spec, ())).keys()
+    shared = any(access.variable.role is not None for access in locality(spec).foreign)
+    return 2 * len(reduced) > len(spec.messages) and not shared
+
+
+_FIELD = "let a handler store what the step needs in a field of its node"
+_APART = "check this property in an instance of its own"
+_ADVICE = {
+    Cause.GUARD: ("a new message can disable the step", "record in a field of the node that it has sent the message"),
+    Cause.BRANCH: ("it selects a branch", f"write one action for each branch, or {_FIELD}"),
+    Cause.VALUE: ("a value depends on it", f"use `sent` only in `require` and `pick`, or {_FIELD}"),
+    Cause.PROPERTY: ("a new message can undo a finding", _APART),
+    Cause.STEP_PROPERTY: ("a step property reads it", _APART),
+    Cause.PARTIAL: ("an operation that may be undefined depends on it", "evaluate that operation before `sent`"),
+}
+
+
+def obstacles(problem: Problem) -> Iterator[str]:
+    """A note for each kind of messages that is exact, and for each step that makes a field of a role shared."""
+    spec = problem.interpreter.spec
+    yield from map(_exact, exact_kinds(uses_of_sent(spec, problem.goals)).values())
+    steps = {access.action.qualified: access for access in locality(spec).foreign if access.variable.role is not None}
+    for name, access in steps.items():
+        yield (
+            f"`{access.variable.name}` is not reduced: `{name}` uses it at a second node ({_at(access.span)}). "
+            "To reduce it, let the nodes exchange a message"
+        )
+
+
+def _exact(use: Use) -> str:
+    assert use.cause is not None
+    why, advice = _ADVICE[use.cause]
+    match use.owner:
+        case ir.ActionDecl(qualified=name):
+            pass
+        case Goal(name=name):
+            advice = _APART
+    place = f"`{' '.join(text(use.span).split())}` in `{name}` ({_at(use.span)})"
+    return f"`{use.kind}` messages are not reduced, because of {place}: {why}. To reduce them, {advice}"
+
+
+def _at(span: Span) -> str:
+    return f"{span.source.name}:{span.line}"

@@ -1,0 +1,95 @@
+"""The problem that the reduced search solves: the same goals on the set network, without a limit on messages.
+
+It has all runs of the declared problem, and perhaps more. So what it lacks is absent from the declared problem too, but
+what it finds counts only if it can be replayed there.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.bounds import Limit
+from quorate.explore.engine import Unavailable
+from quorate.explore.problem import Options, Problem
+from quorate.explore.problem import problem as problem_of
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
+from quorate.language import ir
+from quorate.language.analysis import Analysis
+from quorate.language.liveness import without_liveness
+from quorate.language.load import reload
+from quorate.language.specialise import for_instance
+from quorate.source import SpecError
+
+
+def differences(problem: Problem) -> tuple[str, ...]:
+    """How the widened problem differs from the declared one, in words."""
+    found = [] if _has_set(problem.interpreter.spec) else ["on a network that may duplicate and reorder messages"]
+    limits = dict(problem.interpreter.instance.decl.limits)
+    if "messages" in limits and problem.interpreter.spec.messages:
+        found.append(f"without the limit {Limit('messages', limits['messages'])}")
+    return tuple(found)
+
+
+def widened(problem: Problem) -> Problem:
+    """The problem on the set network, without `messages <= n`. Raises Unavailable if there is none."""
+    if not differences(problem):
+        return problem
+    if _has_set(spec := problem.interpreter.spec):
+        return _with_actions(problem, tuple(map(_unlimited, spec.actions)))
+    assert spec.network is not None
+    if spec.network.synchronous:
+        raise Unavailable("it does not support a `synchronous` network")
+    decl = problem.interpreter.instance.decl
+    in_transit = {v.name for v in spec.variables if v.holds_messages and v.kind != "sent"}
+    analysis = Analysis(spec)
+    for goal in problem.goals:
+        if any(analysis.reads(clause) & in_transit for clause in goal.clauses):
+            raise Unavailable(f"`{goal.name}` reads the messages in transit")
+    decl = replace(decl, limits=tuple(limit for limit in decl.limits if limit[0] != "messages"))
+    try:
+        spec = for_instance(without_liveness(reload(spec, "set")), decl)
+    except SpecError as error:
+        raise Unavailable(f"it needs the set of all sent messages: {error.diagnostics[0].message}") from None
+    wider = problem_of(Interpreter(instantiate(spec, decl)), Options())
+    if [goal.span for goal in wider.goals] != [goal.span for goal in problem.goals]:
+        raise Unavailable("the properties are different for the set of all sent messages")
+    return replace(problem, interpreter=wider.interpreter, goals=wider.goals)
+
+
+def with_repeated_lies(problem: Problem) -> Problem:
+    """The problem in which a Byzantine node may send a message again, which is a step that changes nothing.
+
+    The guard that prevents this would make all its messages exact.
+    """
+    actions = problem.interpreter.spec.actions
+    if not any(action.kind == "lie" for action in actions):
+        return problem
+    return _with_actions(problem, tuple(map(_repeatable, actions)))
+
+
+def _has_set(spec: ir.Spec) -> bool:
+    return spec.network is None or spec.network.kind == "set"
+
+
+def _with_actions(problem: Problem, actions: tuple[ir.ActionDecl, ...]) -> Problem:
+    instance = problem.interpreter.instance
+    return replace(problem, interpreter=Interpreter(replace(instance, spec=replace(instance.spec, actions=actions))))
+
+
+def _unlimited(action: ir.ActionDecl) -> ir.ActionDecl:
+    def limits(statement: ir.Statement) -> bool:
+        bound = statement.bound if isinstance(statement, ir.Within) else None
+        return isinstance(bound, Limit) and bound.name == "messages"
+
+    return replace(action, body=tuple(statement for statement in action.body if not limits(statement)))
+
+
+def _repeatable(action: ir.ActionDecl) -> ir.ActionDecl:
+    match action.body:
+        case (*guards, ir.Require(ir.Not(ir.Binary("in", _, ir.Read(read)))), ir.Assign(written) as send) if (
+            action.kind == "lie" and not action.history and read == written
+        ):
+            return replace(action, body=(*guards, send))
+        case _:
+            return action
