@@ -38,7 +38,8 @@ def rules() -> tuple[TokenRule, ...]:
     unnamed = words("assume initially forall fair strongly replace extend require buffered send")
     declarations = (starts["item"] | starts["member"]) - unnamed
     lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
-    inside = all_keywords() - operators - VALUES - TYPES - words("extend")
+    inside = all_keywords() - operators - VALUES - TYPES - words("extend sum fold reach")
+    last = words("any deadlock fair hunt proof step steps symmetry sync")
     return (
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(
@@ -50,8 +51,9 @@ def rules() -> tuple[TokenRule, ...]:
         TokenRule(rf"(?<![\w.])({_any(VALUES)})(?![\w:])", ("value",)),
         TokenRule(r"(?<!\w)([A-Z]\w*)", ("type",)),
         TokenRule(rf"(?<=[ (])({_any(inside)})(?= +(?!(?:{_any(after_operands)})\b)(?:[\w({{]|\.\./))", ("keyword",)),
-        TokenRule(rf"(?<=\w )({_any(inside)})(?= *(?:#|$))", ("keyword",)),
+        TokenRule(rf"(?<=\w )({_any(last)})(?= *(?:#|$))", ("keyword",)),
         TokenRule(r"(?<=\S after )(sync)(?!\w)", ("keyword",)),
+        TokenRule(r"(?<![\w.])(sum|fold|reach)(?= +\w+(?: +in\b|,))", ("keyword",)),
         TokenRule(r"(?<=\.)(on)(?= +[A-Z])", ("keyword",)),
         TokenRule(r"(?<!\w)([0-9][0-9_]*)", ("number",)),
         TokenRule(r"(?<!\w)([a-z_]\w*)", ("name",)),

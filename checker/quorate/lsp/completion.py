@@ -19,8 +19,10 @@ from quorate.support.frozen import frozen
 _UNKNOWN = "name_at_the_cursor"
 _LETTERS = string.ascii_letters + string.digits + "_"
 _CLOSING = {"(": ")", "[": "]", "{": "}"}
-_OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying")
-_OPERATORS = BINARY | CONDITIONAL - {"if"} | words("not where by for from to of each leads extends meets any except")
+_OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying sum fold reach")
+_OPERATORS = (
+    BINARY | CONDITIONAL - {"if"} | words("not is where by for from to of each leads taken extends meets any except")
+)
 
 # Texts that can complete an unfinished line. A line break starts a block.
 _ENDINGS = ("", " := 0", ": true", " = any", " = 1", "\nskip", " then 0 else 0", " else 0", " leads to true", " from A")

@@ -9,53 +9,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import pairwise
 
+from quorate.language.syntax.failure import Failure
+from quorate.language.syntax.idioms import translated
 from quorate.language.syntax.keywords import BINARY, PREFIX, words
-from quorate.language.syntax.logical_lines import Lexeme
-from quorate.source import Diagnostic, Span, did_you_mean, most_similar, replacing
-from quorate.support.frozen import frozen
-
-
-@frozen
-class Failure:
-    """Where the parser stopped.
-
-    `found` is the text of the unexpected word, number or symbol, or the name of a layout token (`_NL`, `_INDENT`,
-    `_DEDENT`, `$END`); `span` is its position. `line` is the logical line, and `index` the number of its lexemes before
-    `found`. `head` is the previous line, which is needed when a block is missing or unexpected. `expected` holds the
-    texts of keywords and symbols, and the terminals NAME, NUMBER, _NL, _INDENT, _DEDENT, $END. `start` is the start
-    rule of the grammar.
-    """
-
-    found: str
-    span: Span
-    line: Sequence[Lexeme]
-    index: int
-    head: Sequence[Lexeme]
-    expected: frozenset[str]
-    start: str
-
-    @property
-    def first(self) -> str:
-        return self.line[0].text
-
-    @property
-    def previous(self) -> Lexeme | None:
-        return self.line[self.index - 1] if self.index else None
-
-    @property
-    def at_end(self) -> bool:
-        return self.index == len(self.line)
-
-    def diagnostic(
-        self, message: str, hint: str | None = None, code: str = "Q0101", write: str | None = None
-    ) -> Diagnostic:
-        """The diagnostic at the unexpected symbol. Its fix replaces the symbol by `write`."""
-        return Diagnostic(code, message, self.span, hint, fixes=replacing(self.span, write))
+from quorate.source import Diagnostic, did_you_mean, most_similar, replacing
 
 
 def explain(failure: Failure) -> Diagnostic:
     """The diagnostic for a failure: a known mistake if one matches, otherwise what was expected."""
-    for known in (_fair, _extend, _block, _equals, _else, _temporal, _beginning, _formula, _colon, _habit, _reserved):
+    mistakes = (_fair, _extend, _block, _equals, _else, _temporal, _beginning, _formula, _colon, _habit, _reserved)
+    for known in (translated, *mistakes):
         diagnostic = known(failure)
         if diagnostic is not None:
             return diagnostic
@@ -102,15 +65,16 @@ _FOREIGN = {
     "include": "to build on another spec, write `spec Name extends base`",
     "extends": "write it after the name of the spec: `spec Name extends base`",
     "module": "start the file with `spec` and a name",
-    "while": "there are no loops: use a quantifier, a set comprehension, or `send … to each`",
-    "for": "there are no loops: use a quantifier, a set comprehension, or `send … to each`",
+    "while": "there are no loops: compute with `sum` or `fold`, or assign with `forall n in Node: m[n] := …`",
+    "for": "there are no loops: compute with `sum` or `fold`, or assign with `forall n in Node: m[n] := …`",
+    "match": "test the case of a value with `if x is name`, and read its fields with `x.field`",
     "return": "the value of a `define` is its expression; a procedure returns nothing",
     "assert": "use `invariant` for a condition on all states, `require` for the guard of a step",
     "var": "declare variables with `state`, and fields of a role with `durable` or `volatile`",
     "variable": "declare variables with `state`, and fields of a role with `durable` or `volatile`",
     "variables": "declare variables with `state`, and fields of a role with `durable` or `volatile`",
     "const": "declare constants with `constant`",
-    "init": "write the initial value in the declaration: `state x: T = value`",
+    "init": "write the initial value in the declaration, `state x: T = value`, or a formula after `initially`",
     "process": "describe the behaviour of nodes in a `role`",
     "struct": "declare a record: `record Vote(ballot: Ballot, value: Value)`",
     "type": "declare types with `sort`, `order`, `enum` or `record`",
@@ -229,18 +193,26 @@ def _beginning(failure: Failure) -> Diagnostic | None:
     return Diagnostic("Q0106", message, first.span, hint, fixes=replacing(first.span, close))
 
 
+_NO_STATEMENT = "a formula is not a statement"
+
+
 def _formula(failure: Failure) -> Diagnostic | None:
     """A formula in place of a statement or declaration."""
     start, line = failure.start, failure.line
     if start not in _KEYWORDS or line[0].text in _KEYWORDS[start]:
         return None
-    whole = line[0].span.to(line[-1].span)
+    whole, texts = line[0].span.to(line[-1].span), [lexeme.text for lexeme in line]
+    if start == "item" and texts[0] == "forall" and "fair" not in texts:
+        return Diagnostic("Q0106", f"this is not {_PLACES[start]}", whole, _EXAMPLES[start])
     if start == "statement" and failure.found == ",":
         return failure.diagnostic("an assignment has only one target", "write one line for each variable", "Q0111")
+    if start == "statement" and line[0].text == "forall" and ":" in texts[: failure.index]:
+        hint = "put `require` before it to make it a guard, or write `x[…] := …` or `send` after the colon"
+        return None if "send" in texts or ":=" in texts else Diagnostic("Q0111", _NO_STATEMENT, whole, hint)
     if start == "statement" and (failure.index == 0 or ":=" in failure.expected):
         arrow = any(a.text == "<" and b.text == "-" for a, b in pairwise(line))
         hint = "put `require` before it to make it a guard, or assign with `:=`"
-        return Diagnostic("Q0111", "a formula is not a statement", whole, "write `:=` to assign" if arrow else hint)
+        return Diagnostic("Q0111", _NO_STATEMENT, whole, "write `:=` to assign" if arrow else hint)
     if failure.index == 0:
         return Diagnostic("Q0106", f"this is not {_PLACES[start]}", whole, _EXAMPLES[start])
     return None
@@ -296,7 +268,7 @@ def _habit(failure: Failure) -> Diagnostic | None:
         case "?" if in_formula:
             return failure.diagnostic("`?` is not an operator", "write `if c then a else b`")
         case ".." if in_formula:
-            hint = "write `low <= x and x <= high`; ranges are allowed in types and after `x in`"
+            hint = "write the set `{i for i in low..high}`, or test a number with `x in low..high`"
             return failure.diagnostic("a range is not a value", hint)
         case ":" if "in" in failure.expected and failure.first in words("action timeout procedure define"):
             return failure.diagnostic(
@@ -323,6 +295,7 @@ def _reserved(failure: Failure) -> Diagnostic | None:
 
 # Tokens that may follow an expression, the most informative first.
 _CLOSING = (":", "then", "else", "|", "->", ")", "]", "}", "=", ":=", "_NL")
+_BINDERS = words("sum fold reach")  # names, unless a binding follows
 # The syntax of each construct, by its first word.
 _SHAPES = {
     "spec": "`spec Name`, or `spec Name extends base`, or `spec Name extends base, another`",
@@ -373,6 +346,10 @@ _SHAPES = {
     "pick": "`pick v in Value where free(v)`",
     "send": "`send Promise(m.ballot, voted) to m.from`",
     "skip": "`skip`, alone",
+    "initially": "`initially x <= y` or `initially send Token to first`; in `liveness`, `initially P: eventually Q`",
+    "refinement": "`refinement Implements of abstract_file`, with lines such as `x = value` below",
+    "constraint": "`constraint length(queue) <= 2`",
+    "engine": "`engine native`",
     "check": "`check Agreement, Validity`",
     "allow": "`allow deadlock`",
     "expect": "`expect states 3921`, `expect violated Agreement after 12 steps` or `expect unreachable Done`",
@@ -380,6 +357,9 @@ _SHAPES = {
     "exists": "`exists x in S: condition`",
     "max": "`max x in S by x.key`",
     "min": "`min x in S by x.key`",
+    "sum": "`sum x in S: value`",
+    "fold": "`fold x in sequence from total = 0: total + x`",
+    "reach": "`reach x in {first} by neighbours[x]`",
     "sent": "`sent Promise(b, _) from a`",
     "{": "`{a, b}`, `{x in S | condition}` or `{value for x in S where condition}`",
     "[": "`[a, b]` or `[k in K -> value]`",
@@ -440,6 +420,7 @@ def _shape(failure: Failure) -> str | None:
         text = failure.line[position].text
         is_display = text == "{" or (text == "[" and (position == 0 or failure.line[position - 1].kind != "word"))
         is_keyword = text.isalpha() and text in _SHAPES and not (text == "if" and failure.start == "statement")
+        is_keyword &= text not in _BINDERS or "in" in [each.text for each in failure.line[position + 2 : position + 5]]
         is_keyword &= not (position == 1 and failure.first == "extend")
         if text in (")", "]", "}"):
             closed += 1

@@ -21,7 +21,8 @@ from lark import Lark, Token, UnexpectedToken
 
 from quorate.files import STANDARD_INPUT, read_bytes, text_of
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.errors import Failure, explain
+from quorate.language.syntax.errors import explain
+from quorate.language.syntax.failure import Failure
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, words
 from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_head, read_lines
 from quorate.language.syntax.soft_keywords import is_name

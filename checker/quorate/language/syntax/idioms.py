@@ -1,0 +1,157 @@
+"""Idioms of TLA+ that are syntax errors here, each with its translation. The fix of an error is a whole valid text."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from itertools import accumulate, count
+
+from quorate.language.syntax.failure import Failure
+from quorate.language.syntax.logical_lines import Lexeme
+from quorate.source import Diagnostic, Span, replacing
+
+_BRACKETS = dict.fromkeys("([{", 1) | dict.fromkeys(")]}", -1)
+_OPERATORS = {"div": "/", "mod": "%"}
+
+
+def translated(failure: Failure) -> Diagnostic | None:
+    """The diagnostic for an idiom at the failure, if there is one."""
+    idioms = (_operator, _enabled, _nested_map, _big_union, _subsets, _for_each, _refines, _constraint, _fair_choice)
+    return next(filter(None, (idiom(failure) for idiom in idioms)), None)
+
+
+def _rewrite(message: str, span: Span, text: str, code: str = "Q0101") -> Diagnostic:
+    return Diagnostic(code, message, span, f"write `{text}`", fixes=replacing(span, text))
+
+
+def _span(lexemes: Sequence[Lexeme]) -> Span:
+    return lexemes[0].span.to(lexemes[-1].span)
+
+
+def _texts(lexemes: Sequence[Lexeme]) -> list[str]:
+    return [lexeme.text for lexeme in lexemes]
+
+
+def _bracketed(line: Sequence[Lexeme], start: int) -> Sequence[Lexeme]:
+    """The lexemes from an opening bracket to the one that closes it, or the single lexeme at `start`."""
+    depths = list(accumulate(_BRACKETS.get(lexeme.text, 0) for lexeme in line[start:]))
+    return line[start : start + depths.index(0) + 1] if 0 in depths else line[start:]
+
+
+def _unused_names(failure: Failure) -> Iterator[str]:
+    """Short names that do not occur in the file."""
+    used = set(re.findall(r"\w+", failure.span.source.text))
+    names = (f"{letter}{number or ''}" for number in count() for letter in "xyz")
+    return (name for name in names if name not in used)
+
+
+def _operator(failure: Failure) -> Diagnostic | None:
+    """`x div 2`"""
+    if failure.found not in _OPERATORS or "*" not in failure.expected:
+        return None
+    return _rewrite(f"`{failure.found}` is not an operator", failure.span, _OPERATORS[failure.found])
+
+
+def _enabled(failure: Failure) -> Diagnostic | None:
+    """`enabled step`"""
+    word, step = failure.previous, failure.found
+    if word is None or word.text.lower() != "enabled" or failure.at_end or not step.isidentifier():
+        return None
+    hint = f"give the guards of `{step}` a name with `define can_{step} = …`, and use it here and in its `require`"
+    return Diagnostic("Q0101", f"`{word.text}` is not an operator", word.span, hint)
+
+
+def _nested_map(failure: Failure) -> Diagnostic | None:
+    """`[p, q in Node -> e]` and `[p in P, q in Q -> e]`"""
+    line, texts = failure.line, _texts(failure.line)
+    around = (_bracketed(line, i) for i in reversed(range(failure.index)) if texts[i] == "[")
+    whole = next((each for each in around if any(lexeme.span == failure.span for lexeme in each)), None)
+    if whole is None or failure.found not in ("->", ",") or "->" not in _texts(whole[:-2]):
+        return None
+    arrow = _texts(whole).index("->")
+    keys = [key.partition(" in ") for key in _split(whole[1:arrow])]
+    if len(keys) < 2 or not keys[-1][2] or not all(name.isidentifier() for name, _, _ in keys):
+        return None
+    text, domain = _span(whole[arrow + 1 : -1]).text, ""
+    for name, _, own in reversed(keys):
+        domain = own or domain
+        text = f"[{name} in {domain} -> {text}]"
+    return _rewrite("a map has one key; for several, nest maps", _span(whole), text)
+
+
+def _split(lexemes: Sequence[Lexeme]) -> list[str]:
+    """The texts between the commas that are not in brackets."""
+    depths = accumulate(_BRACKETS.get(lexeme.text, 0) for lexeme in lexemes)
+    commas = [i for i, depth in enumerate(depths) if lexemes[i].text == "," and not depth]
+    parts = (lexemes[start + 1 : end] for start, end in zip([-1, *commas], [*commas, len(lexemes)], strict=True))
+    return [_span(part).text if part else "" for part in parts]
+
+
+def _big_union(failure: Failure) -> Diagnostic | None:
+    """`union {e for n in Node}`"""
+    line, start = failure.line, failure.index - (failure.found == "{")
+    if start < 0 or [text.lower() for text in _texts(line[start : start + 2])] != ["union", "{"]:
+        return None
+    sets, names = _bracketed(line, start + 1), _unused_names(failure)
+    item, texts = next(names), _texts(sets)
+    if texts.count("for") == 1 and "where" not in texts and 1 < (middle := texts.index("for")) < len(sets) - 2:
+        text = f"{{{item} for {_span(sets[middle + 1 : -1]).text}, {item} in {_span(sets[1:middle]).text}}}"
+    else:
+        each = next(names)
+        text = f"{{{item} for {each} in {_span(sets).text}, {item} in {each}}}"
+    return _rewrite("`union` needs a set on each side", line[start].span.to(sets[-1].span), text)
+
+
+def _subsets(failure: Failure) -> Diagnostic | None:
+    """`pick s subset e`"""
+    if failure.found != "subset" or "in" not in failure.expected:
+        return None
+    rest = failure.line[failure.index :]
+    depths = accumulate(_BRACKETS.get(lexeme.text, 0) for lexeme in rest)
+    ends = (i for i, depth in enumerate(depths) if depth < 0 or (not depth and rest[i].text in (",", ":", "where")))
+    whole = rest[: next(ends, len(rest))]
+    if len(whole) < 2:
+        return None
+    return _rewrite("a name is bound with `in`", _span(whole), f"in subsets({_span(whole[1:]).text})")
+
+
+def _for_each(failure: Failure) -> Diagnostic | None:
+    """`m[n] := e for each n in Node`"""
+    before, after = failure.line[: failure.index], failure.line[failure.index + 1 :]
+    after = after[1:] if _texts(after[:1]) in (["each"], ["all"]) else after
+    if failure.start != "statement" or failure.found != "for" or "_NL" not in failure.expected or not after:
+        return None
+    if failure.first != "send" and ":=" not in _texts(before):
+        return None
+    text = f"forall {_span(after).text}: {_span(before).text}"
+    return _rewrite("a statement cannot end with `for`", _span(failure.line), text)
+
+
+def _refines(failure: Failure) -> Diagnostic | None:
+    """`refines abstract`"""
+    if failure.found not in ("refines", "implements") or failure.index + 1 >= len(failure.line):
+        return None
+    file = _span(failure.line[failure.index + 1 :]).text
+    text = f"refinement Refines{re.sub(r'[^A-Za-z0-9]', '', file.title())} of {file}"
+    if failure.first == "spec":
+        return failure.diagnostic("a refinement is a declaration of its own", f"write `{text}` on another line")
+    if failure.start != "item" or failure.index:
+        return None
+    return _rewrite(f"`{failure.found}` does not start a declaration", _span(failure.line), text, "Q0106")
+
+
+def _constraint(failure: Failure) -> Diagnostic | None:
+    """`constraint Name` as a declaration"""
+    if (failure.start, failure.index, failure.found) != ("item", 0, "constraint"):
+        return None
+    hint = "write `constraint` and the formula on one line, indented below an `instance`"
+    return failure.diagnostic("a state constraint belongs to an instance", hint, "Q0106")
+
+
+def _fair_choice(failure: Failure) -> Diagnostic | None:
+    """`fair a or b`"""
+    texts = _texts(failure.line[: failure.index])
+    if failure.start != "item" or failure.found != "or" or "fair" not in texts or "any" in texts:
+        return None
+    steps = _span(failure.line[texts.index("fair") :])
+    return _rewrite("a choice between steps needs `any`", steps, steps.text.replace("fair", "fair any", 1))
