@@ -163,6 +163,11 @@ def test_soft_keywords_can_be_names(word: str) -> None:
     assert repr(named.items) == repr(plain.items).replace("plain", word)
 
 
+@pytest.mark.parametrize("line", ["timeout := 1", "on[k] := 1", "fault.kind := 1", "replace(x)"])
+def test_the_keyword_of_a_member_can_begin_a_statement_after_a_block(line: str) -> None:
+    assert len(item(f"action a\n    if p\n        skip\n    {line}").body) == 2
+
+
 def test_initial_conditions_fair_choices_and_refinements_can_be_replaced() -> None:
     old = "initially Start\n    p\nfair any a or b\nrefinement R of one\n"
     new = "replace initially Start\n    q\nreplace strongly fair any a or b\nreplace refinement R of other\n"

@@ -9,6 +9,8 @@ from quorate.language.syntax.tree_builder import Leaf
 
 _BEFORE_NAME = words("max min sent flying check allow expect always no strongly buffered engine taken")
 _BEFORE_BINDING = words("sum fold reach")
+# After the block of an `if`, the tables of the parser also allow the next member of a role.
+_MEMBERS = words("on action timeout procedure define durable volatile ghost fault replace extend")
 _AFTER_OPERANDS = BINARY | words("not then else where by from to for of")
 
 
@@ -25,6 +27,8 @@ def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
             return not _operand_follows(symbols)
         case text if text in _BEFORE_BINDING:
             return following.type != "word" or texts[0] == "not" or texts[1] not in ("in", ",")
+        case text if text in _MEMBERS:
+            return following.type != "word"
         case "sync":
             return not _operand_follows(symbols) and texts[0] != "_NL"
         case "inherited":
