@@ -28,10 +28,22 @@ class Limit:
         return f"{self.name} <= {self.most}"
 
 
-Bound: TypeAlias = EndOf | Limit
+@frozen
+class Constraint:
+    """A line such as `constraint count <= 2` in an instance, by the text of its formula."""
+
+    text: str
+
+    def __str__(self) -> str:
+        return f"constraint {self.text}"
+
+
+Bound: TypeAlias = EndOf | Limit | Constraint
 
 
 def stored_bound(text: str) -> Bound:
     """The inverse of `str`. Version 1 of the verdict format, and so `Census.bounds`, has bounds as text."""
+    if text.startswith("constraint "):
+        return Constraint(text.removeprefix("constraint "))
     name, _, most = text.partition(" <= ")
     return Limit(name, int(most)) if most.isdecimal() and len(most) < 20 else EndOf(text.removeprefix("end of "))

@@ -26,7 +26,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.liveness import without_liveness
 from quorate.language.load import expressions_about
-from quorate.language.specialise import with_limits
+from quorate.language.specialise import with_bounds
 from quorate.report.text.trace import event
 from quorate.source import Diagnostic, SpecError
 from quorate.steering.saved_runs import SavedRun, repeat
@@ -60,7 +60,7 @@ class Session:
     def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl) -> None:
         self.spec, self.decl = spec, decl
         # Ghost state is kept, unlike in a search, so that expressions can use it.
-        bounded = with_limits(without_liveness(spec), dict(decl.limits))
+        bounded = with_bounds(without_liveness(spec), decl)
         self._interpreter = Interpreter(instantiate(bounded, decl))
         self._start = first_state(self._interpreter)
         self._taken: tuple[Taken, ...] = ()

@@ -39,8 +39,8 @@ class Problem:
     """The input of one search. A *subject* is something to find: an index into `goals`, `DEADLOCK` or `FAULT`.
 
     The search ends when it finds any subject in `stop_on`. It also ends when it has found all subjects in `enough`,
-    unless that set is empty. `exact`: states must be counted without symmetry reduction. `whole`: liveness is checked
-    after the search.
+    unless that set is empty. `exact`: states must be counted without symmetry reduction, and `orbits`: with it.
+    `whole`: liveness is checked after the search.
 
     `starts` replace the initial states, if there are any. `target` is the only waypoint that is looked for. It is in
     `stop_on`, and the answer can have several runs to it.
@@ -55,6 +55,7 @@ class Problem:
     whole: bool = False
     starts: tuple[State, ...] = ()
     target: int | None = None
+    orbits: bool = False
 
     def initial(self) -> Iterator[State]:
         """The states in which the search begins."""
@@ -69,7 +70,7 @@ class Problem:
         """What an engine must preserve to decide all properties and expectations."""
         expected = self.interpreter.instance.decl.expected
         needed = {
-            Preserves.COUNTS: self.exact,
+            Preserves.COUNTS: self.exact or self.orbits,
             Preserves.SHORTEST_RUNS: any(isinstance(e, ir.ExpectViolated) and e.steps is not None for e in expected),
             Preserves.DEADLOCKS: self.deadlock,
             Preserves.FAIRNESS: self.whole,
@@ -123,9 +124,10 @@ def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) 
     goals += [Goal(probe.property, "probe", (probe.condition,), probe.span) for probe in probes(spec)]
     wanted = decl.only is None or "Deadlock" in decl.only
     deadlock = options.deadlock and wanted and not decl.allow_deadlock
-    exact = any(isinstance(expected, ir.ExpectStates) for expected in decl.expected)
+    counted = [expected.up_to_symmetry for expected in decl.expected if isinstance(expected, ir.ExpectStates)]
+    exact, orbits = False in counted, True in counted
     if not options.stop_at_first:
-        return Problem(interpreter, tuple(goals), deadlock, frozenset(), frozenset(), exact, whole)
+        return Problem(interpreter, tuple(goals), deadlock, frozenset(), frozenset(), exact, whole, orbits=orbits)
     violations = {goal.name: i for i, goal in enumerate(goals) if goal.is_violation}
     if deadlock:
         violations["Deadlock"] = DEADLOCK
@@ -133,9 +135,9 @@ def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) 
     unexpected = frozenset(subject for name, subject in violations.items() if name not in expected)
     # If every violation is expected, the search ends when all violations and all witnesses are found.
     witnesses = (i for i, goal in enumerate(goals) if goal.kind == "reachable")
-    continues = unexpected or exact or whole or not violations
+    continues = unexpected or counted or whole or not violations
     enough = frozenset() if continues else frozenset((*violations.values(), *witnesses))
-    return Problem(interpreter, tuple(goals), deadlock, unexpected | {FAULT}, enough, exact, whole)
+    return Problem(interpreter, tuple(goals), deadlock, unexpected | {FAULT}, enough, exact, whole, orbits=orbits)
 
 
 def first_state(interpreter: Interpreter) -> State:
@@ -144,6 +146,11 @@ def first_state(interpreter: Interpreter) -> State:
         return state
     spec, name = interpreter.spec, interpreter.instance.decl.name
     domains = interpreter.instance.worlds[0].domains
-    empty = next(v for v in spec.variables if v.initial is None and not domains.size(v.type))
+    empty = next((v for v in spec.variables if v.initial is None and not domains.size(v.type)), None)
+    if empty is None:
+        constrained = " and the constraints" if interpreter.instance.decl.constraints else ""
+        message = f"`{spec.name}` has no initial state in `{name}`: no state satisfies `initially`{constrained}"
+        hint = "a variable that these formulas choose must be declared with `= any`, and its type must have the value"
+        raise SpecError([Diagnostic("Q0512", message, spec.initially[0].span, hint)])
     message = f"`{spec.name}` has no initial state in `{name}`: `{empty.name}` has no possible initial value"
     raise SpecError([Diagnostic("Q0512", message, empty.span, "change the type or the sizes that it depends on")])

@@ -28,7 +28,9 @@ def explore(problem: Problem, options: Options, progress: OnProgress = None, sta
     limits = replace(limits, enough=problem.enough, target=problem.target)
     watches = [Watch() if problem.ignores(i) else watch(interpreter, goal) for i, goal in enumerate(problem.goals)]
     model = _Model(problem.initial, interpreter.expand, interpreter.may_stop)
-    return search(model, len(interpreter.spec.actions), watches, limits, progress)
+    answer = search(model, len(interpreter.spec.actions), watches, limits, progress)
+    sizes = interpreter.instance.worlds[0].domains.sizes
+    return replace(answer, up_to_symmetry=all(sizes[sort.name] == 1 for sort in interpreter.spec.sorts))
 
 
 @frozen

@@ -147,7 +147,8 @@ class Answer:
     `taken`: the steps of each action. `discovered`: the new states of each action; a state counts for the action with
     the lowest number that leads to it from the previous level. `bounds`: the states in which each bound disables a
     step. `engine`: the engine that did the search, with what it `preserves`. `notes`: sentences to show with the
-    result. `symmetry`: the sorts that symmetry reduction was applied to.
+    result. `symmetry`: the sorts that symmetry reduction was applied to. `up_to_symmetry`: states that differ only by
+    a renaming were counted as one.
     """
 
     end: End
@@ -164,6 +165,7 @@ class Answer:
     notes: tuple[str, ...] = ()
     symmetry: tuple[str, ...] = ()
     preserves: Preserves = Preserves.NOTHING
+    up_to_symmetry: bool = False
 
 
 _MEMORY_EVERY = 256  # states between two checks of the memory in use

@@ -86,6 +86,10 @@ class Actions:
 
     def _paths(self, action: ir.ActionDecl) -> tuple[Path, ...]:
         """The paths of an action, with one guard for each conjunct."""
+        # A constraint is not left for the state after the step, where it may use definitions or pass an end.
+        last = action.body[-1] if action.body else None
+        if isinstance(last, ir.Within) and not isinstance(last.bound, Limit):
+            action = replace(action, body=(*action.body, ir.Require(build.truth(True, last.span), last.span)))
         return tuple(
             replace(path, items=tuple(part for item in path.items for part in self._split(item)))
             for path in paths(self.spec, action)
@@ -163,7 +167,7 @@ class Actions:
         return [*(self.test(condition, scope) for condition in bounds), *changes, *limits]
 
     def _limit_after(self, bound: Bound, scope: TlaScope) -> Formula:
-        if bound.bound.name == "messages":
+        if isinstance(bound.bound, Limit) and bound.bound.name == "messages":
             return [f"MessageCount' <= {self.expressions.names['limit', 'messages']}"]
         return self.test(_limit(bound), scope)
 
@@ -326,6 +330,8 @@ def _is_disabled(path: Path) -> bool:
 
 def _limit(bound: Bound) -> ir.Expr:
     """The condition of a limit, with the name of the limit instead of its value in one instance."""
+    if not isinstance(bound.bound, Limit):
+        return bound.condition
     condition, name = bound.condition, bound.bound.name
     assert isinstance(condition, ir.Binary) and isinstance(condition.right, ir.Const)
     return replace(condition, right=ir.Read(LIMIT + name, type=ty.Int(), span=bound.span))

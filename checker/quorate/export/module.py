@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from functools import cached_property
 
 from quorate.export.actions import Actions, Formula, conjunction, disjunction
@@ -14,6 +15,7 @@ from quorate.export.temporal import Temporal
 from quorate.export.terms import AND, Row, Tla, after, call, equation, indented, junction, of_rows, tuple_of
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analysis import conjuncts
 from quorate.language.traverse import everything
 
 
@@ -161,8 +163,23 @@ class Module:
         yield from ("", *defined("TypeOK", conjunction([self.typed(v) for v in self.spec.variables])))
         constants = [self.first(v) for v in self.spec.variables if v.name in self.open]
         tests = [self.actions.test(clause, TlaScope()) for clause in self.assumed(about_variables=True)]
-        others = [self.first(v) for v in self.spec.variables if v.name not in self.open]
-        yield from ("", *defined("Init", conjunction([*constants, *tests, *others])))
+        solved, formulas = self.initially()
+        others = [self.first(v) for v in self.spec.variables if v.name not in self.open and v.name not in solved]
+        yield from ("", *defined("Init", conjunction([*constants, *tests, *others, *formulas])))
+
+    def initially(self) -> tuple[set[str], list[Formula]]:
+        """The formulas `initially`, and the variables to which their equations give a value before they are read."""
+        solved, formulas, reads = set[str](), list[Formula](), self.expressions.analysis.reads
+        unknown = {v.name: v for v in self.spec.variables if v.initial is None and v.name not in self.open}
+        for formula in (part for each in self.spec.initially for part in conjuncts(each)):
+            name, value = _equation(formula)
+            if name in unknown and name not in reads(value):
+                solved.add(name)
+                formulas += self.first(replace(unknown[name], initial=value)), self.typed(unknown[name])
+            else:
+                formulas.append(self.actions.test(formula, TlaScope()))
+            unknown = {name: variable for name, variable in unknown.items() if name not in reads(formula)}
+        return solved, formulas
 
     def typed(self, variable: ir.VariableDecl) -> Formula:
         name = self.names["value", variable.name]
@@ -246,6 +263,17 @@ class Module:
                 return [*defined(name, conjunction(self.clauses(property_))), f"{never} == ~{name}"]
             case _:
                 return defined(name, conjunction(self.clauses(property_)))
+
+
+def _equation(formula: ir.Expr) -> tuple[str, ir.Expr]:
+    """The name `x` and its value for `x == e` and `forall k in K: x[k] == e`. For other formulas, the name is empty."""
+    match formula:
+        case ir.Binary("==", ir.Read(name), value):
+            return name, value
+        case ir.Quantified("forall", (key,), None, ir.Binary("==", ir.At(ir.Read() as read, ir.Local(uid=uid)), value)):
+            if uid == key.uid and key.domain is None and isinstance(read.type, ty.Map) and read.type.key == key.type:
+                return read.name, ir.MapOf(key, value, type=read.type, span=formula.span)
+    return "", formula
 
 
 def _title(text: str) -> str:

@@ -73,7 +73,7 @@ def instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
 def _shape(instance: Instance) -> object:
     """The properties that instances must have in common to share a module."""
     limits = frozenset(name for name, _ in instance.decl.limits)
-    return frozenset(v.name for v in instance.spec.variables), limits, instance.open
+    return frozenset(v.name for v in instance.spec.variables), limits, instance.open, instance.decl.constraints
 
 
 def _exported(spec: ir.Spec, group: Sequence[Instance], suffix: str) -> Exported:

@@ -52,7 +52,7 @@ class Instance:
 
     @property
     def sizes(self) -> tuple[tuple[str, str], ...]:
-        """Sizes, quorum families, constants and limits as text, in order of declaration."""
+        """Sizes, quorum families, constants, limits and constraints as text, in order of declaration."""
         domains, decl = self.worlds[0].domains, self.decl
         sized = sorted((*self.spec.sorts, *self.spec.orders), key=lambda d: (d.span.line, d.span.column))
         found = [(d.name, str(domains.sizes[d.name])) for d in sized]
@@ -68,7 +68,8 @@ class Instance:
             elif isinstance(of_size := given.get(constant.name), ir.OfSize):
                 assert isinstance(constant.type, ty.Set)
                 found.append((constant.name, f"{of_size.size.span.text} of {ty.show(constant.type.item)}"))
-        return (*found, *((name, str(most)) for name, most in decl.limits))
+        found += ((name, str(most)) for name, most in decl.limits)
+        return (*found, *(("constraint", " ".join(each.span.text.split())) for each in decl.constraints))
 
     def constants(self, world: int) -> tuple[tuple[str, Value], ...]:
         """The open constants and their values in a world."""

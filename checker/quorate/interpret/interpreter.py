@@ -18,6 +18,7 @@ from quorate.interpret.evaluate import OLD, PICKS, Evaluator
 from quorate.interpret.evaluation_errors import CutOff, Fault
 from quorate.interpret.execute import CompiledBody, Executor, Straight, ends, range_fault
 from quorate.interpret.expansion import Expansion
+from quorate.interpret.initial_states import InitialPredicate
 from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language.analysis import Analysis
@@ -99,15 +100,15 @@ class Interpreter:
         states = list(itertools.islice(self.initial(), most + 1))
         return states if len(states) <= most else None
 
-    def initial_value(self, variable: ir.VariableDecl, empty: State) -> Value:
-        """The value of a variable that has one, in the world of a state. Raises SpecError if it is undefined."""
-        return self.machine(empty).first_values(variable, empty)[0]
+    def initial_patterns(self, world: int) -> list[State]:
+        """See `Machine.patterns`."""
+        return self._machines[world].patterns(world)
 
     def some_initial(self, count: int, chance: random.Random) -> list[State]:
         """Random initial states, of which some can be equal."""
-        pools = [machine.initial_values(world) for world, machine in enumerate(self._machines)]
-        worlds = chance.choices([world for world, values in enumerate(pools) if all(values)], k=count)
-        return [(*map(chance.choice, pools[world]), world) for world in worlds]
+        patterns = [pattern for world in range(len(self._machines)) for pattern in self.initial_patterns(world)]
+        chosen = chance.choices([each for each in patterns if all(self.machine(each).pools(each))], k=count)
+        return [(*map(chance.choice, self.machine(each).pools(each)), each[-1]) for each in chosen]
 
     def expand(self, state: State) -> Expansion:
         """All steps from a state, ordered by action and then by choices."""
@@ -196,6 +197,8 @@ class Machine:
         self._actions = [self._enter(decl, self.bodies[i], i) for i, decl in enumerate(self.spec.actions)]
         self._clauses: dict[int, tuple[ir.Expr, Eval]] = {}
         self._choices: dict[int, tuple[ir.Binder, Eval]] = {}
+        self._patterns: dict[int, list[State]] = {}
+        self._free = free_variables(spec)
 
     def clause(self, expr: ir.Expr) -> Eval:
         """The closure for a clause of a property, compiled on first use."""
@@ -212,28 +215,54 @@ class Machine:
         return known[1]
 
     def is_initial(self, state: State) -> bool:
-        empty = (*[None] * len(self.spec.variables), state[-1])
-        return all(state[i] in self.first_values(v, empty) for i, v in enumerate(self.spec.variables))
+        for variable, value, given in zip(self.spec.variables, state, self._given(state[-1]), strict=False):
+            outside = self.domains.outside(variable.type)
+            if (variable.initial is not None and value != given) or (outside and outside(value)):
+                return False
+        return all(self.clause(formula)(state, {}) for formula in self.spec.initially)
 
     def initial(self, world: int) -> Iterator[State]:
-        for values in itertools.product(*self.initial_values(world)):
-            yield (*values, world)
+        for pattern in self.patterns(world):
+            for values in itertools.product(*self.pools(pattern)):
+                yield (*values, world)
 
-    def initial_values(self, world: int) -> list[Sequence[Value]]:
-        empty = (*[None] * len(self.spec.variables), world)
-        return [self.first_values(variable, empty) for variable in self.spec.variables]
+    def patterns(self, world: int) -> list[State]:
+        """The initial states of a world, with None for the `free_variables`. Raises SpecError."""
+        if world not in self._patterns:
+            given = self._given(world)
+            self._patterns[world] = self._solved(given) if self.spec.initially else [given]
+        return self._patterns[world]
 
-    def first_values(self, variable: ir.VariableDecl, empty: State) -> Sequence[Value]:
-        if variable.initial is None:
-            return self.domains.values(variable.type, variable.span)
+    def pools(self, pattern: State) -> list[Sequence[Value]]:
+        """For each variable, its values in the initial states with this pattern."""
+        pairs = zip(self.spec.variables, pattern, strict=False)
+        return [self.domains.values(v.type, v.span) if v.name in self._free else (value,) for v, value in pairs]
+
+    def _solved(self, given: State) -> list[State]:
+        unknown = {v.name: i for i, v in enumerate(self.spec.variables) if v.initial is None}
+        unknown = {name: i for name, i in unknown.items() if name not in self._free}
+        predicate = InitialPredicate(self.domains, Analysis(self.spec), self.clause, self.choices, given, unknown)
         try:
-            value = defined(self.evaluator.compile(variable.initial))(empty, {})
+            return predicate.solutions()
+        except Fault as fault:
+            raise SpecError([fault.diagnostic]) from None
+
+    def _given(self, world: int) -> State:
+        """The declared initial values, and None for `any`. Raises SpecError if one is undefined."""
+        empty = (*[None] * len(self.spec.variables), world)
+        return (*(self._first_value(variable, empty) for variable in self.spec.variables), world)
+
+    def _first_value(self, variable: ir.VariableDecl, empty: State) -> Value:
+        if variable.initial is None:
+            return None
+        try:
+            value = self.clause(variable.initial)(empty, {})
             outside = self.domains.outside(variable.type)
             if found := outside and outside(value):
                 raise range_fault(variable.name, found, variable)
         except Fault as fault:
             raise SpecError([fault.diagnostic]) from None
-        return (value,)
+        return value
 
     # --- steps --------------------------------------------------------------------------------------
 
@@ -278,6 +307,12 @@ class Machine:
         for binder in reversed(decl.parameters):
             enter = _for_each(binder.uid, self.evaluator.choices(binder), enter, number)
         return enter
+
+
+def free_variables(spec: ir.Spec) -> frozenset[str]:
+    """The variables that start with any value of their type, whatever the values of the others are."""
+    read = frozenset[str]().union(*map(Analysis(spec).reads, spec.initially))
+    return frozenset(v.name for v in spec.variables if v.initial is None) - read
 
 
 def _for_each(uid: int, choices: Eval, inner: _Enter, number: int) -> _Enter:

@@ -179,6 +179,8 @@ def _clauses(spec: ir.Spec) -> Iterator[ir.Expr]:
     for property_ in spec.properties:
         yield from property_.clauses
     yield from formulas(spec)
+    yield from spec.initially
+    yield from (constraint for instance in spec.instances for constraint in instance.constraints)
 
 
 def _all_expressions(spec: ir.Spec) -> Iterator[ir.Expr]:

@@ -6,18 +6,18 @@ The result is a spec, so all exploration engines use the same transformations. P
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import reduce
 from typing import assert_never
 
-from quorate.bounds import Limit
+from quorate.bounds import Constraint, Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
 from quorate.language.endless import reached
 from quorate.language.liveness import formulas, without_liveness
-from quorate.language.traverse import everything, free, statements, subterms
+from quorate.language.traverse import everything, free, freshened, statements, subterms
 from quorate.source import Span
 
 
@@ -31,15 +31,15 @@ def for_instance(spec: ir.Spec, instance: ir.InstanceDecl) -> ir.Spec:
         spec = replace(spec, properties=kept, liveness=liveness, rankings=rankings)
     if not spec.liveness:
         spec = without_liveness(spec)
-    return with_limits(without_history(spec), dict(instance.limits))
+    return with_bounds(without_history(spec, instance.constraints), instance)
 
 
 # --- history ----------------------------------------------------------------------------------------
 
 
-def without_history(spec: ir.Spec) -> ir.Spec:
-    """The spec without ghost state and sets of sent messages on which no property or step depends."""
-    history = _History(spec)
+def without_history(spec: ir.Spec, constraints: Iterable[ir.Expr] = ()) -> ir.Spec:
+    """The spec without ghost state and sets of sent messages on which no property, step or constraint depends."""
+    history = _History(spec, constraints)
     dropped = history.names - history.needed()
     if not dropped:
         return spec
@@ -65,7 +65,7 @@ class _History:
     bound by `let`. `read` has all variables that other parts of the spec read.
     """
 
-    def __init__(self, spec: ir.Spec) -> None:
+    def __init__(self, spec: ir.Spec, constraints: Iterable[ir.Expr]) -> None:
         self.names = frozenset(v.name for v in spec.variables if _is_history(spec, v))
         self.sources: dict[str, set[str]] = {name: set() for name in self.names}
         self.locals: dict[int, frozenset[str]] = {}
@@ -74,7 +74,7 @@ class _History:
         for property_ in spec.properties:
             for clause in property_.clauses:
                 self.read |= self._reads(clause)
-        for formula in formulas(spec):
+        for formula in (*formulas(spec), *spec.initially, *constraints):
             self.read |= self._reads(formula)
         for action in spec.actions:
             for binder in action.parameters:
@@ -187,6 +187,38 @@ LIMITED = {"crashes": ("crash", "stop"), "timeouts": ("timeout",), "partitions":
 """For each limit of an instance on steps, the kinds of actions that it counts."""
 
 
+def with_bounds(spec: ir.Spec, instance: ir.InstanceDecl, *, changes_only: bool = False) -> ir.Spec:
+    """The spec with the constraints and the limits of the instance. For `changes_only`, see `with_limits`."""
+    return with_limits(with_constraints(spec, instance.constraints), dict(instance.limits), changes_only=changes_only)
+
+
+def with_constraints(spec: ir.Spec, constraints: tuple[ir.Expr, ...]) -> ir.Spec:
+    """The spec without the initial states in which a constraint is false. Steps into such states are cut."""
+    if not constraints:
+        return spec
+    analysis, uids = Analysis(spec), unused_uids((spec, constraints))
+
+    def within(constraint: ir.Expr) -> ir.Within:
+        bound = Constraint(" ".join(constraint.span.text.split()))
+        return ir.Within(freshened(constraint, uids), bound, constraint.span)
+
+    def constrained(action: ir.ActionDecl) -> ir.ActionDecl:
+        changed = written(spec, action)
+        return replace(action, body=(*action.body, *(within(c) for c in constraints if analysis.reads(c) & changed)))
+
+    return replace(spec, actions=tuple(map(constrained, spec.actions)), initially=(*spec.initially, *constraints))
+
+
+def written(spec: ir.Spec, action: ir.ActionDecl) -> set[str]:
+    """The variables that the body of an action may assign."""
+    return {part.variable for part in reached(spec, action.body) if isinstance(part, ir.Assign)}
+
+
+def unused_uids(part: object) -> Iterator[int]:
+    """Uids for new bound names, which no name in this part of a spec has."""
+    return itertools.count(1 + max((each.uid for each in everything(part) if isinstance(each, ir.Binder)), default=0))
+
+
 def with_limits(spec: ir.Spec, limits: dict[str, int], *, changes_only: bool = False) -> ir.Spec:
     """The spec with counters for limited steps, and with a bounded number of messages.
 
@@ -229,10 +261,9 @@ def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int, change
 
 def _if_changed(spec: ir.Spec, action: ir.ActionDecl, then: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
     """The body of the action, followed by more statements if it has changed a variable."""
-    span, written = action.span, {part.variable for part in reached(spec, action.body) if isinstance(part, ir.Assign)}
-    uids = itertools.count(1 + max((part.uid for part in everything(spec) if isinstance(part, ir.Binder)), default=0))
+    span, assigned, uids = action.span, written(spec, action), unused_uids(spec)
     before, differences = [], []
-    for variable in (v for v in spec.variables if v.name in written and v.kind != "ghost"):
+    for variable in (v for v in spec.variables if v.name in assigned and v.kind != "ghost"):
         now = ir.Read(variable.name, type=t.erased(variable.type), span=span)
         binder = ir.Binder("before", next(uids), now.type, None, span)
         old = ir.Local(binder.name, binder.uid, type=now.type, span=span)

@@ -85,10 +85,10 @@ def explore(
     value is undefined.
     """
     start = start or time.monotonic()
-    room = FIRST_ROOM
+    room, symmetry = FIRST_ROOM, options.symmetry is not False and not problem.exact
     while room <= MOST_ROOM:
         try:
-            program = generate(problem, room, options.symmetry is not False and not problem.exact)
+            program = generate(problem, room, symmetry)
             work = Work(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
             library, better = libraries(work)
         except (Unsupported, BuildError) as reason:
@@ -100,9 +100,8 @@ def explore(
         answer = (searcher or _search)(problem, options, program, library, SearchWatch(progress, start, better))
         if answer is not None:
             unreduced = program.unreduced if options.symmetry else ()
-            return replace(
-                answer, seconds=time.monotonic() - start, notes=(*answer.notes, *unreduced, *compiler_notes())
-            )
+            notes = (*answer.notes, *unreduced, *compiler_notes())
+            return replace(answer, seconds=time.monotonic() - start, notes=notes, up_to_symmetry=symmetry)
         room *= 2
     raise Unavailable(f"a collection may have more than {MOST_ROOM} items")
 

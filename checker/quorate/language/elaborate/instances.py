@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
-from typing import NoReturn, TypeAlias, assert_never
+from dataclasses import dataclass, field, replace
+from typing import NoReturn, TypeAlias, assert_never, get_args
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -50,6 +50,8 @@ class _Lines:
     expected: list[ir.Expected] = field(default_factory=list)
     only: list[str] | None = None
     allow_deadlock: bool = False
+    engine: ir.EngineName | None = None
+    constraints: list[ir.Expr] = field(default_factory=list)
     places: dict[str, Span] = field(default_factory=dict)
 
 
@@ -77,11 +79,11 @@ class _Instance:
             tuple(lines.expected),
             tuple(lines.only) if lines.only is not None else None,
             lines.allow_deadlock,
+            lines.engine,
+            tuple(lines.constraints),
         )
 
-    def _line(
-        self, line: s.Setting | s.QuorumOfSize | s.QuorumListed | s.Limit | s.ExpectLine | s.CheckLine | s.AllowDeadlock
-    ) -> None:
+    def _line(self, line: s.InstanceLine) -> None:
         lines = self.lines
         match line:
             case s.Setting():
@@ -100,6 +102,8 @@ class _Instance:
             case s.Limit(_, name, value):
                 if name.text not in LIMITS:
                     hint = "use `crashes`, `timeouts`, `partitions` or `messages`"
+                    if isinstance(self.symbols.names.get(name.text), ir.VariableDecl):
+                        hint = f"write `constraint {line.span.text}`"
                     self.symbols.not_among(
                         name, Alternatives(LIMITS), "Q0210", f"`{name.text}` is not a limit of an instance", hint
                     )
@@ -114,8 +118,29 @@ class _Instance:
                         lines.only.append(self._checkable(word))
             case s.AllowDeadlock():
                 lines.allow_deadlock = True
+            case s.EngineLine(span, name):
+                self._once(s.Word(span, "engine"))
+                lines.engine = self._engine(name)
+            case s.ConstraintLine(_, condition):
+                lines.constraints.append(self._constraint(condition))
             case _:
                 assert_never(line)
+
+    def _engine(self, word: s.Word) -> ir.EngineName:
+        names: tuple[ir.EngineName, ...] = get_args(ir.EngineName)
+        for name in names:
+            if name == word.text:
+                return name
+        hint = "use one of " + ", ".join(f"`{name}`" for name in names)
+        self.symbols.not_among(word, Alternatives(names), "Q0210", f"`{word.text}` is not an engine", hint)
+
+    def _constraint(self, tree: s.ExprTree) -> ir.Expr:
+        scope = Scope()
+        found = self.expressions.boolean(tree, scope)
+        if (ghost := scope.reads.ghost) is not None:
+            hint = "use a `state` variable, or a field of a role"
+            self.report.error("Q0404", "a constraint cannot depend on ghost state", ghost.at, hint, *ghost.notes)
+        return replace(found, span=tree.span)
 
     def _once(self, word: s.Word, said: str = "is set") -> None:
         """Report a second line for the same name. `said` describes the line in the message."""
@@ -287,9 +312,9 @@ class _Instance:
 
     def _expect(self, line: s.ExpectLine) -> ir.Expected:
         match line.kind, line.name, line.number:
-            case "states", None, int(number):
+            case "states" | "states up to symmetry", None, int(number):
                 self._once(s.Word(line.span, "expect states"), "is written")
-                return ir.ExpectStates(number, line.span)
+                return ir.ExpectStates(number, line.span, up_to_symmetry=line.kind != "states")
             case "violated" | "hunted", s.Word(text=text) as word, steps:
                 self._checkable(word)
                 if any(p.name == text and p.kind == "reachable" for p in self.properties):

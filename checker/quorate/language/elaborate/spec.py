@@ -12,6 +12,7 @@ from typing import Literal, assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.elaborate import build
 from quorate.language.elaborate.context import (
     Broken,
     Definition,
@@ -34,9 +35,10 @@ from quorate.language.elaborate.formulas.typing_rules import typed
 from quorate.language.elaborate.instances import elaborate_instances
 from quorate.language.elaborate.liveness import LivenessProperties
 from quorate.language.elaborate.properties import Properties
-from quorate.language.elaborate.statements import Bodies
+from quorate.language.elaborate.statements import Bodies, BodyKind
 from quorate.language.elaborate.steps import Steps
 from quorate.language.elaborate.system.disks import Disks
+from quorate.language.elaborate.system.initial_states import InitialStates, has_any, matches
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.node_faults import is_sound
 from quorate.language.elaborate.system.outboxes import Outbox
@@ -102,6 +104,7 @@ class _Elaborator:
         self.properties = Properties(file.items, self.symbols, self.expressions, self.steps)
         self.partitions = Partitions(file.items, self.symbols, self.expressions, self.bodies)
         self.liveness = LivenessProperties(file.items, self.symbols, self.expressions, self.steps)
+        self.start = InitialStates(self.symbols)
         self.actions: tuple[ir.ActionDecl, ...] = ()
         self.variables: list[_Variable] = []
         self.recovered: list[_Variable] = []  # volatile fields that start from durable ones
@@ -126,6 +129,7 @@ class _Elaborator:
         for variable in self.recovered:
             with self.report.recovering():
                 self._from_durable(variable)
+        self._initially()
         self.steps.enter()
         self.properties.enter()
         self.liveness.enter()
@@ -143,7 +147,7 @@ class _Elaborator:
 
     def _spec(self, name: s.Word, instances: tuple[ir.InstanceDecl, ...]) -> ir.Spec:
         symbols = self.symbols
-        networking, rounds = Networking(symbols), Rounds(symbols)
+        network, rounds = tuple(self.start.network(Networking(symbols).variables())), Rounds(symbols)
         return ir.Spec(
             name=name.text,
             span=name.span,
@@ -161,7 +165,7 @@ class _Elaborator:
             variables=(
                 *(variable.decl for variable in self.variables),
                 *Disks(symbols).variables(variable.decl for variable in self.variables),
-                *networking.variables(),
+                *network,
                 *rounds.variables(),
                 *symbols.links.values(),
                 *(variable for role in symbols.roles.values() for variable in Outbox(symbols, role).variables()),
@@ -178,6 +182,7 @@ class _Elaborator:
             step_proofs=self.properties.step_proofs,
             rankings=tuple(self.liveness.rankings),
             instances=instances,
+            initially=tuple(self.start.formulas),
         )
 
     # --- state, definitions, procedures -------------------------------------------------------------
@@ -289,16 +294,33 @@ class _Elaborator:
             return
         node, scope = self_binder(self.expressions, role, Scope(role=role))
         type_ = decl.type.value if role is not None and isinstance(decl.type, t.Map) else decl.type
-        value = self.expressions.check(tree, type_, scope)
+        if partly := has_any(self.symbols, role, tree):
+            read = ir.Read(decl.name, type=decl.type, span=tree.span)
+            value = matches(self.expressions, build.at(read, scope.node) if node else read, type_, tree, scope)
+        else:
+            value = self.expressions.check(tree, type_, scope)
         reads = scope.reads
-        if (state := reads.state) is not None and decl.kind == "volatile" and not reads.beyond_node:
+        if (state := reads.state) is not None and decl.kind == "volatile" and not reads.beyond_node and not partly:
             self.recovered.append(variable)
         elif state is not None:
-            hint = "use constants, or assign it in an action"
+            hint = "use constants, or write `= any` and a line `initially …` with an equation"
             self.report.error("Q0409", "an initial value cannot depend on the state", state.at, hint, *state.notes)
+        if partly:
+            self.start.formulas.append(build.quantified("forall", node, value) if node else value)
+            return
         if role is not None:
             value = ir.MapOf(type=decl.type, span=value.span, binder=node[0], body=value)
         variable.decl = replace(decl, initial=value)
+
+    def _initially(self) -> None:
+        for item in self.file.items:
+            if isinstance(item, s.InitiallyItem):
+                for clause in item.clauses:
+                    with self.report.recovering():
+                        self.start.formulas.append(self.expressions.boolean(clause, Scope()))
+                scope = Scope()
+                self.start.sends += self.bodies.body(item.sends, scope, BodyKind())
+                self.start.dependent |= scope.reads.state is not None
 
     def _from_durable(self, variable: _Variable) -> None:
         assert variable.role is not None and variable.decl.initial is not None

@@ -56,7 +56,7 @@ def identify(problem: Problem, options: Options, program: Program) -> SearchIden
     return SearchIdentity(
         engine=engine_digest(),
         options=tuple(flag for flag in flags if flags[flag]),
-        program=_digest(repr((searched, [goal.clauses for goal in problem.goals]))),
+        program=_digest(repr((searched, [goal.clauses for goal in problem.goals], *spec.initially))),
         source=_digest([source.text for source in (spec.source, *spec.bases)]),
         instance=_digest(values),
         layout=_digest((program.layout, program.sorts, [str(bound) for bound in program.bounds])),

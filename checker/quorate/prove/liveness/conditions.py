@@ -56,11 +56,16 @@ def _last_elements(finiteness: Finiteness, property_: ir.Liveness) -> Iterator[s
     spec = finiteness.spec
     proved = tuple(p for p in spec.properties if p.kind not in ("reachable", "terminal"))
     ranking = tuple(each for each in spec.rankings if each.name == property_.name)
-    for part in _inlined(finiteness, (spec.variables, spec.actions, spec.procedures, proved, property_, ranking)):
+    steps = (spec.actions, spec.procedures)
+    for part in _inlined(finiteness, (spec.variables, spec.initially, steps, proved, property_, ranking)):
         if isinstance(part, ir.Extreme) and part.kind == "max" and finiteness.unbounded((part.binder,), part.where):
             for order in finiteness.orders_in(part.key.type):
                 yield f"`max` in line {part.span.line} may have no value, since {order} has no end; bound its elements"
-    assumed = (*property_.assumed, *(clause for p in proved if p.kind == "assume" for clause in p.clauses))
+    assumed = (
+        *property_.assumed,
+        *spec.initially,
+        *(clause for p in proved if p.kind == "assume" for clause in p.clauses),
+    )
     for part in (part for formula in assumed for part in conjuncts(finiteness.inlined(formula))):
         if isinstance(part, ir.Quantified) and part.kind == "forall" and part.where is None:
             loose = finiteness.unbounded(part.binders, part.body)

@@ -17,6 +17,7 @@ from quorate.language.elaborate.formulas.binders import local, self_binder
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.statements import Bodies, BodyKind
 from quorate.language.elaborate.system.disks import Disks
+from quorate.language.elaborate.system.initial_states import has_any, matches
 from quorate.language.elaborate.system.interruptions import Interruptions
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.outboxes import Outbox
@@ -170,10 +171,12 @@ class Failures:
             decl, span = role.members.get(item.name.text), item.name.span
             if not isinstance(decl, ir.VariableDecl) or not isinstance(decl.type, t.Map):
                 raise Failed  # reported where the field is declared
-            if item.initial is None:
+            if item.initial is None or has_any(self.symbols, role, item.initial):
                 pick = self.symbols.fresh(item.name.text, decl.type.value, span)
-                picks.append(ir.Pick(pick, None, span))
                 value = local(pick, span)
+                tree = item.initial
+                where = None if tree is None else matches(self.expressions, value, pick.type, tree, scope)
+                picks.append(ir.Pick(pick, where, span))
             else:
                 value = self.expressions.check(item.initial, decl.type.value, scope)
             resets.append(build.assign_at(ir.Read(type=decl.type, span=span, name=decl.name), scope.node, value))

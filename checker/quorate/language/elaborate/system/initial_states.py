@@ -1,0 +1,115 @@
+"""Elaboration of `initially`, and of initial values with `any` inside of them.
+
+Both become formulas about variables that start with any value. Initial messages become the initial value of the
+network, or an equation for it if they depend on the state.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.elaborate import build
+from quorate.language.elaborate.context import Role, Scope, Symbols
+from quorate.language.elaborate.formulas.binders import bind_one
+from quorate.language.elaborate.formulas.coercions import value_of
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.syntax import tree as s
+from quorate.language.traverse import bottom_up, subterms
+
+
+def has_any(symbols: Symbols, role: Role | None, tree: s.ExprTree) -> bool:
+    """Whether an initial value leaves entries of a map or fields of a record open."""
+    match tree:
+        case s.Name(text="any"):
+            return "any" not in symbols.names and (role is None or "any" not in role.members)
+        case s.MapImage(value=value):
+            return has_any(symbols, role, value)
+        case s.Conditional(_, _, then, otherwise):
+            return has_any(symbols, role, then) or has_any(symbols, role, otherwise)
+        case s.Apply(_, name, arguments) if name.text in symbols.records:
+            return any(has_any(symbols, role, argument) for argument in arguments)
+        case _:
+            return False
+
+
+def starts_with_any(symbols: Symbols, role: Role, name: str) -> bool:
+    """Whether the initial value of a field is `any`, or contains it."""
+    items = (item for item in role.item.members if isinstance(item, s.VariableItem) and item.name.text == name)
+    return any(item.initial is None or has_any(symbols, role, item.initial) for item in items)
+
+
+def matches(ex: Expressions, value: ir.Expr, type_: t.Type, tree: s.ExprTree, scope: Scope) -> ir.Expr:
+    """The condition that a value of this type agrees with an initial value, in which `any` matches everything."""
+    value, span = replace(ex.symbols.another(value), type=value_of(type_)), tree.span
+    match tree, type_:
+        case _ if not has_any(ex.symbols, scope.role, tree):
+            return ir.Binary("==", value, ex.check(tree, type_, scope), type=t.Bool(), span=span)
+        case s.Name(), _:
+            return build.truth(True, span)
+        case s.Conditional(_, condition, then, otherwise), _:
+            branches = (matches(ex, value, type_, branch, scope) for branch in (then, otherwise))
+            return ir.If(ex.boolean(condition, scope), *branches, type=t.Bool(), span=span)
+        case s.MapImage(_, binding, body), t.Map(key, item):
+            binder, inner = bind_one(ex, binding, scope, "`[k in K -> …]` binds one name")
+            if binder.domain is not None or binder.type != key:
+                message, hint = "a map must have a value for every key of the type", f"write `in {t.show(key)}`"
+                ex.report.error("Q0306", message, binding.domain.span, hint)
+            entry = build.at(value, replace(build.use(binder), type=value_of(key)))
+            return build.quantified("forall", (binder,), matches(ex, entry, item, body, inner))
+        case s.Apply(_, word, arguments), t.Record(name) if word.text == name:
+            ex.symbols.uses.record(word)
+            fields = ex.symbols.records[name].fields
+            if len(fields) != len(arguments):
+                ex.arity(name, [each for each, _ in fields], len(arguments), span)
+            parts = (ir.FieldOf(value, each, type=item, span=span) for each, item in fields)
+            return build.all_of([matches(ex, p, p.type, a, scope) for p, a in zip(parts, arguments, strict=True)])
+        case _:
+            hint = "write `= any`, and restrict the value with a line `initially …`"
+            ex.report.error("Q0306", f"this is not a value of type `{t.show(type_)}` with `any` in it", span, hint)
+
+
+@dataclass
+class InitialStates:
+    """The `formulas` about the initial states of one file, and the assignments of the messages that it `sends` there.
+
+    `dependent`: these messages depend on the state.
+    """
+
+    symbols: Symbols
+    formulas: list[ir.Expr] = field(default_factory=list)
+    sends: list[ir.Statement] = field(default_factory=list)
+    dependent: bool = False
+
+    def network(self, variables: list[ir.VariableDecl]) -> Iterator[ir.VariableDecl]:
+        """The variables of the network with the initial messages. May add formulas."""
+        values = {variable.name: variable.initial for variable in variables if variable.initial is not None}
+        for number, send in enumerate(self.sends, start=1):
+            assert isinstance(send, ir.Assign)
+            values[send.variable] = self._after(send, number, values)
+        for variable in variables:
+            value = values[variable.name]
+            if self.dependent and value is not variable.initial:
+                read = ir.Read(variable.name, type=variable.type, span=value.span)
+                self.formulas.append(build.compare(read, "==", value))
+                yield replace(variable, initial=None)
+            else:
+                yield replace(variable, initial=value)
+
+    def _after(self, send: ir.Assign, number: int, values: dict[str, ir.Expr]) -> ir.Expr:
+        """The value of a variable after a `send`, in terms of the `values` before it."""
+
+        def inserted(known: dict[str, ir.Expr]) -> ir.Expr:
+            another = self.symbols.another
+            return bottom_up(send.value, lambda e: another(known.get(e.name, e)) if isinstance(e, ir.Read) else e)
+
+        uses = [e for e in subterms(send.value) if isinstance(e, ir.Read) and e.name == send.variable]
+        if len(uses) < 2:
+            return inserted(values)
+        # Queues are read several times. Without a parameter for them, the value would grow exponentially.
+        name, before = f"initial send {number}", self.symbols.fresh("before", uses[0].type, send.span)
+        body = inserted({**values, send.variable: build.use(before)})
+        self.symbols.derived[name] = ir.DefinitionDecl(name, send.span, (before,), before.type, body)
+        return ir.Call(name, (values[send.variable],), type=before.type, span=send.span)
