@@ -145,7 +145,12 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
         sizes=instance.sizes,
         census=replace(census, vacuous=(*census.vacuous, *liveness.vacuous)),
         expectations=expectations(
-            instance.decl, results, answer.states, reach.assurance is Assurance.EXHAUSTIVE, answer.preserves
+            instance.decl,
+            results,
+            answer.states,
+            reach.assurance is Assurance.EXHAUSTIVE,
+            answer.preserves,
+            up_to_symmetry=answer.up_to_symmetry,
         ),
         reason=reach.reason,
         depth_bound=reach.depth,

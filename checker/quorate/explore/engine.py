@@ -32,7 +32,7 @@ class Engine:
 
     def suits(self, problem: Problem, options: Options) -> bool:
         """Whether the engine gives everything that was asked for. Without hash compaction, no result is lost."""
-        reduces = options.symmetry and not problem.exact
+        reduces = problem.orbits or (options.symmetry and not problem.exact)
         return problem.needs in self.preserves and (not reduces or Accepts.SYMMETRY in self.accepts)
 
     def answer(self, problem: Problem, options: Options, progress: OnProgress = None) -> Answer:

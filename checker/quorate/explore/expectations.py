@@ -20,22 +20,38 @@ def expectations(
     states: int,
     complete: bool,
     preserves: Preserves = Preserves.EVERYTHING,
+    *,
+    up_to_symmetry: bool = False,
 ) -> tuple[Expectation, ...]:
     """All expectations of the instance, in order. `complete`: the search covered all states."""
     by_name = {result.name: result for result in results}
-    return tuple(_expectation(expected, by_name, states, complete, preserves) for expected in decl.expected)
+
+    def counted(expected: ir.ExpectStates) -> Expectation:
+        met = states == expected.count if complete else False if states > expected.count else None
+        found = f"{states:,} states" if complete else f"{states:,} states so far"
+        if Preserves.COUNTS not in preserves:
+            met, found = None, "this engine does not count states"
+        elif expected.up_to_symmetry and not up_to_symmetry:
+            met, found = None, "this search did not use symmetry reduction"
+        return Expectation(_count(expected), met, found, place(expected.span))
+
+    return tuple(
+        counted(each) if isinstance(each, ir.ExpectStates) else _of_property(each, by_name, complete, preserves)
+        for each in decl.expected
+    )
 
 
-def _expectation(
-    expected: ir.Expected, results: dict[str, PropertyResult], states: int, complete: bool, preserves: Preserves
+def _count(expected: ir.ExpectStates) -> str:
+    return f"states {expected.count}" + " up to symmetry" * expected.up_to_symmetry
+
+
+def _of_property(
+    expected: ir.ExpectViolated | ir.ExpectUnreachable,
+    results: dict[str, PropertyResult],
+    complete: bool,
+    preserves: Preserves,
 ) -> Expectation:
     match expected:
-        case ir.ExpectStates(count=count):
-            met = states == count if complete else False if states > count else None
-            found = f"{states:,} states" if complete else f"{states:,} states so far"
-            if Preserves.COUNTS not in preserves:
-                met, found = None, "this engine does not count states"
-            return Expectation(f"states {count}", met, found, place(expected.span))
         case ir.ExpectViolated(name=name):
             steps = expected.steps if Preserves.SHORTEST_RUNS in preserves else None
             after = " by hunt" * expected.by_hunt if steps is None else f" after {steps} steps"
@@ -77,4 +93,4 @@ def notes(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[str, ...]:
     """Notes about state counts that are not compared because sizes or values were set from outside the file."""
     written = next((each for each in spec.instances if each.name == decl.name), decl)
     dropped = [e for e in written.expected if isinstance(e, ir.ExpectStates) and e not in decl.expected]
-    return tuple(f"`expect states {e.count}` is not compared: sizes were set from outside the file" for e in dropped)
+    return tuple(f"`expect {_count(e)}` is not compared: sizes were set from outside the file" for e in dropped)

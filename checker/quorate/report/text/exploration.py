@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.bounds import Bound, Limit, stored_bound
+from quorate.bounds import Bound, Constraint, Limit, stored_bound
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import TIED, Cell, Look, Tone, count, printable, seconds, sentence, table, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
@@ -343,6 +343,8 @@ def _remark(text: str, look: Look, tone: Tone) -> Iterator[str]:
 
 def _bound(bound: Bound, states: int, verdict: Verdict) -> str:
     where = f"disabled steps in {count(states, 'state')}"
+    if isinstance(bound, Constraint):
+        return f"the constraint `{bound.text}` {where}; runs that leave it are not covered"
     if isinstance(bound, Limit):
         return f"the limit {bound} {where}; runs with more are not covered"
     size = dict(verdict.sizes).get(bound.order)
