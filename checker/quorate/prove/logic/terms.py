@@ -47,7 +47,7 @@ class Term:
     @property
     def symbol(self) -> Symbol:
         """The symbol of an application."""
-        assert self.name is not None and not isinstance(self.name, int | LogicVariable)
+        assert self.name is not None and not isinstance(self.name, (int, LogicVariable))
         return self.name
 
     @property

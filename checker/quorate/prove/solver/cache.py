@@ -10,6 +10,7 @@ import json
 from pathlib import Path
 
 from quorate.language.syntax.parser import parse_head
+from quorate.prove.logic.terms import FALSE
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.solver.phases import Query
 from quorate.prove.solver.queries import Proof, QueryWriter
@@ -76,11 +77,14 @@ class CachedProofs:
         heads = [head for base in plan.spec.bases if (head := parse_head(base)) is not None]
         self.specs = (plan.spec.name, *(head.name.text for head in heads))  # most inherited obligations are unchanged
         self.keys: dict[Obligation, str] = {}
+        self.invariants = plan.invariants  # the hypotheses of most obligations
+        self.invariants_key = digest(writer.statement(plan.invariants, FALSE))
 
     def key(self, o: Obligation) -> str:
         """The digest of the obligation's formulas. It only finds a hint, whose seal decides whether it is a proof."""
         if o not in self.keys:
-            self.keys[o] = digest(self.writer.statement(o))
+            shared, facts = (self.invariants_key, o.givens) if o.hypotheses is self.invariants else ("", o.facts)
+            self.keys[o] = digest(shared, self.writer.statement(facts, o.goal))
         return self.keys[o]
 
     def find(self, o: Obligation) -> tuple[Proof, bool] | None:

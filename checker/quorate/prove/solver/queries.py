@@ -11,6 +11,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import assert_never
 
+from quorate.prove.logic.terms import Term
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.premise_selection import Relevance
 from quorate.prove.solver.budget import patience, steps
@@ -96,10 +97,10 @@ class QueryWriter:
         with self.profile.phase("text for solvers"):
             return self.writers[encoding.style].script([(f.name, f.formula) for f in facts], o.goal, encoding.split)
 
-    def statement(self, o: Obligation) -> str:
-        """The formulas of an obligation as text, without declarations."""
+    def statement(self, facts: Iterable[Assumption], goal: Term) -> str:
+        """Some facts and a goal as text, without declarations."""
         with self.profile.phase("text for solvers"):
-            return self.writers[Style("free")].formulas([(f.name, f.formula) for f in o.facts], o.goal)
+            return self.writers[Style("free")].formulas([(f.name, f.formula) for f in facts], goal)
 
 
 @dataclass
