@@ -9,7 +9,7 @@ from typing import Literal
 
 from quorate.language.elaborate.spec import elaborate, elaborate_expressions
 from quorate.language.expanded_size import too_large
-from quorate.language.ir import Expr, Spec
+from quorate.language.ir import Expr, Refinement, Spec
 from quorate.language.lint import warnings
 from quorate.language.name_uses import NameUses
 from quorate.language.syntax.compose import Reader, compose
@@ -64,6 +64,12 @@ def reload(spec: Spec, network: Literal["declared", "set"], text: str | None = N
     texts = {source.name: source for source in spec.bases}
     source = spec.source if text is None else Source(spec.source.name, text)
     return load_source(source, network, texts.__getitem__).spec
+
+
+def abstract_of(spec: Spec, refinement: Refinement) -> Spec:
+    """The abstract spec of a refinement, from the sources that the spec was loaded with."""
+    texts = {source.name: source for source in spec.bases}
+    return load_source(refinement.abstract, read=texts.__getitem__).spec
 
 
 def expressions_about(spec: Spec, sizes: Mapping[str, int]) -> Callable[[str | Source, Type | None], Expr]:

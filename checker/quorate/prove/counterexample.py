@@ -25,6 +25,7 @@ from quorate.prove.liveness.counterexample import RankingInState
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.state_facts import FactWriter
 from quorate.prove.logic.symbols import Sort, instance_sorts
+from quorate.prove.logic.values import NotInLogic
 from quorate.prove.obligations import Obligation, ProofPlan, stated
 from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
@@ -66,9 +67,9 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
         instance = decoder.instance()
         interpreter = Interpreter(instance)
         assumed = [clause for p in plan.spec.properties if p.kind == "assume" for clause in p.clauses]
-        values = plan.start if o.kind == "initially" or (not o.action and o.kind == "range") else plan.state
-        state = decoder.state(instance, values)
-        if not interpreter.holds(assumed, state):
+        at_start = o.kind == "initially" or (not o.action and o.kind == "range")
+        state = decoder.state(instance, plan.start if at_start else plan.state)
+        if not interpreter.holds([*assumed, *(plan.spec.initially if o.kind == "initially" else ())], state):
             return None
         claim = claims(plan.spec).get(o.about)
         if claim is not None:
@@ -76,7 +77,7 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
             broken = RankingInState(claim, interpreter, names).refutes(o, state)
             return None if broken is None else Counterexample(instance, interpreter, state, *broken)
         return _confirm(plan, o, instance, interpreter, state)
-    except (SpecError, NotARun, Fault, IndexError, KeyError, ValueError):
+    except (SpecError, NotInLogic, NotARun, Fault, IndexError, KeyError, ValueError):
         return None  # the structure does not represent a state; a number may be outside its range, for example
 
 
@@ -101,9 +102,14 @@ def _confirm(
 def _why(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State, old: State | None = None) -> Clause | None:
     """Why a clause is false or undefined in a state."""
     try:
-        return next(iter(why_false(interpreter, clauses, state, old)), None)
+        found = why_false(interpreter, clauses, state, old)
     except Fault as fault:
         return Clause(fault.message, (), place(fault.span))
+    if len(found) < 2:
+        return next(iter(found), None)
+    image, closest = found[:2]  # of a step that breaks a refinement
+    changes = ((f"{change.text} {when}", value) for change in image.because for when, value in change.witnesses)
+    return replace(closest, witnesses=(*changes, *closest.witnesses))
 
 
 def _clauses(plan: ProofPlan, o: Obligation) -> tuple[ir.Expr, ...]:
@@ -201,7 +207,7 @@ def _unnamed(plan: ProofPlan, o: Obligation, found: Counterexample) -> Iterator[
         return name == o.about or any(map(rests_on_it, below.get(name, ())))
 
     for p in stated(plan.spec):
-        if p.name not in named and not (o.kind == "derived" and rests_on_it(p.name)):
+        if p.name not in named and p.name not in plan.refused and not (o.kind == "derived" and rests_on_it(p.name)):
             with suppress(Fault):
                 if not found.interpreter.holds(p.clauses, found.before):
                     yield p.name

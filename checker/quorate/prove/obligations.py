@@ -6,13 +6,15 @@ Goals and facts are formulas over one symbolic state. This module does not call 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Set as AbstractSet
 from dataclasses import field, replace
 from typing import Literal
 
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Path, paths
+from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.traverse import everything
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
@@ -20,6 +22,7 @@ from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 from quorate.prove.logic.symbols import BuiltIn, Stored, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue, has_range
+from quorate.prove.refusals import Part, Refusal, explained, translating, unprovable
 from quorate.prove.transitions import (
     DEFINEDNESS,
     Assumption,
@@ -27,6 +30,7 @@ from quorate.prove.transitions import (
     Transition,
     outside_formulas,
     placed,
+    range_of,
     transition,
 )
 from quorate.source import Diagnostic, Span, SpecError
@@ -43,6 +47,8 @@ class Obligation:
     `hypotheses` come from properties; `givens` are all other facts: axioms, guards and ranges.
     `decided`: how the obligation was proved without a solver, or empty. `named`: a `proof` in the spec lists the
     properties to use. `names`: the names that a liveness property binds, with their values.
+    `rests_on`: properties that it depends on, whichever facts its proof uses. One of the kind `refused` stands
+    for those that cannot be stated, and is never proved.
     """
 
     name: str
@@ -54,9 +60,10 @@ class Obligation:
     about: str = DEFINEDNESS
     clause: int = 0
     path: Path | None = None
-    decided: Literal["", "frame", "form"] = ""
+    decided: Literal["", "frame", "form", "refinement"] = ""
     named: bool = False
     names: tuple[tuple[ir.Binder, SymbolicValue], ...] = field(default=(), repr=False)
+    rests_on: tuple[str, ...] = ()
 
     @property
     def facts(self) -> tuple[Assumption, ...]:
@@ -72,7 +79,8 @@ class Obligation:
 class ProofPlan:
     """All obligations of a spec, with the formulas and symbols that they are made of.
 
-    `assumed` has the formulas that liveness properties assume, by the name of the property.
+    `assumed` has the formulas that liveness properties assume, by the name of the property. `refused` has the
+    reason for all that cannot be proved because of an unsupported construct.
     """
 
     spec: ir.Spec
@@ -87,6 +95,7 @@ class ProofPlan:
     state: Mapping[str, SymbolicValue] = field(repr=False)
     start: Mapping[str, SymbolicValue] = field(repr=False)
     assumed: tuple[tuple[str, tuple[Assumption, ...]], ...] = ()
+    refused: Mapping[str, str] = field(default_factory=dict)
 
 
 def stated(spec: ir.Spec) -> tuple[ir.Property, ...]:
@@ -94,15 +103,16 @@ def stated(spec: ir.Spec) -> tuple[ir.Property, ...]:
     return tuple(p for p in spec.properties if p.kind in ("invariant", "lemma"))
 
 
-def plan(spec: ir.Spec) -> ProofPlan:
+def plan(spec: ir.Spec, inherited: AbstractSet[str] = frozenset(), refusals: Sequence[Refusal] = ()) -> ProofPlan:
     """The obligations of a spec whose network has the form that proofs use (`prove.growing`).
 
-    Raises SpecError with Q0901 (no property to prove) or Q0902 (an unsupported construct).
+    The `inherited` invariants are proved in an abstract spec. The parts in `refusals` are left out. Raises SpecError
+    with Q0901 (no property to prove) or Q0902 (an unsupported construct in another part).
     """
     if not stated(spec) and not any(p.kind in ("step", "liveness") for p in spec.claims):
         hint = "add an `invariant`, a `lemma`, a `step` property or a `liveness` property"
         raise SpecError([Diagnostic("Q0901", "the spec has no property to prove", spec.span, hint)])
-    return _Planner(spec).plan()
+    return _Planner(spec, inherited, refusals).plan()
 
 
 def numbered(plan: ProofPlan) -> ProofPlan:
@@ -117,9 +127,20 @@ def numbered(plan: ProofPlan) -> ProofPlan:
 
 
 class _Planner:
-    def __init__(self, spec: ir.Spec) -> None:
-        self.spec = spec
+    def __init__(self, spec: ir.Spec, inherited: AbstractSet[str], refusals: Sequence[Refusal]) -> None:
+        self.spec, self.left_out = spec, [refusal.part for refusal in refusals]
         self.e = SymbolicEvaluator(spec)
+        self.refused = unprovable(self.e.analysis, refusals)
+        self.starts = {start_of(r.name) for r in spec.refinements}  # they only have to be true initially
+        self.inherited = {
+            name: r.name
+            for r in spec.refinements
+            for name in (within_refinement(r.name, each) for each in r.inherited)
+            if name in inherited
+        }
+        self.derived = {p.name for p in spec.proofs} - self.starts
+        self.properties = [p for p in spec.properties if p.kind != "assume" and p.name not in self.refused]
+        self.stated = [p for p in self.properties if p.kind in ("invariant", "lemma") and p.name not in self.starts]
         self.state: dict[str, SymbolicValue] = {}
         for v in spec.variables:
             with placed(v.span):
@@ -136,28 +157,39 @@ class _Planner:
         self.assumptions()
         self.axioms += objects
         self.ranges = tuple(self.range_facts())
-        self.invariants = tuple(self.clauses(stated(self.spec), self.here))
-        transitions = tuple(
-            transition(self.e, path, self.state) for action in self.spec.actions for path in paths(self.spec, action)
-        )
+        self.invariants = tuple(self.clauses(self.stated, self.here))
+        steps = [self.step(path) for action in self.spec.actions for path in paths(self.spec, action)]
+        self.initial_state()
         self.initial_obligations()
-        for step in transitions:
+        for step in steps:
             self.step_obligations(step)
         self.derivations()
         self.clause_definedness()
+        self.without_solver()
         return ProofPlan(
             spec=self.spec,
             vocabulary=self.e.vocabulary(),
             axioms=self.axioms,
             obligations=tuple(self.found),
-            transitions=transitions,
+            transitions=tuple(step for step in steps if self.has(step.path)),
             initial=self.initial,
             invariants=self.invariants,
             ranges=self.ranges,
             evaluator=self.e,
             state=self.state,
             start=self.start,
+            refused={name: explained(name, refusal) for name, refusal in self.refused.items()},
         )
+
+    def has(self, part: Part) -> bool:
+        return part not in self.left_out
+
+    def step(self, path: Path) -> Transition:
+        """The transition of a path. One that is left out changes nothing that the remaining properties read."""
+        if not self.has(path):
+            return Transition(path, (), replace(self.here, before=self.here.state), ())
+        with translating(path):
+            return transition(self.e, path, self.state)
 
     # --- facts
 
@@ -186,8 +218,8 @@ class _Planner:
         """Add each assumption as an axiom for later ones. It must be defined if the earlier ones hold."""
         env = Environment({}, self.here.state)
         for p in self.spec.properties:
-            for i, clause in enumerate(p.clauses if p.kind == "assume" else ()):
-                with placed(clause.span):
+            for i, clause in enumerate(p.clauses if p.kind == "assume" and self.has(p) else ()):
+                with translating(p), placed(clause.span):
                     fact = Assumption(clause_name(p, i), self.e.truth(clause, env))
                     condition = has_value(clause, env, self.e)
                 if condition.op != "true":
@@ -199,14 +231,17 @@ class _Planner:
     def clauses(self, properties: Iterable[ir.Property], env: Environment) -> Iterable[Assumption]:
         for p in properties:
             for i, clause in enumerate(p.clauses):
-                with placed(clause.span):
-                    yield Assumption(clause_name(p, i), self.e.truth(clause, env), p.name)
+                with translating(p), placed(clause.span):
+                    formula = self.e.truth(clause, env)
+                yield Assumption(clause_name(p, i), formula, p.name)
 
     def range_facts(self) -> Iterable[Assumption]:
         for v in self.spec.variables:
-            formula = self.e.signature.well_typed(v.type, self.state[v.name])
-            if formula.op != "true":
-                yield Assumption(f"range of {v.name}", formula, f"range of {v.name}")
+            if range_of(v.name) not in self.refused:
+                with translating(v):
+                    formula = self.e.signature.well_typed(v.type, self.state[v.name])
+                if formula.op != "true":
+                    yield Assumption(range_of(v.name), formula, range_of(v.name))
 
     # --- obligations
 
@@ -216,35 +251,55 @@ class _Planner:
         decided = o.decided or ("form" if o.goal.op == "true" else "")
         self.found.append(replace(o, givens=givens, decided=decided))
 
-    def initial_obligations(self) -> None:
-        start = self.start = dict[str, SymbolicValue]()
-        facts: list[Assumption] = []
-        nowhere = Environment({}, self.here.state)
-        for v in self.spec.variables:
-            with placed(v.span):
-                if v.initial is None:
-                    start[v.name] = self.state[v.name]
-                    facts.append(Assumption(f"range of {v.name}", self.e.signature.well_typed(v.type, start[v.name])))
-                    continue
-                condition = has_value(v.initial, nowhere, self.e)
-                start[v.name], witnesses = outside_formulas(self.e, v.initial, nowhere)
-                facts += [Assumption("witness", w.definition, DEFINEDNESS) for w in witnesses]
+    def is_inductive(self, p: ir.Property) -> bool:
+        """Whether the property is an invariant or lemma that must be true initially, and preserved by each step."""
+        name = p.name
+        return p.kind in ("invariant", "lemma") and not (
+            name in self.derived or name in self.inherited or name in self.starts
+        )
+
+    def initial_state(self) -> None:
+        """Set the values and the facts of an initial state, and add the obligations that they are defined."""
+        self.start = dict(self.state)
+        self.initial: tuple[Assumption, ...] = ()
+        for v in filter(self.has, self.spec.variables):
+            with translating(v):
+                self.initial_value(v)
+        env = Environment({}, self.start.__getitem__)
+        for i, formula in enumerate(filter(self.has, self.spec.initially), start=1):
+            with translating(formula):
+                condition, truth = has_value(formula, env, self.e), self.e.truth(formula, env)
             if condition.op != "true":
-                self.add(Obligation(f"{v.name} initially defined", "defined", v.span, condition))
-            if has_range(v.type, self.e.signature):
-                inside = self.e.signature.well_typed(v.type, start[v.name])
-                name = f"{v.name} initially in range"
-                self.add(Obligation(name, "range", v.span, inside, about=f"range of {v.name}"))
-        self.initial = tuple(f for f in facts if f.formula.op != "true")
-        env = Environment({}, start.__getitem__)
-        derived = {p.name for p in self.spec.proofs}
-        for p in stated(self.spec):
-            if p.name in derived:
-                continue
-            for i, clause in enumerate(p.clauses):
-                with placed(clause.span):
+                self.add(
+                    Obligation(f"initial condition {i} is defined", "defined", formula.span, condition, self.initial)
+                )
+            self.initial += (
+                Assumption(f"initial condition {i}", truth, "" if condition.op == "true" else DEFINEDNESS),
+            )
+        self.initial = tuple(f for f in self.initial if f.formula.op != "true")
+
+    def initial_value(self, v: ir.VariableDecl) -> None:
+        if v.initial is None:
+            self.initial += (Assumption(range_of(v.name), self.e.signature.well_typed(v.type, self.state[v.name])),)
+            return
+        condition = has_value(v.initial, self.here, self.e)
+        self.start[v.name], witnesses = outside_formulas(self.e, v.initial, self.here)
+        self.initial += tuple(Assumption("witness", w.definition, DEFINEDNESS) for w in witnesses)
+        if condition.op != "true":
+            self.add(Obligation(f"{v.name} initially defined", "defined", v.span, condition))
+        if has_range(v.type, self.e.signature):
+            inside = self.e.signature.well_typed(v.type, self.start[v.name])
+            self.add(Obligation(f"{v.name} initially in range", "range", v.span, inside, about=range_of(v.name)))
+
+    def initial_obligations(self) -> None:
+        env = Environment({}, self.start.__getitem__)
+        for p in self.properties:
+            for i, clause in enumerate(p.clauses if self.is_inductive(p) or p.name in self.starts else ()):
+                with translating(p), placed(clause.span):
                     goal = self.e.truth(clause, env)
-                name = f"{clause_name(p, i)} initially"
+                    if p.name in self.starts:
+                        goal = t.and_(has_value(clause, env, self.e), goal)
+                name = clause_name(p, i) + ("" if p.name in self.starts else " initially")
                 self.add(Obligation(name, "initially", clause.span, goal, self.initial, about=p.name, clause=i))
 
     def step_obligations(self, step: Transition) -> None:
@@ -256,16 +311,16 @@ class _Planner:
             self.add(Obligation(name, c.kind, c.span, c.formula, facts, self.invariants, about=c.owner, path=path))
         # the step is enabled only if these conditions hold, which the obligations above prove
         givens += tuple(Assumption(f"condition {i}", c.formula, c.owner) for i, c in enumerate(step.checks, start=1))
-        derived = {p.name for p in self.spec.proofs}
         named = {p.name: p.premises for p in self.spec.step_proofs if p.action == path.action}
-        for p in self.spec.properties:
-            if p.kind not in ("invariant", "lemma", "step") or p.name in derived:
+        for p in self.properties:
+            if p.kind != "step" and not self.is_inductive(p):
                 continue
-            known = self.invariants
+            start = tuple(self.starts & {start_of(p.name)})
+            known = (*self.invariants, *self.afterwards(step)) if start else self.invariants
             if p.name in named:
                 known = tuple(f for f in known if f.source in named[p.name])
             for i, clause in enumerate(p.clauses):
-                with placed(clause.span):
+                with translating(p), placed(clause.span):
                     untouched = p.kind != "step" and path.writes.isdisjoint(self.reads[id(clause)])
                     env = Environment({}, step.after.state, self.here.state if p.kind == "step" else None)
                     goal = t.TRUE if untouched else self.e.truth(clause, env)
@@ -275,8 +330,28 @@ class _Planner:
                     Obligation(
                         f"{clause_name(p, i)} by {where}", "step" if p.kind == "step" else "kept", clause.span, goal,
                         givens, known, p.name, i, path, "frame" if untouched else "", named=p.name in named,
+                        rests_on=start,
                     )
                 )  # fmt: skip
+
+    def afterwards(self, step: Transition) -> Iterable[Assumption]:
+        """The invariants in the state after a step, for the proof that the step is one of an abstract spec.
+
+        Those that follow from a refinement are only known there once this is proved. Lemmas are left out to
+        keep the query small.
+        """
+        premises = {proof.name: proof.premises for proof in self.spec.proofs}
+
+        def is_inherited(name: str) -> bool:
+            return name in self.inherited or any(map(is_inherited, premises.get(name, ())))
+
+        for p in self.stated:
+            if p.kind == "invariant" and not is_inherited(p.name):
+                for i, clause in enumerate(p.clauses):
+                    if not step.path.writes.isdisjoint(self.reads[id(clause)]):
+                        with translating(p), placed(clause.span):
+                            formula = self.e.truth(clause, step.after)
+                        yield Assumption(f"{clause_name(p, i)} afterwards", formula, p.name)
 
     def step_definedness(
         self, p: ir.Property, i: int, clause: ir.Expr, env: Environment, step: Transition, where: str
@@ -288,7 +363,7 @@ class _Planner:
             self.add(Obligation(name, "defined", clause.span, condition, givens, self.invariants, p.name, i, step.path))
 
     def derivations(self) -> None:
-        by_name = {p.name: p for p in stated(self.spec)}
+        by_name = {p.name: p for p in self.stated}
         for proof in self.spec.proofs:
             p = by_name.get(proof.name)
             if p is None:
@@ -306,13 +381,24 @@ class _Planner:
         (see `_is_settled`).
         """
         known = [f for f in self.invariants if _is_settled(f.formula)]
-        for p in stated(self.spec):
+        for p in self.stated:
             for i, clause in enumerate(p.clauses):
                 if not self.e.analysis.total(clause):
-                    condition = has_value(clause, self.here, self.e)
+                    with translating(p), placed(clause.span):
+                        condition = has_value(clause, self.here, self.e)
                     name = f"{clause_name(p, i)} is defined"
                     self.add(Obligation(name, "defined", clause.span, condition, self.ranges, tuple(known), p.name, i))
                 known += [f for f in self.invariants if f.name == clause_name(p, i) and f not in known]
+
+    def without_solver(self) -> None:
+        """Add an obligation for each inherited invariant, which holds if its refinement does, and for each refusal."""
+        for p in self.stated:
+            if p.name in self.inherited and p.name not in self.derived:
+                by = self.inherited[p.name]
+                o = Obligation(f"{p.name} by {by}", "inherited", p.span, t.FALSE, about=p.name, decided="refinement")
+                self.found.append(replace(o, rests_on=(by, start_of(by))))
+        for name, refusal in self.refused.items():
+            self.found.append(Obligation(name, "refused", refusal.why.span or self.spec.span, t.FALSE, about=name))
 
 
 def _is_settled(formula: Term) -> bool:

@@ -20,6 +20,7 @@ def needs(results: Iterable[Discharged]) -> dict[str, tuple[str, ...]]:
     for r in results:
         o = r.obligation
         mine = found.setdefault(o.about, {})
+        mine |= dict.fromkeys(o.rests_on)
         used = set(r.used)  # several facts may have one name
         mine |= {f.source: None for f in (*o.givens, *o.hypotheses) if f.name in used and f.source not in ("", o.about)}
     return {name: tuple(used) for name, used in found.items()}

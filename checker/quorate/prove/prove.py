@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable
+from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -15,15 +16,18 @@ from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.load import reload
 from quorate.prove.cross_check import cross_check
+from quorate.prove.inherited import inherited
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.liveness.results import liveness_notes, liveness_results
 from quorate.prove.logic import terms as t
 from quorate.prove.obligations import ProofPlan, numbered, plan, stated
 from quorate.prove.proof_graph import proof_graph, proved
+from quorate.prove.refusals import Refusal, Refused
 from quorate.prove.solver.cache import Hint, HintCache, seal
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
 from quorate.prove.solver.second_solver import files, opinions
 from quorate.prove.solver.smtlib import Style, Writer
+from quorate.prove.transitions import Unsupported
 from quorate.prove.vacuity import Vacuity, vacuity
 from quorate.source import Diagnostic, SpecError
 from quorate.support.cache_directory import directory
@@ -42,6 +46,8 @@ class ProofProgress:
 
 _CROSS_CHECK = 0.2  # the seconds of CPU time for the cross-check of a short proof
 
+_PROVABLE = ("invariant", "lemma", "step", "liveness")
+
 _STATUS = {"proved": Status.HOLDS, "refuted": Status.VIOLATED, "unknown": Status.UNKNOWN}
 
 
@@ -50,12 +56,14 @@ def prove(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgres
 
     The instances are explored, for a limited time, as soon as an obligation may be false. The
     proof itself models the network as a monotonic message set, or the messages of a round as a set. This allows all
-    behaviours of the declared network. Raises SpecError (Q0901, Q0902) if the spec cannot be turned into obligations,
+    behaviours of the declared network. Raises SpecError (Q0901, Q0902) if no property can be turned into obligations,
     and FalseProof if the interpreter contradicts the proof.
     """
     start = time.monotonic()
+    known = inherited(spec, partial(_abstract_proof, options, progress, start))
+    options = _with_time_left(options, start) if spec.refinements else options
     with options.profile.phase("obligations"):
-        obligations = planned(spec)
+        obligations = planned(spec, known.proved)
     cache = HintCache(directory() if options.cache else None)
     discharger = Discharger(obligations, options, cache)
     try:
@@ -77,12 +85,45 @@ def prove(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgres
         _write(options.smt2, results)
     if options.recheck:
         found = _rechecked(found, results, options)
-    return replace(found, notes=(*found.notes, *_network_notes(spec), *_ranking_notes(spec, found, options)))
+    notes = (*known.notes, *_network_notes(spec), *_ranking_notes(spec, found, options, obligations.refused.keys()))
+    return replace(found, notes=(*found.notes, *notes))
 
 
-def planned(spec: ir.Spec) -> ProofPlan:
-    """All obligations of a spec. Raises SpecError (Q0901, Q0902)."""
-    return numbered(with_liveness(plan(growing(spec))))
+def _abstract_proof(
+    options: ProofOptions, progress: Callable[[ProofProgress], None], start: float, abstract: ir.Spec
+) -> Verdict:
+    """The verdict about an abstract spec, without the properties if a second solver may have contradicted them."""
+    smt2 = None if options.smt2 is None else options.smt2 / abstract.name
+    found = prove(abstract, replace(_with_time_left(options, start), smt2=smt2), progress)
+    if found.cut == "interrupted":
+        raise KeyboardInterrupt
+    return replace(found, properties=()) if options.recheck and found.assurance is not Assurance.PROVED else found
+
+
+def _with_time_left(options: ProofOptions, start: float) -> ProofOptions:
+    if options.total is None:
+        return options
+    return replace(options, total=max(0.0, options.total - (time.monotonic() - start)))
+
+
+def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset()) -> ProofPlan:
+    """All obligations of a spec, without the parts that have an unsupported construct. For `inherited`, see `plan`.
+
+    Raises SpecError (Q0901, Q0902) if no property is left to prove.
+    """
+    spec = growing(spec)
+    refusals: list[Refusal] = []
+    while True:
+        try:
+            found = with_liveness(plan(spec, inherited, refusals))
+            break
+        except Refused as error:
+            if error.refusal in refusals:
+                raise
+            refusals.append(error.refusal)
+    if all(p.name in found.refused for p in spec.claims if p.kind in _PROVABLE):
+        raise Unsupported(dict.fromkeys(refusal.why for refusal in refusals))
+    return numbered(found)
 
 
 def _cut_short(found: Verdict, cut: Cut) -> Verdict:
@@ -106,9 +147,9 @@ def _cross_checked(spec: ir.Spec, found: Verdict) -> Verdict:
     return replace(found, notes=(*found.notes, "the interpreter did not test this proof: no instance is small enough"))
 
 
-def _ranking_notes(spec: ir.Spec, found: Verdict, options: ProofOptions) -> Iterable[str]:
-    """Advice for the liveness properties that are not proved."""
-    unproved = {p.name for p in found.properties if p.status is Status.UNKNOWN}
+def _ranking_notes(spec: ir.Spec, found: Verdict, options: ProofOptions, refused: AbstractSet[str]) -> Iterable[str]:
+    """Advice for the liveness properties that are not proved, but can be."""
+    unproved = {p.name for p in found.properties if p.status is Status.UNKNOWN} - refused
     for p in spec.liveness:
         if p.name in unproved and _exact(spec) and not found.cut:
             from quorate.prove.liveness.advice import ranking_fault, suggested_ranking
@@ -143,14 +184,14 @@ def _run(
     doubtful: Callable[[], None],
 ) -> tuple[Discharged, ...]:
     """The results of all obligations. Progress is reported after each result, and several times a second."""
-    decided = 0
+    decided, stated = 0, [o for o in plan.obligations if o.kind != "refused"]
 
     def report(latest: Discharged | None = None) -> None:
         nonlocal decided
         decided += latest is not None
-        progress(ProofProgress(decided, len(plan.obligations), None if latest is None else result(latest)))
+        progress(ProofProgress(decided, len(stated), None if latest is None else result(latest)))
 
-    return discharger.run(plan.obligations, report, report, doubtful)
+    return discharger.run(stated, report, report, doubtful)
 
 
 def _premises(obligations: ProofPlan, discharger: Discharger, cache: HintCache) -> Vacuity:
@@ -234,8 +275,7 @@ def violated(spec: ir.Spec, seconds: float) -> tuple[tuple[str, PropertyResult],
             continue  # `check` reports errors of instances; proofs do not depend on them
         if answer.cut == "interrupted":
             raise KeyboardInterrupt
-        kinds = ("invariant", "lemma", "step", "liveness")
-        false = tuple((decl.name, p) for p in answer.violations if p.kind in kinds and p.trace is not None)
+        false = tuple((decl.name, p) for p in answer.violations if p.kind in _PROVABLE and p.trace is not None)
         if false:
             return false
     return ()
@@ -249,7 +289,7 @@ def _violated(
         results.get(p.name)
         or PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span), message="no proof was attempted")
         for p in spec.claims
-        if p.kind in ("invariant", "lemma", "step", "liveness")
+        if p.kind in _PROVABLE
     )
     return Verdict(
         spec.name,
@@ -269,7 +309,10 @@ def verdict(
 ) -> Verdict:
     """The verdict that follows from the results. A planned obligation without a result of its own is undecided."""
     known = {r.obligation: r for r in results}
-    results = tuple(known.get(o) or Discharged(o, "unknown", reason="it has no result") for o in plan.obligations)
+    results = tuple(
+        known.get(o) or Discharged(o, "unknown", reason=plan.refused.get(o.about, "it has no result"))
+        for o in plan.obligations
+    )
     good = proved(plan.spec, results)
     properties = tuple(
         _property(p, results, p.name in good and not premises.reason)
@@ -289,7 +332,7 @@ def verdict(
         "every size",
         "prover",
         scope,
-        (*properties, *liveness),
+        tuple(replace(p, message=plan.refused.get(p.name, p.message)) for p in (*properties, *liveness)),
         reason="" if complete else premises.reason or _reason(open_) or f"no proof of {', '.join(unproved)}",
         seconds=seconds,
         seed=options.seed,
@@ -318,12 +361,15 @@ def _property(p: ir.Property, results: Iterable[Discharged], holds: bool) -> Pro
 
 def _reason(failed: list[Discharged]) -> str:
     broken = sum(r.status == "refuted" for r in failed)
-    unknown = len(failed) - broken
+    refused = [r.obligation.about for r in failed if r.obligation.kind == "refused"]
+    unknown = len(failed) - broken - len(refused)
     parts = []
     if broken:
         parts.append(f"{broken} obligation{'s have' if broken > 1 else ' has'} a counterexample to induction")
     if unknown:
         parts.append(f"{unknown} {'were' if unknown > 1 else 'was'} not decided")
+    if refused:
+        parts.append(f"an unsupported construct prevents the proof of {', '.join(refused)}")
     return " and ".join(parts)
 
 

@@ -26,10 +26,15 @@ DEFINEDNESS = "definedness"
 """The `property` of obligations that show that steps and initial values are defined."""
 
 ObligationKind = Literal[
-    "initially", "kept", "derived", "step", "defined", "range",
+    "initially", "kept", "derived", "step", "defined", "range", "inherited", "refused",
     "start", "pending", "finite", "order", "ranking", "helpful", "stays", "strong",
 ]  # fmt: skip
 """The kinds in the second line belong to liveness properties."""
+
+
+def range_of(variable: str) -> str:
+    """The `property` of obligations that show that a variable stays within its ranges."""
+    return f"range of {variable}"
 
 
 @frozen
@@ -73,8 +78,12 @@ class Transition:
     checks: tuple[Condition, ...]
 
 
+class Unsupported(SpecError):
+    """The error for a construct that cannot be translated (Q0902)."""
+
+
 class placed:
-    """Turns `NotInLogic` into a SpecError at the innermost known span."""
+    """Turns `NotInLogic` into `Unsupported` at the innermost known span."""
 
     def __init__(self, span: Span) -> None:
         self.span = span
@@ -85,7 +94,7 @@ class placed:
     def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
         if isinstance(error, NotInLogic):
             hint = "use `quorate check`, which supports this, to explore the instances of the spec"
-            raise SpecError([Diagnostic("Q0902", str(error), self.span, hint)]) from error
+            raise Unsupported([Diagnostic("Q0902", str(error), self.span, hint)]) from error
 
 
 def transition(
@@ -168,7 +177,7 @@ class _Taking:
         type_ = next(v.type for v in self.e.spec.variables if v.name == variable)
         if has_range(type_, self.e.signature):
             inside_range = self.e.signature.well_typed(type_, value)
-            self.check(span, inside_range, "range", f"range of {variable}")
+            self.check(span, inside_range, "range", range_of(variable))
         self.latest[variable] = expr, value
         return value
 

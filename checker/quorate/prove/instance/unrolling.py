@@ -139,7 +139,7 @@ class Unrolling:
             value, witnesses = outside_formulas(self.e, v.initial, env)
             parts += [w.definition for w in witnesses]
             parts.append(self.e.signature.equal(v.type, symbol, value))
-        return t.and_(*parts)
+        return t.and_(*parts, self.holds(self.spec.initially, 0))
 
     def well_typed(self, number: int) -> Term:
         """The formula stating that all integers of a state are within their ranges."""

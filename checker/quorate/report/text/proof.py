@@ -306,11 +306,14 @@ def _numbers(verdict: Verdict) -> str:
         return "  " + seconds(verdict.seconds)
     if verdict.graph is None:
         return f"  {verdict.engine}, {seconds(verdict.seconds)}"
-    how = Counter("solver" if o.how not in ("frame", "form") else o.how for o in verdict.obligations)
+    stated = [o for o in verdict.obligations if o.kind != "refused"]
+    how = Counter("solver" if o.how not in ("frame", "form", "refinement") else o.how for o in stated)
     parts = [
-        f"{len(verdict.obligations)} obligations: {how['frame']} unaffected by the step, "
+        f"{len(stated)} obligations: {how['frame']} unaffected by the step, "
         f"{how['form']} trivially true, {how['solver']} checked by the solver",
     ]
+    if how["refinement"]:
+        parts.append(f"{how['refinement']} proved in an abstract spec")
     slow = max(verdict.obligations, key=lambda o: o.seconds, default=None)
     if slow is not None and slow.seconds >= _SLOW:
         parts.append(f"slowest {slow.name} ({seconds(slow.seconds)})")

@@ -1,0 +1,13 @@
+"""The names of the properties that a refinement generates."""
+
+from __future__ import annotations
+
+
+def within_refinement(refinement: str, name: str) -> str:
+    """The name that a declaration of the abstract spec has in the refining spec."""
+    return f"{refinement}.{name}"
+
+
+def start_of(refinement: str) -> str:
+    """The invariant that the images of the initial states are initial. It holds if it is true in the initial states."""
+    return within_refinement(refinement, "initially")
