@@ -238,9 +238,19 @@ class Module:
 
     def _let(self, node: Node, at: Moment) -> Moment:
         for definition in node.children_by_field_name("definitions"):
-            body = _field(definition, "definition")
-            at = at.bound({_name(definition): Lazy(lambda body=body, at=at: self.value(body, at))})  # type: ignore[misc]
+            if definition.type != "recursive_declaration":
+                at = self._defined(definition, at)
         return at
+
+    def _defined(self, definition: Node, at: Moment) -> Moment:
+        """The names after a definition of `LET`. An operator with parameters can call itself."""
+        body, names = _field(definition, "definition"), _parameters(definition)
+
+        def applied(*given: Any) -> Any:
+            return self.value(body, after.bound(dict(zip(names, given, strict=True))))
+
+        after = at.bound({_name(definition): applied if names else Lazy(applied)})
+        return after
 
     def _let_in(self, node: Node, at: Moment) -> Any:
         return self.value(_field(node, "expression"), self._let(node, at))
@@ -373,6 +383,9 @@ _INFIX: dict[str, Callable[[Any, Any], Any]] = {
     "plus": operator.add,
     "minus": operator.sub,
     "mul": operator.mul,
+    "div": operator.floordiv,
+    "mod": operator.mod,
+    "circ": lambda a, b: sequence([*a.values(), *b.values()]),
     "oplus": lambda a, b: Function(Counter(a) + Counter(b)),
     "ominus": lambda a, b: Function(Counter(a) - Counter(b)),
 }

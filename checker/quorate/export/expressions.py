@@ -10,17 +10,19 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field, replace
+from functools import reduce
 from typing import assert_never
 
 from quorate.export import terms
 from quorate.export.names import Names
-from quorate.export.order_bounds import LAST, LIMIT, OrderBounds
+from quorate.export.order_bounds import LIMIT
 from quorate.export.terms import AND, LEVELS, OPEN, OR, Row, Tla, call, headed, infix, junction, listed, of_rows
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
 from quorate.language.elaborate import build
+from quorate.language.order_bounds import LAST, OrderBounds
 from quorate.language.traverse import free, subterms
 from quorate.support.frozen import frozen
 
@@ -45,12 +47,13 @@ class TlaScope:
     """The visible bound names, by uid.
 
     `primed`: variables have their values after the step. `guarded`: earlier guards ensure that no operation reaches the
-    end of an order.
+    end of an order. `recursion`: the operators for the body and the measure of the innermost recursion.
     """
 
     names: Mapping[int, str] = field(default_factory=dict)
     primed: bool = False
     guarded: bool = False
+    recursion: tuple[str, str] | None = None
 
 
 class TlaExpressions:
@@ -61,7 +64,7 @@ class TlaExpressions:
         self.analysis = Analysis(spec)
         # Different from those in the spec, and from those that `control_paths` adds, which are negative.
         self.uids: Iterator[int] = itertools.count(1 << 40)
-        self.bounds = OrderBounds(self.analysis, self.uids)
+        self.bounds = OrderBounds(self.analysis, self.uids, unsupported)
 
     def bind(self, binder: ir.Binder, scope: TlaScope) -> tuple[str, TlaScope]:
         """A name for the binder, and the scope in which it is visible."""
@@ -86,7 +89,7 @@ class TlaExpressions:
             case ty.Map(key, value):
                 return Tla(f"[{self.values(key).text} -> {self.values(value).text}]")
             case ty.Set(item):
-                return Tla(f"SUBSET {self.values(item).atom.text}", LEVELS["SUBSET"])
+                return _subsets(self.values(item))
             case ty.Seq(_, item):
                 return call("Sequences", self.values(item), self._longest(type_))
             case ty.Queue(kinds):
@@ -100,6 +103,17 @@ class TlaExpressions:
     def fields(self, type_: ty.Record | ty.Message) -> list[tuple[str, ty.Type]]:
         """The fields of a record or message, with their names in TLA+."""
         return [(self.names[f"field {type_.name}", name], item) for name, item in ty.fields(self.spec, type_)]
+
+    def union(self, declared: ir.UnionDecl) -> Tla:
+        """The set of all values of an enum with fields: for each case, records whose other fields are none."""
+        (tag, enum), *fields = self.fields(ty.Record(declared.name))
+        cases = []
+        for position, layout in enumerate(ty.case_layouts(declared)):
+            sets = [(tag, terms.set_of([self._constant(ir.Const(position, type=enum, span=declared.span))]))]
+            for (name, option), type_ in zip(fields, layout, strict=True):
+                sets.append((name, terms.set_of([_none(option)]) if type_ is None else self.values(type_)))
+            cases.append(Tla(f"[{', '.join(f'{name}: {values.text}' for name, values in sets)}]"))
+        return reduce(lambda left, right: infix(left, "\\union", right), cases)
 
     def _longest(self, type_: ty.Type) -> Tla:
         assert isinstance(type_, ty.Seq)
@@ -172,6 +186,20 @@ class TlaExpressions:
                 return self._sent(expr, scope)
             case ir.Next() | ir.Previous() | ir.Length() | ir.Append() | ir.Prefix() | ir.SeqLiteral():
                 return self._position(expr, scope)
+            case ir.Suffix(operand=operand, start=ir.Const(value=2)):
+                return call("Tail", self.term(operand, scope))
+            case ir.Suffix(operand=operand, start=start):
+                return call("Suffix", self.term(operand, scope), self.term(start, scope))
+            case ir.Concat(left=left, right=right):
+                return self._no_longer(infix(self.term(left, scope), "\\o", self.term(right, scope)), expr, scope)
+            case ir.Divide():
+                return self._divided(expr, scope)
+            case ir.Interval(low=low, high=high):
+                return infix(self.term(low, scope), "..", self.term(high, scope))
+            case ir.Subsets(operand=operand):
+                return _subsets(self.term(operand, scope))
+            case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur():
+                return self._repeated(expr, scope)
             case (
                 ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.BagItems() | ir.Heads() | ir.Enqueue()
                 | ir.Dequeue() | ir.QueueLength() | ir.Empty()
@@ -315,6 +343,12 @@ class TlaExpressions:
             case _:
                 assert_never(expr.operator)
 
+    def _divided(self, expr: ir.Divide, scope: TlaScope) -> Tla:
+        """TLA+ defines both operators only for positive divisors, but TLC also divides by negative ones."""
+        left, right = self.term(expr.left, scope), self.term(expr.right, scope)
+        divisor = right if isinstance(expr.right, ir.Const) and expr.right.value > 0 else call("Positive", right)
+        return infix(left.atom, "\\div" if expr.operator == "/" else "%", divisor.atom).atom
+
     def _compared(self, operator: str, type_: ty.Type, left: Tla, right: Tla) -> Tla:
         if not isinstance(type_, ty.Option) or isinstance(type_.item, ty.Order):
             return infix(left, operator, right)
@@ -356,7 +390,7 @@ class TlaExpressions:
             case _:
                 raise ValueError(f"{expr.span.text} has no next element")
 
-    def _no_longer(self, sequence: Tla, expr: ir.Append | ir.SeqLiteral, scope: TlaScope) -> Tla:
+    def _no_longer(self, sequence: Tla, expr: ir.Append | ir.Concat | ir.SeqLiteral, scope: TlaScope) -> Tla:
         """The sequence, which is undefined if it is too long."""
         assert isinstance(expr.type, ty.Seq)
         if scope.guarded and isinstance(expr.type.index, ty.Order):
@@ -394,6 +428,48 @@ class TlaExpressions:
             case _:
                 assert_never(expr)
 
+    # --- repetition ---------------------------------------------------------------------------------
+
+    def _repeated(self, expr: ir.Fold | ir.Closure | ir.Recursive | ir.Recur, scope: TlaScope) -> Tla:
+        match expr:
+            case ir.Fold(binders=(element, accumulator), where=where):
+                name, inner = self.bind(element, scope)
+                before, inner = self.bind(accumulator, inner)
+                body = expr.body
+                if where is not None:
+                    body = ir.If(where, body, build.use(accumulator), type=expr.type, span=expr.span)
+                step = Tla(f"LAMBDA {before}, {name} : {self.term(body, inner).text}")
+                helper = "Fold" if isinstance(element.type, ty.Int | ty.Range | ty.Order) else "FoldInAnyOrder"
+                return call(helper, self.domain(element, scope), self.term(expr.initial, scope), step)
+            case ir.Closure(binder=binder, successors=successors):
+                name, inner = self.bind(binder, scope)
+                step = Tla(f"LAMBDA {name} : {self.term(successors, inner).text}")
+                return call("Closure", self.domain(binder, scope), step)
+            case ir.Recursive():
+                return self._recursive(expr, scope)
+            case ir.Recur():
+                assert scope.recursion is not None
+                arguments = [self.term(each, scope) for each in expr.arguments]
+                again, measure = (call(name, *arguments).text for name in scope.recursion)
+                return Tla(f"(CASE Decreases({self.term(expr.limit, scope).text}, {measure}) -> {again})")
+            case _:
+                assert_never(expr)
+
+    def _recursive(self, expr: ir.Recursive, scope: TlaScope) -> Tla:
+        again, scope = self._named("again", scope)
+        measure, scope = self._named("measure", scope)
+        inner, parameters = replace(scope, recursion=(again, measure)), []
+        for binder in expr.binders:
+            name, inner = self.bind(binder, inner)
+            parameters.append(Tla(name))
+        return of_rows(
+            Row("LET RECURSIVE ", call(again, *(Tla("_") for _ in parameters))),
+            Row(f"    {call(measure, *parameters).text} == ", self.term(expr.measure, inner)),
+            Row(f"    {call(again, *parameters).text} == ", self.term(expr.body, inner)),
+            Row("IN ", call(again, *(self.term(each, scope) for each in expr.arguments))),
+            level=OPEN,
+        )
+
     # --- quantifiers --------------------------------------------------------------------------------
 
     def _quantified(self, expr: ir.Quantified, scope: TlaScope) -> Tla:
@@ -427,6 +503,10 @@ def _none(type_: ty.Type) -> Tla:
     """`none` of an option type."""
     assert isinstance(type_, ty.Option)
     return Tla("-1", LEVELS["-"]) if isinstance(type_.item, ty.Order) else Tla("None")
+
+
+def _subsets(whole: Tla) -> Tla:
+    return Tla(f"SUBSET {whole.atom.text}", LEVELS["SUBSET"])
 
 
 def _single(message: Tla) -> Tla:

@@ -34,6 +34,35 @@ HELPERS = {
     ),
     "NoLonger": ("NoLonger(s, most) == CASE Len(s) <= most -> s", "A sequence of at most this length."),
     "Prefix": ("Prefix(s, end) == CASE end \\in 0 .. Len(s) -> SubSeq(s, 1, end)", "The first items of a sequence."),
+    "Suffix": (
+        "Suffix(s, start) == CASE start \\in 1 .. Len(s) + 1 -> SubSeq(s, start, Len(s))",
+        "The last items of a sequence.",
+    ),
+    "Positive": ("Positive(x) == CASE x > 0 -> x", "A divisor."),
+    "Fold": (
+        "Fold(S, start, Step(_, _)) ==\n"
+        "    LET RECURSIVE From(_, _)\n"
+        "        From(T, a) == IF T = {} THEN a\n"
+        "                      ELSE LET x == CHOOSE y \\in T : \\A z \\in T : y <= z IN From(T \\ {x}, Step(a, x))\n"
+        "    IN From(S, start)",
+        "The result of one step for each number of a set, in ascending order.",
+    ),
+    "FoldInAnyOrder": (
+        "FoldInAnyOrder(S, start, Step(_, _)) ==\n"
+        "    LET RECURSIVE From(_, _)\n"
+        "        From(T, a) == IF T = {} THEN a ELSE LET x == CHOOSE y \\in T : TRUE IN From(T \\ {x}, Step(a, x))\n"
+        "    IN From(S, start)",
+        "The result of one step for each element of a set. It must not depend on their order.",
+    ),
+    "Closure": (
+        "Closure(S, Successors(_)) ==\n"
+        "    LET RECURSIVE From(_)\n"
+        "        From(T) == LET new == (UNION {Successors(x) : x \\in T}) \\ T\n"
+        "                   IN IF new = {} THEN T ELSE From(T \\union new)\n"
+        "    IN From(S)",
+        "The elements that can be reached from a set.",
+    ),
+    "Decreases": ("Decreases(old, new) == 0 <= new /\\ new < old", "The condition for a recursive call."),
     "Heads": (
         "Heads(channels, kind, to) ==\n"
         "    LET from == {x \\in DOMAIN channels : channels[x][to] # <<>> /\\ Head(channels[x][to]).kind = kind}\n"

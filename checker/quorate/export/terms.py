@@ -31,7 +31,7 @@ LEVELS = {
     "..": 9,
     **dict.fromkeys(("+", "(+)"), 10),
     **dict.fromkeys(("-", "(-)"), 11),
-    "*": 13,
+    **dict.fromkeys(("*", "\\div", "%", "\\o"), 13),
 }
 _LEFT_ASSOCIATIVE = ("+", "-", "*", "(+)", "(-)", "\\union", "\\intersect")
 

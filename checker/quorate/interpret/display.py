@@ -8,7 +8,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.language import types as ty
 from quorate.language.element_names import prefixes
-from quorate.language.ir import Spec
+from quorate.language.ir import Spec, UnionDecl
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, show
 
 
@@ -39,6 +39,9 @@ def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
         case ty.Quorum(name):
             of = next(q.of for q in domains.spec.quorums if q.name == name)
             return SetValue(tuple(to_value(domains, of, x) for x in domains.members(name)[value]))
+        case ty.Record() if union := ty.union(domains.spec, type_):
+            name, own = domains.case(union, value)
+            return RecordValue(name, tuple((field, to_value(domains, t, x)) for field, t, x in own)) if own else name
         case ty.Record(name) | ty.Message(name):
             fields = zip(domains.fields(type_), value, strict=True)
             return RecordValue(name, tuple((field, to_value(domains, t, x)) for (field, t), x in fields))
@@ -85,6 +88,8 @@ def from_value(domains: Domains, type_: ty.Type, shown: ShownValue) -> Value:
         case ty.Quorum(name), SetValue(items):
             of = next(q.of for q in domains.spec.quorums if q.name == name)
             return _position(tuple(from_value(domains, of, x) for x in items), domains.members(name), type_)
+        case ty.Record(), str() | RecordValue() if union := ty.union(domains.spec, type_):
+            return _from_case(domains, union, RecordValue(shown, ()) if isinstance(shown, str) else shown)
         case ((ty.Record(name) | ty.Message(name)), RecordValue(given, fields)) if given == name:
             layout = domains.fields(type_)
             if [f for f, _ in layout] != [f for f, _ in fields]:
@@ -96,6 +101,14 @@ def from_value(domains: Domains, type_: ty.Type, shown: ShownValue) -> Value:
             return from_value(domains, item, shown)
         case _:
             return _from_collection(domains, type_, shown)
+
+
+def _from_case(domains: Domains, union: UnionDecl, shown: RecordValue) -> Value:
+    case = from_value(domains, union.fields[0][1], shown.name)
+    types, given = dict(union.cases[case]), dict(shown.fields)
+    if [*types] != [*given]:
+        raise ValueError(f"the fields are not those of {shown.name}")
+    return (case, *(from_value(domains, types[f], given[f]) if f in types else None for f, _ in union.fields[1:]))
 
 
 def _from_collection(domains: Domains, type_: ty.Type, shown: ShownValue) -> Value:

@@ -12,14 +12,14 @@ from dataclasses import field
 from typing import Any, TypeAlias, assert_never
 
 from quorate.language import types as ty
-from quorate.language.ir import Spec
+from quorate.language.ir import Spec, UnionDecl
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 
 # Booleans and integers are Python's own. An element of a sort, order, enum or quorum family is its position. `none` is
 # None. Records and messages are tuples of their fields; maps are tuples of their values, in the order of the keys; sets
 # are frozensets; sequences are tuples; bags are sorted tuples of (message, count); queues are tuples of (kind,
-# message).
+# message). An enum with fields is a record, see `ir.UnionDecl`.
 Value: TypeAlias = Any
 
 MOST_VALUES = 10**6
@@ -56,6 +56,13 @@ class Domains:
     def enumerators(self, name: str) -> tuple[str, ...]:
         return next(e.values for e in self.spec.enums if e.name == name)
 
+    def case(self, union: UnionDecl, value: Value) -> tuple[str, list[tuple[str, ty.Type, Value]]]:
+        """The name of the case of a value, and the name, type and value of each of its fields."""
+        names, enum = [name for name, _ in union.fields], union.fields[0][1]
+        assert isinstance(enum, ty.Enum)
+        fields = [(name, type_, value[names.index(name)]) for name, type_ in union.cases[value[0]]]
+        return self.enumerators(enum.name)[value[0]], fields
+
     def longest(self, type_: ty.Seq) -> int:
         """The greatest length of a sequence."""
         return self.bounds(type_.index)[1] if isinstance(type_.index, ty.Range) else self.size(type_.index) - 1
@@ -76,6 +83,8 @@ class Domains:
                 return len(self.families[name])
             case ty.Enum(name):
                 return len(self.enumerators(name))
+            case ty.Record() if union := ty.union(self.spec, type_):
+                return min(HUGE, sum(math.prod(self.size(item) for _, item in case) for case in union.cases))
             case ty.Record() | ty.Message():
                 return min(HUGE, math.prod(self.size(item) for _, item in self.fields(type_)))
             case ty.Option(item):
@@ -112,6 +121,11 @@ class Domains:
                 return range(low, high + 1)
             case ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return range(self.size(type_))
+            case ty.Record() if union := ty.union(self.spec, type_):
+                return itertools.chain.from_iterable(
+                    itertools.product([case], *([None] if item is None else self.values(item, span) for item in layout))
+                    for case, layout in enumerate(ty.case_layouts(union))
+                )
             case ty.Record() | ty.Message():
                 return itertools.product(*(self.values(item, span) for _, item in self.fields(type_)))
             case ty.Option(item):
@@ -119,7 +133,7 @@ class Domains:
             case ty.Map(key, value):
                 return itertools.product(self.values(value, span), repeat=len(self.values(key, span)))
             case ty.Set(item):
-                return _subsets(self.values(item, span))
+                return all_subsets(self.values(item, span))
             case ty.Seq(_, item):
                 items = self.values(item, span)
                 lengths = range(self.longest(type_) + 1)
@@ -253,7 +267,8 @@ def _sequences(items: int, longest: int) -> int:
     return min(HUGE, sum(items**n for n in range(longest + 1))) if longest < 64 else HUGE
 
 
-def _subsets(items: Sequence[Value]) -> Iterator[frozenset[Value]]:
+def all_subsets(items: Sequence[Value]) -> Iterator[frozenset[Value]]:
+    """The sets of these items, in order if the items are."""
     for mask in range(1 << len(items)):
         yield frozenset(item for i, item in enumerate(items) if mask >> i & 1)
 

@@ -11,7 +11,7 @@ import operator
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Final, TypeAlias, assert_never
 
-from quorate.interpret import bags_and_queues, partial_operations
+from quorate.interpret import bags_and_queues, iteration, partial_operations
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import MOST_VALUES, Domains, Value, shown_size, too_many
 from quorate.language import ir
@@ -34,6 +34,7 @@ class Evaluator:
         self._reads = reads
         self._declared = {d.name: d for d in self.spec.definitions}
         self._definitions: dict[str, Eval] = {}
+        self._recursions: list[iteration.Recursion] = []  # those around the expression that is being compiled
 
     def compile(self, expr: ir.Expr) -> Eval:
         """The closure for an expression. Raises SpecError if a domain is too large to iterate over."""
@@ -56,7 +57,7 @@ class Evaluator:
             case ir.Lift(operand=operand):
                 return go(operand)
             case ir.Unwrap(operand=operand):
-                return partial_operations.unwrap(go(operand), expr)
+                return partial_operations.unwrap(go(operand), expr, self.spec)
             case ir.FieldOf(operand=operand, field=name):
                 return _field(go(operand), self._field_index(operand.type, name))
             case ir.Construct(fields=fields):
@@ -111,6 +112,26 @@ class Evaluator:
                 return partial_operations.append(go(operand), go(item), self._longest(expr.type), expr)
             case ir.Prefix(operand=operand, end=end):
                 return partial_operations.prefix(go(operand), go(end), expr)
+            case ir.Suffix(operand=operand, start=start):
+                return partial_operations.suffix(go(operand), go(start), expr)
+            case ir.Concat(left=left, right=right):
+                return partial_operations.concat(go(left), go(right), self._longest(expr.type), expr)
+            case ir.Divide(left=left, right=right):
+                return partial_operations.divide(go(left), go(right), expr)
+            case ir.Interval():
+                numbers = self._interval(expr)
+                return lambda s, e: frozenset(numbers(s, e))
+            case ir.Subsets():
+                subsets = self._subsets(expr)
+                return lambda s, e: frozenset(subsets(s, e))
+            case ir.Fold(binders=(element, _), initial=initial, where=where, body=body):
+                return iteration.fold(expr, self.choices(element), go(initial), where and go(where), go(body))
+            case ir.Closure(binder=binder, successors=successors):
+                return iteration.closure(expr, self.choices(binder), go(successors))
+            case ir.Recursive():
+                return self._recursive(expr)
+            case ir.Recur(arguments=arguments, limit=limit):
+                return self._recursions[-1].again([go(each) for each in arguments], go(limit), expr)
             case ir.SentMatch(messages=messages, fields=fields):
                 return _sent(go(messages), [None if f is None else go(f) for f in fields])
             case ir.BagWith(bag=bag, message=message):
@@ -178,6 +199,16 @@ class Evaluator:
 
         return call
 
+    def _recursive(self, expr: ir.Recursive) -> Eval:
+        arguments = [self._compile(each) for each in expr.arguments]
+        recursion = iteration.Recursion(expr, self._compile(expr.measure))
+        self._recursions.append(recursion)
+        try:
+            recursion.body = self._compile(expr.body)
+        finally:
+            self._recursions.pop()
+        return recursion.first(arguments)
+
     # --- operators ----------------------------------------------------------------------------------
 
     def _binary(self, expr: ir.Binary) -> Eval:
@@ -226,6 +257,10 @@ class Evaluator:
         if binder.domain is None:
             values = self.domains.values(binder.type, binder.span)
             return lambda s, e: values
+        if isinstance(binder.domain, ir.Interval):
+            return self._interval(binder.domain)
+        if isinstance(binder.domain, ir.Subsets):
+            return self._subsets(binder.domain)
         domain = self._compile(binder.domain)
         if isinstance(binder.domain.type, ty.Quorum):
             members = self.domains.members(binder.domain.type.name)
@@ -233,6 +268,14 @@ class Evaluator:
         assert isinstance(binder.domain.type, ty.Set)
         ordered = self.domains.ordered(binder.domain.type.item)
         return lambda s, e: ordered(domain(s, e))
+
+    def _interval(self, expr: ir.Interval) -> Eval:
+        low, high = self._compile(expr.low), self._compile(expr.high)
+        return lambda s, e: range(low(s, e), high(s, e) + 1)
+
+    def _subsets(self, expr: ir.Subsets) -> Eval:
+        assert isinstance(expr.operand.type, ty.Set)
+        return iteration.subsets(expr, self._compile(expr.operand), self.domains.ordered(expr.operand.type.item))
 
     def check_size(self, binders: Iterable[ir.Binder], span: Span) -> None:
         """Raise SpecError (Q0508) if binders without domains have too many combinations of values."""

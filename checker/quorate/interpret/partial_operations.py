@@ -1,4 +1,4 @@
-"""Partial operations: their values, and the faults (Q0601 to Q0609) that they raise where they are undefined."""
+"""Partial operations: their values, and the faults (Q0601 to Q0610) that they raise where they are undefined."""
 
 from __future__ import annotations
 
@@ -17,13 +17,17 @@ from quorate.language import types as ty
 PositionOf: TypeAlias = Callable[[tuple[Value, ...], Value], int]
 
 
-def unwrap(option: Eval, expr: ir.Unwrap) -> Eval:
-    """The value in an option."""
+def unwrap(option: Eval, expr: ir.Unwrap, spec: ir.Spec) -> Eval:
+    """The value in an option, or a field of an enum."""
+    field = expr.operand
+    what = f"`{field.span.text}` is none, so it has no value"
+    if isinstance(field, ir.FieldOf) and ty.union(spec, field.operand.type):
+        what = f"the case of `{field.operand.span.text}` has no field `{field.field}`"
 
     def the(s: StateValues, e: Env) -> Value:
         value = option(s, e)
         if value is None:
-            raise Fault("Q0601", f"`{expr.operand.span.text}` is none, so it has no value", expr.span)
+            raise Fault("Q0601", what, expr.span)
         return value
 
     return the
@@ -79,7 +83,7 @@ def with_at(whole: Eval, place: PositionOf | None, key: Eval, value: Eval) -> Ev
     return changed
 
 
-def _too_long(longest: int, index: ty.Type, expr: ir.Append | ir.SeqLiteral) -> Fault | CutOff:
+def _too_long(longest: int, index: ty.Type, expr: ir.Append | ir.Concat | ir.SeqLiteral) -> Fault | CutOff:
     if isinstance(index, ty.Order):
         return CutOff(EndOf(index.name), expr.span)
     message = f"`{expr.span.text}` is longer than {longest}, the greatest length that {ty.show(expr.type)} allows"
@@ -122,6 +126,49 @@ def prefix(whole: Eval, end: Eval, expr: ir.Prefix) -> Eval:
         return kept
 
     return shortened
+
+
+def suffix(whole: Eval, start: Eval, expr: ir.Suffix) -> Eval:
+    """The last items of a sequence."""
+
+    def shortened(s: StateValues, e: Env) -> tuple[Value, ...]:
+        items, first = whole(s, e), start(s, e)
+        if not 1 <= first <= len(items) + 1:
+            what = f"`{expr.span.text}` cannot start at position {first}: the length of the sequence is {len(items)}"
+            raise Fault("Q0606", what, expr.span)
+        kept: tuple[Value, ...] = items[first - 1 :]
+        return kept
+
+    return shortened
+
+
+def concat(left: Eval, right: Eval, longest: tuple[int, ty.Type], expr: ir.Concat) -> Eval:
+    """The items of one sequence, then those of another."""
+
+    def joined(s: StateValues, e: Env) -> tuple[Value, ...]:
+        items: tuple[Value, ...] = left(s, e) + right(s, e)
+        if len(items) > longest[0]:
+            raise _too_long(*longest, expr)
+        return items
+
+    return joined
+
+
+# --- integers ---------------------------------------------------------------------------------------
+
+
+def divide(left: Eval, right: Eval, expr: ir.Divide) -> Eval:
+    """The quotient or the remainder."""
+    part = 0 if expr.operator == "/" else 1
+
+    def divided(s: StateValues, e: Env) -> int:
+        dividend, divisor = left(s, e), right(s, e)
+        if divisor <= 0:
+            raise Fault("Q0610", f"`{expr.right.span.text}` is {divisor}, but a divisor must be positive", expr.span)
+        result: int = divmod(dividend, divisor)[part]
+        return result
+
+    return divided
 
 
 # --- orders -----------------------------------------------------------------------------------------

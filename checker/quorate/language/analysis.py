@@ -50,6 +50,10 @@ class Analysis:
         match expr:
             case ir.Unwrap() | ir.Extreme() | ir.Next() | ir.Previous() | ir.Append() | ir.Prefix() | ir.SeqLiteral():
                 return False
+            case ir.Suffix() | ir.Concat() | ir.Subsets() | ir.Recur():
+                return False
+            case ir.Divide(right=divisor):
+                return isinstance(divisor, ir.Const) and divisor.value > 0
             case ir.At() | ir.WithAt():
                 return isinstance(expr.operand.type, ty.Map) and not has_range(expr.operand.type.key, self.spec)
             case ir.Call():

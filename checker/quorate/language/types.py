@@ -26,12 +26,17 @@ from quorate.language.ir import (
     Sort,
     Spec,
     Type,
+    UnionDecl,
 )
 
 __all__ = [
-    "Bag", "Bool", "Enum", "Int", "Map", "Message", "Option", "Order", "Queue", "Quorum", "Range", "Record", "Seq",
-    "Set", "Sort", "Type", "component_types", "erased", "fields", "is_ordered", "show", "types_in",
+    "CASE", "Bag", "Bool", "Enum", "Int", "Map", "Message", "Option", "Order", "Queue", "Quorum", "Range", "Record",
+    "Seq", "Set", "Sort", "Type", "case_layouts", "component_types", "erased", "fields", "is_ordered", "show",
+    "types_in", "union",
 ]  # fmt: skip
+
+CASE = "case"
+"""The first field of the record for an enum with fields."""
 
 
 def fields(spec: Spec, type_: Record | Message) -> tuple[tuple[str, Type], ...]:
@@ -39,6 +44,17 @@ def fields(spec: Spec, type_: Record | Message) -> tuple[tuple[str, Type], ...]:
     if isinstance(type_, Record):
         return next(r.fields for r in spec.records if r.name == type_.name)
     return next(m.layout for m in spec.messages if m.name == type_.name)
+
+
+def union(spec: Spec, type_: Type) -> UnionDecl | None:
+    """The declaration of the type, if it is an enum with fields."""
+    found = next(r for r in spec.records if r.name == type_.name) if isinstance(type_, Record) else None
+    return found if isinstance(found, UnionDecl) else None
+
+
+def case_layouts(declared: UnionDecl) -> tuple[tuple[Type | None, ...], ...]:
+    """For each case, the declared type of each field after the first, or None if the case does not have the field."""
+    return tuple(tuple(dict(case).get(name) for name, _ in declared.fields[1:]) for case in declared.cases)
 
 
 def component_types(type_: Type, spec: Spec | None = None) -> tuple[Type, ...]:

@@ -42,9 +42,9 @@ class Structure:
                 return self.application(x, tuple(self.value(a, env) for a in x.args))
             case "ite":
                 return self.value(x.args[1 if self.value(x.args[0], env) else 2], env)
-            case "add" | "sub" | "mul":
+            case "add" | "sub" | "mul" | "div" | "mod":
                 a, b = (self.value(y, env) for y in x.args)
-                return a + b if x.op == "add" else a - b if x.op == "sub" else a * b
+                return t.computed(x.op, a, b)
             case _:
                 return int(self.truth(x, env))
 

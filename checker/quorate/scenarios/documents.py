@@ -152,6 +152,9 @@ def trace_value(domains: Domains, type_: ty.Type, value: Value) -> Json:
         case ty.Quorum(name):
             of = next(q.of for q in domains.spec.quorums if q.name == name)
             return [trace_value(domains, of, x) for x in domains.members(name)[value]]
+        case ty.Record() if union := ty.union(domains.spec, type_):
+            name, own = domains.case(union, value)
+            return {ty.CASE: name, **{field: trace_value(domains, t, x) for field, t, x in own}} if own else name
         case ty.Record() | ty.Message():
             fields = zip(domains.fields(type_), value, strict=True)
             return {name: trace_value(domains, t, x) for (name, t), x in fields}

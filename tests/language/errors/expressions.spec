@@ -87,8 +87,6 @@ invariant Ordered
     (max n in nodes) == (min x in log by x.ballot).value
 #        ^ Q0305: values of type `Node` are not ordered
 #   help: add an ordered key: `max n in … by n.…`
-#                                 ^^^ Q0306: a sequence is not a set
-#   help: use its positions: `i in Ballot where zero < i <= length(…)`
     (max v in {Vote(ballot, w) for w in Value}).ballot == zero
 #        ^ Q0305: values of type `Vote` are not ordered
 #   help: add an ordered key: `max v in … by v.…`
@@ -103,10 +101,6 @@ invariant Arithmetic
 #   ^^^^^^ Q0301: expected `Int`, got `Ballot`
 #   help: for elements of an order, use `.next` and `.prev`
     log + log == [] and count.next == 1 and ballot.prev.prior == zero
-#   ^^^ Q0301: expected `Int`, got `Seq[Ballot, Vote]`
-#   help: to extend a sequence, write `append(s, x)`
-#         ^^^ Q0301: expected `Int`, got `Seq[Ballot, Vote]`
-#   help: to extend a sequence, write `append(s, x)`
 #                             ^^^^ Q0206: a value of type `Int` has no field `next`
 #   help: for integers, write `+ 1`
 #                                                       ^^^^^ Q0206: a value of type `Ballot` has no field `prior`
@@ -163,8 +157,6 @@ invariant Domains
     forall x in count, y in log, z in votes, w in 3, v in true: true
 #               ^^^^^ Q0306: an integer is not a set
 #   help: write a range, such as `0..N` for a constant `N`
-#                           ^^^ Q0306: a sequence is not a set
-#   help: use its positions: `i in Ballot where zero < i <= length(…)`
 #                                     ^^^^^ Q0306: a map is not a set
 #   help: use its keys: `k in Node`
 #                                                 ^ Q0306: an integer is not a set

@@ -5,7 +5,7 @@ constant N: Int
 
 state x: 0..3 = x0
 #               ^^ Q0409: an initial value cannot depend on the state
-#   help: use constants, or assign it in an action
+#   help: use constants, or write `= any` and a line `initially …` with an equation
 #   note: the state is read here | define x0 = x
 
 define x0 = x

@@ -57,17 +57,17 @@ constant fourth: 0..fifth
 constant fifth: 0..9
 constant sixth: Map[Key, Bool]
 #               ^^^^^^^^^^^^^^ Q0311: `Key` cannot be the key type of a map
-#   help: use a sort, an order, a quorum, an enum, `Bool` or a range, or a record or option of these
+#   help: use a sort, order, quorum, enum without fields, `Bool` or range, or a record or option of these
 constant any_number: Set[Int]
 #                    ^^^^^^^^ Q0309: the constant `any_number` cannot hold unbounded integers
 #   help: write a range, such as `0..N`, instead of `Int`
 
 state a: Map[Set[Node], Bool] = any
 #        ^^^^^^^^^^^^^^^^^^^^ Q0311: `Set[Node]` cannot be the key type of a map
-#   help: use a sort, an order, a quorum, an enum, `Bool` or a range, or a record or option of these
+#   help: use a sort, order, quorum, enum without fields, `Bool` or range, or a record or option of these
 state b: Map[Key, Bool] = any
 #        ^^^^^^^^^^^^^^ Q0311: `Key` cannot be the key type of a map
-#   help: use a sort, an order, a quorum, an enum, `Bool` or a range, or a record or option of these
+#   help: use a sort, order, quorum, enum without fields, `Bool` or range, or a record or option of these
 state c: Seq[1..3, Node] = []
 #            ^^^^ Q0311: `1..3` cannot be the index type of a sequence
 #   help: use an order declared `from zero`, or a range `0..n`
@@ -101,11 +101,11 @@ state m: 0..bounds = 0
 #   help: did you mean `busy`?
 state n: 0..size(o) = 0
 #           ^^^^^^^ Q0409: a bound of a range must be constant
-#   help: use integers, constants, sizes of sorts, and sums and products of these
+#   help: use integers, constants, sizes of sorts, and arithmetic on these
 state o: Set[0..size(Node) * fifth + 1] = {}
 state p: 0..twice(3) = 0
 #           ^^^^^^^^ Q0409: a bound of a range must be constant
-#   help: use integers, constants, sizes of sorts, and sums and products of these
+#   help: use integers, constants, sizes of sorts, and arithmetic on these
 state q: Quorum = any
 state r: Spelt = any
 state s: User = any
@@ -114,20 +114,14 @@ define twice(x in 0..9) = x + x
 
 invariant Bounds
     forall x in 0..fifth, y in 0..x: forall z in 0..n: x + y + z > 0
-#                                 ^ Q0409: a bound of a range cannot depend on `x`
-#   help: use a larger range, and select its elements with `where`
-#                                                   ^ Q0409: a bound of a range cannot depend on `n`
-#   help: use a larger range with constant bounds, and select its elements with `where`
     forall x in 0..(if true then 1 else 2), y in Int, z in Set[Int], w in Ping: true
-#                  ^^^^^^^^^^^^^^^^^^^^^^^ Q0409: a bound of a range must be constant
-#   help: use integers, constants, sizes of sorts, and sums and products of these
 #                                                ^^^ Q0306: `Int` is infinite
 #   help: write a range, such as `0..N`
 #                                                          ^^^^^^^^ Q0306: `Int` is infinite
 #   help: write a range, such as `0..N`
     forall x in 0..fifth, y in 0..twice: x < y
-#                                 ^^^^^ Q0409: a bound of a range cannot depend on `twice`
-#   help: use a larger range with constant bounds, and select its elements with `where`
+#                                 ^^^^^ Q0303: `twice` takes 1 argument (`x`), got none
+#   note: `twice` is declared here | define twice(x in 0..9) = x + x
 
 role Missing
 #    ^^^^^^^ Q0211: the role `Missing` needs a sort or order of the same name

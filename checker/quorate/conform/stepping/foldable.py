@@ -101,6 +101,9 @@ class Foldable:
                 yield [ranging[uid]], f"{line} uses each of them as a value"
             case ir.SizeOf(of=counted) | ir.Size(operand=ir.Node(type=ty.Set(ty.Order() as counted))):
                 yield self._names(counted), f"{line} counts them"
+            case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Subsets():
+                for type_ in (expr.type, *(binder.type for binder in binders(expr))):
+                    yield self._names(type_), f"{line} repeats an operation for each of them"
             case ir.Node(type=ty.Seq(index, _)):
                 yield self._names(index), f"they are positions of a sequence at {line}"
         used = {ranging[uid] for uid in free(expr) if uid in ranging} if binders(expr) else set()

@@ -108,6 +108,7 @@ class ValueReader:
         for message in self.spec.messages:
             self._fields[ty.Message(message.name)] = message.layout
         self._enums = {e.name: {value: i for i, value in enumerate(e.values)} for e in self.spec.enums}
+        self._unions = {r.name: r for r in self.spec.records if isinstance(r, ir.UnionDecl)}
         self._quorums = {q.name: q.of for q in self.spec.quorums}
         self._blank: dict[ty.Type, Value] = {}
 
@@ -129,8 +130,8 @@ class ValueReader:
                 return self.names.element(name, self.names.in_spec(name, raw) if self.names.nodes else raw)
             case ty.Option(item):
                 return None if raw is None else self.value(item, raw)
-            case ty.Record():
-                return self._record(type_, raw)
+            case ty.Record(name):
+                return self._case(self._unions[name], raw) if name in self._unions else self._record(type_, raw)
             case ty.Map(key, item):
                 return self._map(key, item, _of(raw, dict, type_))
             case ty.Bool():
@@ -201,6 +202,17 @@ class ValueReader:
             hint = did_you_mean(str(raw), known) or f"the values are {', '.join(known)}"
             raise InvalidValue(f"{_shown(raw)} is not a value of {name}", hint)
         return known[raw]
+
+    def _case(self, union: ir.UnionDecl, raw: Json) -> Value:
+        """A value of an enum with fields: an object with `case` and the fields, or only the name if it has none."""
+        given = {ty.CASE: raw} if isinstance(raw, str) else dict(_of(raw, dict, ty.Record(union.name)))
+        name = given.pop(ty.CASE, None)
+        case = self.value(union.fields[0][1], name)
+        types = dict(union.cases[case])
+        if given.keys() != types.keys():
+            hint = f"write {json.dumps({ty.CASE: name, **dict.fromkeys(types, '...')})}"
+            raise InvalidValue(f"{_shown(raw)} does not have exactly the fields of {name}", hint)
+        return (case, *(self.value(types[f], given[f]) if f in types else None for f, _ in union.fields[1:]))
 
     def _record(self, type_: ty.Record, raw: Json) -> Value:
         given = dict(_of(raw, dict, type_))

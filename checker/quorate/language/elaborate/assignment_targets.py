@@ -11,7 +11,7 @@ from typing import NoReturn
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Broken, Failed, Reads, Role, Scope
-from quorate.language.elaborate.formulas import name_resolution
+from quorate.language.elaborate.formulas import name_resolution, unions
 from quorate.language.elaborate.formulas.coercions import brief, value_of
 from quorate.language.elaborate.formulas.collections import not_indexable
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -40,7 +40,7 @@ def resolve(ex: Expressions, target: s.ExprTree, scope: Scope, after: bool) -> A
         case s.Name(span, text):
             return _variable(ex, s.Word(span, text), scope, after)
         case s.Dot(span, operand, word):
-            node = _node(ex, operand, scope)
+            node = _node(ex, operand, word, scope)
             if node is not None:
                 return _field_of_node(ex, span, node, word, scope, after)
             return _field_of_record(ex, span, resolve(ex, operand, scope, after), word)
@@ -112,11 +112,11 @@ def _assignable(ex: Expressions, decl: ir.VariableDecl, span: Span, after: bool)
         ex.report.error("Q0415", f"a step cannot assign the ghost variable `{short}`", span, hint, note)
 
 
-def _node(ex: Expressions, tree: s.ExprTree, scope: Scope) -> ir.Expr | None:
+def _node(ex: Expressions, tree: s.ExprTree, word: s.Word, scope: Scope) -> ir.Expr | None:
     """The node before the dot, or None if the expression is not a node of a role."""
-    value = name_resolution.unwrapped(ex.value(tree, replace(scope, reads=Reads())))
+    value = name_resolution.unwrapped(name_resolution.before_dot(ex, tree, word, replace(scope, reads=Reads())))
     role = ex.symbols.role_of(value.type)
-    return ex.value(tree, scope) if role is not None else None
+    return name_resolution.before_dot(ex, tree, word, scope) if role is not None else None
 
 
 def _field_of_node(
@@ -163,6 +163,9 @@ def _field_of_record(ex: Expressions, span: Span, base: AssignmentTarget, word: 
     current = name_resolution.unwrapped(base.current)
     if not isinstance(current.type, t.Record):
         name_resolution.no_field(ex, current.type, word)
+    if unions.declared(ex, current.type) is not None:
+        hint = f"assign a whole value to `{brief(current.span)}`"
+        ex.report.error("Q0408", f"a field of the enum `{current.type.name}` cannot be assigned to", span, hint)
     read = name_resolution.field(ex, span, current, word)
     type_ = dict(name_resolution.fields_of(ex, current.type))[word.text]
     return AssignmentTarget(base.variable, type_, read, (*base.steps, (span, current, word.text)))

@@ -201,7 +201,9 @@ class Access:
 
 @frozen
 class EnumValue:
-    type: t.Enum
+    """A case of an enum. If any case has fields, the type is a record."""
+
+    type: t.Enum | t.Record
     position: int
     span: Span
 
@@ -248,8 +250,10 @@ class Symbols:
     history: frozenset[str] = frozenset()
     # kinds of messages that some role handles
     handled: frozenset[str] = frozenset()
-    # names of variables and definitions, including those of roles, which bounds of ranges cannot use
+    # names of variables and definitions, including those of roles
     varying: frozenset[str] = frozenset()
+    # the expressions of top-level definitions without parameters, which bounds of ranges can use if they are constant
+    abbreviations: Mapping[str, s.ExprTree] = field(default_factory=dict)
     # names of actions and properties, each with "an action" or "a property"
     not_values: Mapping[str, str] = field(default_factory=dict)
     # copies of definitions that read other variables, by name; None if the copy would equal the definition
@@ -396,12 +400,20 @@ class BoundName:
 
 
 @frozen
+class Recursion:
+    """A definition with a measure, while its body is elaborated. `head` has the measure in place of the body."""
+
+    definition: Definition
+    head: ir.DefinitionDecl
+
+
+@frozen
 class Scope:
     """The bound names at one point of a body, and the accesses of the body to state.
 
     `role` is the role that contains the body. `old` is true where `old(e)` is allowed, `inside_old` within one.
     `copies` is the number of times that an expression here occurs in the typed form, since `a < b < c` and `max(a, b)`
-    duplicate their operands.
+    duplicate their operands. `recursive` is the definition around this point, if it may call itself.
     """
 
     role: Role | None = None
@@ -410,6 +422,7 @@ class Scope:
     old: bool = False
     inside_old: bool = False
     copies: int = 1
+    recursive: Recursion | None = None
 
     def bind(self, name: str, expr: ir.Expr | None, span: Span) -> Scope:
         return replace(self, names={**self.names, name: BoundName(expr, span)})

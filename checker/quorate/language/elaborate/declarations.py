@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
+from itertools import chain
 from typing import Literal, TypeVar
 
 from quorate.language import ir
@@ -15,7 +16,7 @@ from quorate.language.elaborate.context import Broken, EnumValue, Failed, Symbol
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
-from quorate.language.elaborate.type_trees import named_type, storable, type_of, well_formed
+from quorate.language.elaborate.type_trees import expanded, named_type, storable, type_of, well_formed
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
 from quorate.source import Span
@@ -36,6 +37,7 @@ class Declarations:
 
     def enter(self) -> None:
         """Enter sorts, orders and enums first, then the declarations that use them."""
+        self.symbols.abbreviations = {i.name.text: i.body for i in self._of(s.DefineItem) if not i.parameters}
         self._names()
         self._roles_have_sorts()
         for item in self._of(s.QuorumItem):
@@ -60,23 +62,33 @@ class Declarations:
                 case s.OrderItem(_, name, from_zero):
                     if declare(name, TypeName(t.Order(name.text), name.span)):
                         self.symbols.orders[name.text] = ir.OrderDecl(name.text, name.span, from_zero)
-                case s.EnumItem(_, name, values):
-                    if declare(name, TypeName(t.Enum(name.text), name.span)):
-                        decl = ir.EnumDecl(name.text, name.span, tuple(v.text for v in values))
-                        self.symbols.enums[name.text] = decl
-                    for position, value in enumerate(values):
-                        declare(value, EnumValue(t.Enum(name.text), position, value.span))
+                case s.EnumItem():
+                    self._enum(item)
                 case s.QuorumItem(_, name):
                     declare(name, TypeName(t.Quorum(name.text), name.span))
                 case s.RecordItem(_, name):
-                    if name.text in BUILTIN_FUNCTIONS:
-                        message = f"`{name.text}` is a built-in function and cannot be declared"
-                        self.symbols.report.add("Q0204", message, name.span, "choose another name")
+                    self._not_built_in(name)
                     declare(name, TypeName(t.Record(name.text), name.span))
                 case s.MessageItem(_, name):
                     declare(name, TypeName(t.Message(name.text), name.span))
                 case _:
                     pass
+
+    def _enum(self, item: s.EnumItem) -> None:
+        name = item.name
+        type_ = t.Record(name.text) if item.fields else t.Enum(name.text)
+        if self.symbols.declare(name, TypeName(type_, name.span)):
+            enum = _cases(name).name if item.fields else name.text
+            self.symbols.enums[enum] = ir.EnumDecl(enum, name.span, tuple(value.text for value in item.values))
+        for position, value in enumerate(item.values):
+            if item.fields and item.fields[position]:
+                self._not_built_in(value)
+            self.symbols.declare(value, EnumValue(type_, position, value.span))
+
+    def _not_built_in(self, name: s.Word) -> None:
+        if name.text in BUILTIN_FUNCTIONS:
+            message = f"`{name.text}` is a built-in function and cannot be declared"
+            self.symbols.report.add("Q0204", message, name.span, "choose another name")
 
     def _break(self, name: s.Word) -> None:
         self.symbols.names[name.text] = Broken(name.span)
@@ -135,7 +147,7 @@ class Declarations:
             if item.name.text in items:
                 self.symbols.duplicate(item.name, items[item.name.text].name.span)
             items.setdefault(item.name.text, item)
-        order, cycles = ordered({name: _names_in(item.type) for name, item in items.items()})
+        order, cycles = ordered({name: _names_in(self.symbols, item.type) for name, item in items.items()})
         for cycle in cycles:
             item = items[cycle[0]]
             message = f"the type of the constant `{item.name.text}` depends on itself"
@@ -176,7 +188,17 @@ class Declarations:
                 self.symbols.records[name.text] = ir.RecordDecl(name.text, name.span, fields)
             except Failed:
                 self._break(name)
+        unions = [i for i in self._of(s.EnumItem) if self._entered(i.name) == t.Record(i.name.text)]
+        for union in unions:
+            try:
+                self.symbols.records[union.name.text] = self._union(union)
+            except Failed:
+                self._break(union.name)
         self._recursive_records()
+        for union in unions:
+            for _, type_ in self._known_fields(union.name):
+                with self.symbols.report.recovering():
+                    well_formed(self.symbols, type_, union.span)
         for item in items:  # after the fields of all records, which can be keys
             for parameter, (_, type_) in zip(item.fields, self._known_fields(item.name), strict=False):
                 with self.symbols.report.recovering():
@@ -186,6 +208,21 @@ class Declarations:
             if constant.name.text in constants:
                 with self.symbols.report.recovering():
                     well_formed(self.symbols, constants[constant.name.text].type, constant.type.span)
+
+    def _union(self, item: s.EnumItem) -> ir.UnionDecl:
+        """The record for an enum with fields. Cases share a field if they have the same name for it."""
+        report, name = self.symbols.report, item.name
+        cases = tuple(self._fields(fields, f"the enum `{name.text}`") for fields in item.fields)
+        first: dict[str, tuple[t.Type, s.Parameter]] = {}
+        for parameter, (text, type_) in zip(chain(*item.fields), chain(*cases), strict=True):
+            if text == t.CASE:
+                report.error("Q0204", f"`{text}` is reserved in an enum", parameter.name.span, "choose another name")
+            known, there = first.setdefault(text, (type_, parameter))
+            if known != type_:
+                message = f"the field `{text}` has the type `{t.show(known)}` in another case"
+                report.error("Q0301", message, parameter.type.span, "rename one of them", ("it is here", there.span))
+        options = ((text, of if isinstance(of, t.Option) else t.Option(of)) for text, (of, _) in first.items())
+        return ir.UnionDecl(name.text, name.span, ((t.CASE, _cases(name)), *options), cases)
 
     def _known_fields(self, name: s.Word) -> tuple[tuple[str, t.Type], ...]:
         return self.symbols.records[name.text].fields if name.text in self.symbols.records else ()
@@ -343,9 +380,15 @@ def _for_proofs(network: ir.Network) -> ir.Network:
     return replace(network, kind="set", abstract=network.kind != "set")
 
 
-def _names_in(type_: s.TypeTree) -> set[str]:
-    """All names in a type."""
-    return {tree.text for tree in s.walk(type_) if isinstance(tree, s.Name | s.Word)}
+def _cases(union: s.Word) -> t.Enum:
+    """The generated enum for the cases of an enum with fields."""
+    return t.Enum(f"{union.text}.{t.CASE}")
+
+
+def _names_in(symbols: Symbols, type_: s.TypeTree) -> set[str]:
+    """All names in a type, also through definitions."""
+    bodies = tuple(expanded(symbols, tree) for tree in s.walk(type_) if isinstance(tree, s.Name))
+    return {tree.text for tree in s.walk((type_, *bodies)) if isinstance(tree, s.Name | s.Word)}
 
 
 def _contained(type_: t.Type) -> set[str]:

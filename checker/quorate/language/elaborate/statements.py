@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import assert_never
 
 from quorate.language import ir
-from quorate.language.elaborate import assignment_targets
+from quorate.language.elaborate import assignment_targets, forall_statements
 from quorate.language.elaborate.context import (
     Broken,
     Definition,
@@ -98,12 +98,10 @@ class Bodies:
                 kind.progress.effect = kind.progress.effect or span
                 return [self._assign(span, target, value, scope, kind)], scope
             case s.SendStatement(span):
-                if kind.after:
-                    self.report.error(
-                        "Q0412", "`send` is not allowed in ghost updates", span, "send the message in the action itself"
-                    )
-                kind.progress.effect = kind.progress.effect or span
+                self._sends(span, kind)
                 return messages.send(self.expressions, tree, scope), scope
+            case s.ForallStatement():
+                return self._forall(tree, scope, kind), scope
             case s.SyncStatement(span):
                 if kind.after:
                     self.report.error(
@@ -292,6 +290,19 @@ class Bodies:
             self.report.add("Q0420", "a node cannot detect which nodes it reaches", links.at, hint, *links.notes)
 
     # --- effects ------------------------------------------------------------------------------------
+
+    def _sends(self, span: Span, kind: BodyKind) -> None:
+        if kind.after:
+            hint = "send the message in the action itself"
+            self.report.error("Q0412", "`send` is not allowed in ghost updates", span, hint)
+        kind.progress.effect = kind.progress.effect or span
+
+    def _forall(self, tree: s.ForallStatement, scope: Scope, kind: BodyKind) -> list[ir.Statement]:
+        if isinstance(tree.statement, s.SendStatement):
+            self._sends(tree.span, kind)
+            return forall_statements.send(self.expressions, tree, tree.statement, scope)
+        kind.progress.effect = kind.progress.effect or tree.span
+        return [forall_statements.assign(self.expressions, tree, tree.statement, scope, kind.after)]
 
     def _assign(self, span: Span, target: s.ExprTree, tree: s.ExprTree, scope: Scope, kind: BodyKind) -> ir.Assign:
         ex = self.expressions

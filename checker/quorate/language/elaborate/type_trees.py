@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import assert_never
 
 from quorate.language import ir
@@ -102,7 +103,7 @@ def well_formed(symbols: Symbols, type_: t.Type, span: Span) -> None:
     """Report maps whose keys cannot be enumerated. Records are checked as far as their fields are known."""
     for part in t.types_in(type_):
         if isinstance(part, t.Map) and not _is_key(symbols, part.key):
-            hint = "use a sort, an order, a quorum, an enum, `Bool` or a range, or a record or option of these"
+            hint = "use a sort, order, quorum, enum without fields, `Bool` or range, or a record or option of these"
             symbols.report.error("Q0311", f"`{t.show(part.key)}` cannot be the key type of a map", span, hint)
 
 
@@ -112,6 +113,8 @@ def _is_key(symbols: Symbols, type_: t.Type) -> bool:
             return True
         case t.Option(item):
             return _is_key(symbols, item)
+        case t.Record(name) if isinstance(symbols.records.get(name), ir.UnionDecl):
+            return False
         case t.Record(name):
             fields = symbols.records[name].fields if name in symbols.records else ()
             return all(_is_key(symbols, item) for _, item in fields)
@@ -141,28 +144,54 @@ def _bound(ex: Expressions, tree: s.ExprTree, scope: Scope) -> ir.Expr:
 
 def constant_integer(ex: Expressions, tree: s.ExprTree, scope: Scope, what: str) -> ir.Expr:
     """An integer made of numbers, constants and sizes of sorts. `what` describes its purpose in error messages."""
-    _constant_form(ex, tree, scope, what)
-    return ex.check(tree, t.Int(), Scope())
+    for part in (each for each in s.walk(tree) if isinstance(each, s.Name)):
+        if part.text in ex.symbols.abbreviations:
+            ex.symbols.uses.record(part)
+    tree = expanded(ex.symbols, tree)
+    match _variable_part(ex, tree, scope):
+        case None:
+            return ex.check(tree, t.Int(), Scope())
+        case s.Name(span, text):
+            hint = "use a larger range with constant bounds, and select its elements with `where`"
+            ex.report.error("Q0409", f"{what} cannot depend on `{text}`", span, hint)
+        case part:
+            hint = "use integers, constants, sizes of sorts, and arithmetic on these"
+            ex.report.error("Q0409", f"{what} must be constant", part.span, hint)
 
 
-def _constant_form(ex: Expressions, tree: s.ExprTree, scope: Scope, what: str) -> None:
+def is_constant(ex: Expressions, tree: s.ExprTree, scope: Scope) -> bool:
+    """Whether the expression can be a bound of a type."""
+    return _variable_part(ex, expanded(ex.symbols, tree), scope) is None
+
+
+def expanded(symbols: Symbols, tree: s.ExprTree, depth: int = 4) -> s.ExprTree:
+    """The arithmetic with the expression of each `define` in place of its name. Types are needed before definitions."""
+    match tree:
+        case s.Name(span, text) if text in symbols.abbreviations and depth > 0:
+            body = expanded(symbols, symbols.abbreviations[text], depth - 1)
+            return body if isinstance(body, s.Name) else replace(body, span=span)
+        case s.Unary():
+            return replace(tree, operand=expanded(symbols, tree.operand, depth))
+        case s.BinaryOperation(left=left, right=right):
+            return replace(tree, left=expanded(symbols, left, depth), right=expanded(symbols, right, depth))
+        case _:
+            return tree
+
+
+def _variable_part(ex: Expressions, tree: s.ExprTree, scope: Scope) -> s.ExprTree | None:
+    """The first part that a constant integer cannot have."""
     match tree:
         case s.Number():
-            pass
-        case s.Name(span, text):
-            if text in scope.names:
-                hint = "use a larger range, and select its elements with `where`"
-                ex.report.error("Q0409", f"{what} cannot depend on `{text}`", span, hint)
-            if text in ex.symbols.varying:
-                hint = "use a larger range with constant bounds, and select its elements with `where`"
-                ex.report.error("Q0409", f"{what} cannot depend on `{text}`", span, hint)
+            return None
+        case s.Name(_, text) if text not in scope.names and text not in ex.symbols.varying:
+            return None
         case s.Unary(_, "-", operand):
-            _constant_form(ex, operand, scope, what)
-        case s.BinaryOperation(_, "+" | "-" | "*", left, right):
-            _constant_form(ex, left, scope, what)
-            _constant_form(ex, right, scope, what)
-        case s.Apply(_, s.Word(text="size"), (s.Name(text=name),)) if name not in ex.symbols.varying:
-            pass
+            return _variable_part(ex, operand, scope)
+        case s.BinaryOperation(_, "+" | "-" | "*" | "/" | "%", left, right):
+            return _variable_part(ex, left, scope) or _variable_part(ex, right, scope)
+        case s.Apply(_, s.Word(text="size"), (s.Name(text=name),)) if (
+            name not in ex.symbols.varying and name not in scope.names
+        ):
+            return None
         case _:
-            hint = "use integers, constants, sizes of sorts, and sums and products of these"
-            ex.report.error("Q0409", f"{what} must be constant", tree.span, hint)
+            return tree

@@ -398,6 +398,100 @@ class Prefix(Node):
 
 
 @frozen
+class Suffix(Node):
+    """The items of a sequence from position `start` on. Partial: `start` is from 1 to the position after the last.
+
+    `start` can be an Int even if the positions are elements of an order.
+    """
+
+    operand: Expr
+    start: Expr
+
+
+@frozen
+class Concat(Node):
+    """The items of one sequence, then those of another. After the last position, it behaves like `Append`."""
+
+    left: Expr
+    right: Expr
+
+
+@frozen
+class Divide(Node):
+    """The quotient, rounded down, or the remainder, which is never negative. Partial: `right` is positive."""
+
+    operator: Literal["/", "%"]
+    left: Expr
+    right: Expr
+
+
+@frozen
+class Interval(Node):
+    """The set of the integers from `low` to `high`, both included. Unlike those of a `Range`, the bounds can vary."""
+
+    low: Expr
+    high: Expr
+
+
+@frozen
+class Subsets(Node):
+    """The set of all subsets of a set. In an instance, it is an error if the set has more than `MOST_IN_SUBSETS`."""
+
+    operand: Expr
+
+
+MOST_IN_SUBSETS = 20
+
+
+@frozen
+class Fold(Node):
+    """The last value of an accumulator. `binders` are an element and the accumulator, which starts as `initial`.
+
+    For each element in ascending order for which `where` holds, the accumulator becomes `body`. If the elements have no
+    order, the result must not depend on it, or symmetry reduction would be wrong. `kind` is the word in the spec.
+    """
+
+    kind: Literal["fold", "sum", "for", "forall"]
+    binders: tuple[Binder, Binder]
+    initial: Expr
+    where: Expr | None
+    body: Expr
+
+
+@frozen
+class Closure(Node):
+    """The least set that includes the domain of the binder, and with each element the set `successors`."""
+
+    binder: Binder
+    successors: Expr
+
+
+@frozen
+class Recursive(Node):
+    """The value of `body` with `arguments` for the binders. A `Recur` in the body evaluates the body again.
+
+    It is the whole body of a definition that calls itself, so that other code can treat definitions as acyclic.
+    `measure` is an Int or an element of an order.
+    """
+
+    arguments: tuple[Expr, ...]
+    binders: tuple[Binder, ...]
+    measure: Expr
+    body: Expr
+
+
+@frozen
+class Recur(Node):
+    """The body of the innermost `Recursive` around it, for other arguments. `limit` is the current measure.
+
+    Partial: the measure of the arguments is less than `limit`, and not negative.
+    """
+
+    arguments: tuple[Expr, ...]
+    limit: Expr
+
+
+@frozen
 class SentMatch(Node):
     """Whether a set of messages contains one with these fields. None matches any value."""
 
@@ -481,6 +575,7 @@ class Empty(Node):
 Expr: TypeAlias = (
     Const | NoneValue | Local | Read | Old | Lift | Unwrap | FieldOf | Construct | WithField | At | WithAt | Call
     | Not | And | Or | Binary | If | Quantified | SetOf | MapOf | SetLiteral | SeqLiteral | Extreme | Next | Previous
-    | Size | SizeOf | Length | Append | Prefix | SentMatch
+    | Size | SizeOf | Length | Append | Prefix | Suffix | Concat | SentMatch
+    | Divide | Interval | Subsets | Fold | Closure | Recursive | Recur
     | BagWith | BagWithAll | BagWithout | BagItems | Heads | Enqueue | Dequeue | QueueLength | Empty
 )  # fmt: skip

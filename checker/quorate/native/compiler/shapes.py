@@ -11,7 +11,7 @@ bit masks over the codes of their items. Sequences have their length in the high
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
+from dataclasses import field, replace
 from functools import cached_property
 from typing import TypeAlias, assert_never, cast
 
@@ -74,14 +74,15 @@ class Optional(Sized):
 
 @frozen
 class Tuple(Sized):
-    """A record or message: its fields by name, in order."""
+    """A record or message: its fields by name, in order. For an enum with fields, `cases` are `types.case_layouts`."""
 
     type: ty.Record | ty.Message
     fields: tuple[tuple[str, Shape], ...]
+    cases: tuple[tuple[ty.Type | None, ...], ...] = field(default=(), compare=False, repr=False)
 
     def index(self, name: str) -> int:
         """The position of a field."""
-        return [field for field, _ in self.fields].index(name)
+        return [each for each, _ in self.fields].index(name)
 
 
 @frozen
@@ -264,7 +265,7 @@ def is_dense(shape: Shape) -> bool:
         case Optional(item):
             return is_dense(item)
         case Tuple(_, fields):
-            return all(is_dense(part) for _, part in fields)
+            return not shape.cases and all(is_dense(part) for _, part in fields)
         case Collection(item, room):
             return room is None and is_dense(item)
         case Mapping() | Sequence() | Multiset() | Line() | Tagged():
@@ -293,8 +294,9 @@ class Shapes:
             case ty.Option(item):
                 return Optional(self.of(item))
             case ty.Record() | ty.Message():
-                fields = self.domains.fields(type_)
-                return Tuple(type_, tuple((name, self.of(item)) for name, item in fields))
+                fields, union = self.domains.fields(type_), ty.union(self.domains.spec, type_)
+                cases = ty.case_layouts(union) if union else ()
+                return Tuple(type_, tuple((name, self.of(item)) for name, item in fields), cases)
             case ty.Map(key, value):
                 return Mapping(self.of(key), self.of(value))
             case ty.Set(item):

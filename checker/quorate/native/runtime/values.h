@@ -15,6 +15,17 @@ HOT uint64_t low_mask(unsigned width)
     return width >= 64 ? ~UINT64_C(0) : (UINT64_C(1) << width) - 1;
 }
 
+/* Division that rounds down, unlike that of C. The divisor is positive. */
+HOT int64_t quotient(int64_t a, int64_t b)
+{
+    return a / b - (a % b < 0);
+}
+
+HOT int64_t modulo(int64_t a, int64_t b)
+{
+    return a % b + (a % b < 0 ? b : 0);
+}
+
 /* Read up to 64 bits. */
 HOT uint64_t load(const uint64_t *w, unsigned at, unsigned width)
 {

@@ -24,7 +24,7 @@ Integers = frozenset[int]
 """All integers that the values of an expression can contain, including those in sets, maps and records."""
 
 _NONE: Integers = frozenset()
-_COMPUTED = {"+": operator.add, "-": operator.sub, "*": operator.mul}
+_COMPUTED = {"+": operator.add, "-": operator.sub, "*": operator.mul, "/": operator.floordiv, "%": operator.mod}
 _MOST_NAMED = 2_000
 _MOST_COMPUTED = 1_000_000  # results of one operator, including duplicates
 
@@ -118,6 +118,14 @@ class _Names:
                 return self.within(expr.operand, env)
             case ir.Binary(operator="+" | "-" | "*"):
                 return _computed(expr.operator, self.within(expr.left, env), self.within(expr.right, env))
+            case ir.Divide():
+                divisors = frozenset(each for each in self.within(expr.right, env) if each > 0)
+                return _computed(expr.operator, self.within(expr.left, env), divisors) | {0}
+            case ir.Interval():
+                low, high = min(self.within(expr.low, env), default=0), max(self.within(expr.high, env), default=-1)
+                if high - low > _MOST_NAMED:
+                    raise NotInLogic(f"`{expr.span.text}` has too many integers for formulas about an instance")
+                return frozenset(range(low, high + 1))
             case ir.Binary(operator="in") | ir.SentMatch():
                 self.found |= self.all_of(children(expr), env)
                 return _NONE

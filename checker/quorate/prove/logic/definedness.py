@@ -15,7 +15,7 @@ from quorate.language import types as ty
 from quorate.language.ir import Binder, Expr
 from quorate.language.traverse import children
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, around
+from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, around, repetition
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue
 from quorate.support.frozen import frozen
@@ -83,6 +83,8 @@ def _course(expr: Expr, env: Environment, e: SymbolicEvaluator) -> _Course:
             return _each((expr.binder,), None, expr.body, env, e)
         case ir.Extreme():
             return _each((expr.binder,), expr.where, expr.key, env, e).then(_operation(expr, env, e))
+        case ir.Fold() | ir.Closure() | ir.Recursive():
+            raise repetition(expr)
         case ir.Call():
             body, witnesses = e.with_witnesses(lambda: _body(expr, env, e))
             closed = _Course(around(body.defined, witnesses), around(body.inside, witnesses))
@@ -147,6 +149,12 @@ def _operation(expr: Expr, env: Environment, e: SymbolicEvaluator) -> _Course:
             return _Course(e.closed(lambda: _has_place(expr, env, e)))
         case ir.Prefix():
             return _Course(e.closed(lambda: _has_prefix(expr, env, e)))
+        case ir.Suffix() | ir.Concat():
+            return _Course(e.closed(lambda: _has_length(expr, env, e)))
+        case ir.Divide():
+            return _Course(e.closed(lambda: t.lt(t.integer(0), e.scalar(expr.right, env))))
+        case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur():
+            raise repetition(expr)
         case ir.Previous():
             return _Course(e.closed(lambda: t.not_(_is_zero(e.scalar(expr.operand, env)))))
         case ir.Next():
@@ -160,7 +168,7 @@ def _operation(expr: Expr, env: Environment, e: SymbolicEvaluator) -> _Course:
             | ir.WithField() | ir.Call() | ir.Not() | ir.And() | ir.Or() | ir.Binary() | ir.If() | ir.Quantified()
             | ir.SetOf() | ir.MapOf() | ir.SetLiteral() | ir.Size() | ir.SizeOf() | ir.Length() | ir.SentMatch()
             | ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.BagItems() | ir.Heads() | ir.Enqueue()
-            | ir.Dequeue() | ir.QueueLength() | ir.Empty()
+            | ir.Dequeue() | ir.QueueLength() | ir.Empty() | ir.Interval() | ir.Subsets()
         ):  # fmt: skip
             return _Course()
         case _:
@@ -229,6 +237,15 @@ def _has_prefix(expr: ir.Prefix, env: Environment, e: SymbolicEvaluator) -> Term
     """The condition that the end of a prefix is between zero and the length. Only an integer can be negative."""
     end, length = e.scalar(expr.end, env), e.sequence(expr.operand, env).length
     return t.and_(t.le(t.integer(0), end) if end.sort == t.INT else t.TRUE, t.le(end, length))
+
+
+def _has_length(expr: ir.Suffix | ir.Concat, env: Environment, e: SymbolicEvaluator) -> Term:
+    """The condition that a suffix is no longer than its sequence, or a concatenation no longer than its type allows."""
+    length = e.shifted(expr, env).length
+    if isinstance(expr, ir.Suffix):
+        return t.and_(t.le(t.integer(0), length), t.le(length, e.sequence(expr.operand, env).length))
+    assert isinstance(expr.type, ty.Seq)
+    return e.signature.well_typed(expr.type.index, length)
 
 
 def _has_room(expr: ir.Append | ir.SeqLiteral, room: Term) -> _Course:

@@ -191,10 +191,17 @@ class SymbolicEvaluator:
                     self.branch(condition, expr.then, env),
                     self.branch(t.not_(condition), expr.otherwise, env),
                 )
-            case ir.SetOf() | ir.SetLiteral():
+            case ir.SetOf() | ir.SetLiteral() | ir.Interval() | ir.Subsets():
                 return SetV(self.contains(expr, env))
             case ir.SeqLiteral() | ir.Length() | ir.Append() | ir.Prefix():
                 return self.sequence_value(expr, env)
+            case ir.Suffix() | ir.Concat():
+                return self.shifted(expr, env)
+            case ir.Divide():
+                operands = self.scalar(expr.left, env), self.scalar(expr.right, env)
+                return t.arithmetic("div" if expr.operator == "/" else "mod", *operands)
+            case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur():
+                raise repetition(expr)
             case ir.Extreme():
                 return self.extreme(expr, env)
             case ir.Next():
@@ -327,6 +334,21 @@ class SymbolicEvaluator:
             case _:
                 assert_never(expr)
 
+    def shifted(self, expr: ir.Suffix | ir.Concat, env: Environment) -> SeqV:
+        """A sequence whose items have other positions than before. This needs arithmetic, which orders lack."""
+        if isinstance(_index(expr), ty.Order):
+            what = "`+`" if isinstance(expr, ir.Concat) else "`tail` and `s[i..]`"
+            raise NotInLogic(f"proofs do not support {what} for sequences whose positions are an order")
+        if isinstance(expr, ir.Suffix):
+            whole = self.sequence(expr.operand, env)
+            dropped = t.arithmetic("sub", self.scalar(expr.start, env), t.integer(1))
+            return SeqV(t.arithmetic("sub", whole.length, dropped), lambda p: whole.at(t.arithmetic("add", p, dropped)))
+        left, right = self.sequence(expr.left, env), self.sequence(expr.right, env)
+        return SeqV(
+            t.arithmetic("add", left.length, right.length),
+            lambda p: choose(t.le(p, left.length), left.at(p), right.at(t.arithmetic("sub", p, left.length))),
+        )
+
     def sequence(self, expr: Expr, env: Environment) -> SeqV:
         value = self.value(expr, env)
         assert isinstance(value, SeqV)
@@ -393,6 +415,12 @@ class SymbolicEvaluator:
                 return lambda v: t.or_(*(self.signature.equal(item, v, x) for x in values))
             case ir.SetOf():
                 return lambda v: self.in_comprehension(expr, env, v)
+            case ir.Interval():
+                low, high = self.scalar(expr.low, env), self.scalar(expr.high, env)
+                return lambda v: t.and_(t.le(low, as_term(v)), t.le(as_term(v), high))
+            case ir.Subsets():
+                item, whole = item_type(self.spec, expr.operand.type), self.contains(expr.operand, env)
+                return lambda v: self.signature.every(item, lambda x: t.implies(_members(v)(x), whole(x)))
             case ir.Binary(operator="union"):
                 a, b = self.contains(expr.left, env), self.contains(expr.right, env)
                 return lambda v: t.or_(a(v), b(v))
@@ -491,6 +519,23 @@ def item_type(spec: ir.Spec, type_: ty.Type) -> ty.Type:
             return next(q.of for q in spec.quorums if q.name == name)
         case _:
             raise TypeError(f"{ty.show(type_)} has no elements")
+
+
+def repetition(expr: ir.Fold | ir.Closure | ir.Recursive | ir.Recur) -> NotInLogic:
+    """The refusal of a construct that first-order logic cannot express."""
+    match expr:
+        case ir.Fold(kind=kind):
+            what = {"for": "`[… for …]`", "forall": "this `forall` statement"}.get(kind, f"`{kind}`")
+        case ir.Closure():
+            what = "`reach`"
+        case _:
+            what = "recursion"
+    return NotInLogic(f"proofs do not support {what}")
+
+
+def _members(value: SymbolicValue) -> Callable[[SymbolicValue], Term]:
+    assert isinstance(value, SetV)
+    return value.contains
 
 
 def _index(expr: Expr) -> ty.Type:

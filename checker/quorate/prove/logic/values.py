@@ -12,10 +12,11 @@ from dataclasses import replace
 from typing import TypeAlias, assert_never
 
 from quorate.language import types as ty
-from quorate.language.ir import Expr, Spec
+from quorate.language.ir import Expr, Spec, UnionDecl
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import (
     Arbitrary,
+    Element,
     FieldName,
     LogicVariable,
     Objects,
@@ -146,6 +147,8 @@ class Signature:
         match type_:
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return t.app(name, args, self.sort(type_))
+            case ty.Record() if union := ty.union(self.spec, type_):
+                return _valid(union, {f: self._unknown(ft, name.part(FieldName(f)), args) for f, ft in union.fields})
             case ty.Record() | ty.Message():
                 return RecordV({f: self._unknown(ft, name.part(FieldName(f)), args) for f, ft in self.fields(type_)})
             case ty.Option(item):
@@ -255,6 +258,8 @@ class Signature:
             case ty.Option(item):
                 absent = ValuePattern((), OptionV(t.FALSE, self.arbitrary(item)))
                 return [absent, *(ValuePattern(s.variables, OptionV(t.TRUE, s.value)) for s in self.shapes(item))]
+            case ty.Record() if union := ty.union(self.spec, type_):
+                return [shape for case in range(len(union.cases)) for shape in self._case_shapes(union, case)]
             case ty.Record() | ty.Message():
                 return self._record_shapes(type_)
             case ty.Set() | ty.Map() | ty.Seq():
@@ -272,6 +277,16 @@ class Signature:
             variables = tuple(v for s in part for v in s.variables)
             found.append(ValuePattern(variables, RecordV({name: s.value for name, s in zip(names, part, strict=True)})))
         return found  # alternatives may share variables, since they are never nested
+
+    def _case_shapes(self, union: UnionDecl, case: int) -> Iterator[ValuePattern]:
+        """The patterns of one case of an enum with fields."""
+        choices = [[ValuePattern((), _case(union, case))]]
+        for (_, option), declared in zip(union.fields[1:], ty.case_layouts(union)[case], strict=True):
+            absent, *present = self.shapes(option)
+            choices.append([absent] if declared is None else [absent, *present] if declared == option else present)
+        for part in itertools.product(*choices):
+            fields = {name: shape.value for (name, _), shape in zip(union.fields, part, strict=True)}
+            yield ValuePattern(tuple(v for shape in part for v in shape.variables), RecordV(fields))
 
     def every(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The formula stating that `body` holds for all values of the type, including those outside its ranges."""
@@ -356,6 +371,23 @@ def has_range(type_: ty.Type, signature: Signature) -> bool:
     """Whether values of the type can contain integers outside their ranges. The keys of a map cannot."""
     parts = (type_.value,) if isinstance(type_, ty.Map) else ty.component_types(type_, signature.spec)
     return isinstance(type_, ty.Range) or any(has_range(part, signature) for part in parts)
+
+
+def _case(union: UnionDecl, position: int) -> Term:
+    enum = union.fields[0][1]
+    assert isinstance(enum, ty.Enum)
+    return t.app(Element(position, enum), (), enum)
+
+
+def _valid(union: UnionDecl, unknown: Mapping[str, SymbolicValue]) -> RecordV:
+    """An unknown value of an enum with fields. Its case decides which fields are none, so it needs no axiom."""
+    fields, case = dict(unknown), as_term(unknown[ty.CASE])
+    for name, option in union.fields[1:]:
+        value, having = unknown[name], {i: dict(own)[name] for i, own in enumerate(union.cases) if name in dict(own)}
+        assert isinstance(value, OptionV)
+        has_it = t.or_(*(t.eq(case, _case(union, position)) for position in having))
+        fields[name] = OptionV(t.and_(has_it, value.some) if option in having.values() else has_it, value.item)
+    return RecordV(fields)
 
 
 def _no_bounds(_: Expr) -> Term:

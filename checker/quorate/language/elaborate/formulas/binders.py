@@ -2,14 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import RESERVED, Definition, Failed, Role, Scope, TypeName
-from quorate.language.elaborate.formulas.coercions import brief, value_of
+from quorate.language.elaborate.formulas import positions
+from quorate.language.elaborate.formulas.coercions import brief, conversion, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.type_trees import BUILTIN_TYPES, named_type, type_of
+from quorate.language.elaborate.type_trees import BUILTIN_TYPES, is_constant, named_type, type_of
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import substitute
 from quorate.source import Span
+from quorate.support.frozen import frozen
 
 Binders = tuple[ir.Binder, ...]
 
@@ -27,10 +33,19 @@ def bind_all(ex: Expressions, bindings: tuple[s.Binding, ...], scope: Scope) -> 
 
     An error in a domain is reported. Its names are then bound to an unknown value, and have no binders.
     """
+    return _bind_all(ex, bindings, scope, domain)
+
+
+def _bind_all(
+    ex: Expressions,
+    bindings: tuple[s.Binding, ...],
+    scope: Scope,
+    domain_of: Callable[[Expressions, s.DomainTree, Scope], tuple[t.Type, ir.Expr | None]],
+) -> tuple[Binders, Scope]:
     binders: list[ir.Binder] = []
     for binding in bindings:
         try:
-            type_, over = domain(ex, binding.domain, scope)
+            type_, over = domain_of(ex, binding.domain, scope)
         except Failed:
             scope = poisoned(binding.names, scope)
             continue
@@ -48,6 +63,40 @@ def bind_one(ex: Expressions, binding: s.Binding, scope: Scope, what: str) -> tu
     if not binders:
         raise Failed
     return binders[0], inner
+
+
+@frozen
+class Iteration:
+    """Names that take each item of a sequence in turn, also equal ones, or each element of a set.
+
+    For a sequence, the binder is the position, and `items` has the item by the uid of the name in `scope`.
+    `written` are the binders of these names.
+    """
+
+    binders: Binders
+    items: Mapping[int, ir.Expr]
+    written: Binders
+    scope: Scope
+
+    def closed(self, ex: Expressions, expr: ir.Expr) -> ir.Expr:
+        """An expression of the scope, in terms of the binders."""
+        return positions.copied(ex, substitute(expr, self.items)) if self.items else expr
+
+
+def iteration(ex: Expressions, bindings: tuple[s.Binding, ...], scope: Scope) -> Iteration:
+    """The names of a sum, a fold or a `send`. Raises Failed if one has an error."""
+    written, inner = _bind_all(ex, bindings, scope, _collection)
+    if len(written) < sum(len(binding.names) for binding in bindings):
+        raise Failed
+    found = Iteration((), {}, written, inner)
+    for binder in written:
+        over = None if binder.domain is None else found.closed(ex, binder.domain)
+        if over is not None and isinstance(over.type, t.Seq):
+            position, item = positions.positions(ex, over)
+            found = replace(found, binders=(*found.binders, position), items={**found.items, binder.uid: item})
+        else:
+            found = replace(found, binders=(*found.binders, replace(binder, domain=over)))
+    return found
 
 
 def _bind(
@@ -132,7 +181,16 @@ def _parameter_type(ex: Expressions, tree: s.DomainTree) -> t.Type:
 
 def domain(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, ir.Expr | None]:
     """The domain after `in`: the type of its elements, and the set or quorum. The latter is None for a whole type."""
+    type_, over = _collection(ex, tree, scope)
+    return type_, positions.items(ex, over) if over is not None and isinstance(over.type, t.Seq) else over
+
+
+def _collection(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, ir.Expr | None]:
+    """Like `domain`, but a sequence stays a sequence."""
     match tree:
+        case s.RangeType() if not (is_constant(ex, tree.low, scope) and is_constant(ex, tree.high, scope)):
+            expr = _interval(ex, tree, scope)
+            return item_type(ex, expr), expr
         case s.RangeType() | s.NamedType() | s.OptionType() | s.GenericType():
             type_ = type_of(ex, tree, scope)
         case s.Name(span, text) if text not in scope.names and (text in BUILTIN_TYPES or _is_type(ex, text)):
@@ -146,6 +204,16 @@ def domain(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Type, i
             return item_type(ex, expr), expr
     _enumerable(ex, type_, tree.span)
     return type_, None
+
+
+def _interval(ex: Expressions, tree: s.RangeType, scope: Scope) -> ir.Expr:
+    """`low..high` with bounds that vary: integers, or elements of an order."""
+    high = ex.complete(lambda: ex.infer(tree.high, scope, t.Int()))
+    if isinstance(high.type, t.Order):
+        return positions.between(ex, ex.check(tree.low, high.type, scope), "<=", high)
+    if not isinstance(high.type, t.Int):
+        ex.mismatch(high, "Int", conversion(high.type, t.Int(), brief(high.span)))
+    return ir.Interval(ex.check(tree.low, t.Int(), scope), high, type=t.Set(t.Int()), span=tree.span)
 
 
 def _is_type(ex: Expressions, name: str) -> bool:
@@ -167,15 +235,12 @@ def _enumerable(ex: Expressions, type_: t.Type, span: Span) -> None:
 
 
 def item_type(ex: Expressions, expr: ir.Expr) -> t.Type:
-    """The type of the elements of a set or quorum. Reports other values."""
+    """The type of the elements of a set, quorum or sequence. Reports other values."""
     match expr.type:
-        case t.Set(item):
+        case t.Set(item) | t.Seq(_, item):
             return item
         case t.Quorum(name):
             return ex.symbols.quorums[name].of
-        case t.Seq(index):
-            hint = f"use its positions: `i in {t.show(index)} where zero < i <= length(…)`"
-            ex.report.error("Q0306", "a sequence is not a set", expr.span, hint)
         case t.Map(key):
             hint = f"use its keys: `k in {t.show(key)}`"
             ex.report.error("Q0306", "a map is not a set", expr.span, hint)

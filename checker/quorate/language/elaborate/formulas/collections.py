@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import NoReturn
+from typing import NoReturn, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -60,6 +60,13 @@ def prefix(ex: Expressions, tree: s.Slice, scope: Scope, wanted: t.Type | None) 
     return ir.Prefix(type=sequence.type, span=tree.span, operand=sequence, end=end)
 
 
+def suffix(ex: Expressions, tree: s.Suffix, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+    """`s[i..]`"""
+    sequence = _sequence(ex, tree.operand, scope, wanted)
+    assert isinstance(sequence.type, t.Seq)
+    return ir.Suffix(sequence, ex.check(tree.start, sequence.type.index, scope), type=sequence.type, span=tree.span)
+
+
 # --- comprehensions and literals
 # -----------------------------------------------------------------------------------------
 
@@ -74,12 +81,12 @@ def set_of(ex: Expressions, tree: s.SetFilter | s.SetImage, scope: Scope, wanted
     binders, inner = bind_all(ex, tree.bindings, scope)
     context = plain(wanted)
     hint = context.item if isinstance(context, t.Set) else None
-    test, image = ex.report.both(lambda: ex.optional(tree.where, inner), lambda: _item(ex, tree.item, inner, hint))
+    test, image = ex.report.both(lambda: ex.optional(tree.where, inner), lambda: item_of(ex, tree.item, inner, hint))
     return ir.SetOf(type=t.Set(image.type), span=tree.span, binders=binders, where=test, item=image)
 
 
-def _item(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None) -> ir.Expr:
-    """An item of a set or map, lifted to an option if one is wanted."""
+def item_of(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+    """An item of a set, map or sequence, lifted to an option if one is wanted."""
     expr = ex.infer(tree, scope, wanted)
     return expr if wanted is None else lifted(expr, wanted) or expr
 
@@ -93,7 +100,7 @@ def map_image(
         hint = "write the type of the keys; for the other keys, give a value with `if … then … else …`"
         ex.report.error("Q0306", "a map must have a value for every key of the type", binding.domain.span, hint)
     context = plain(wanted)
-    body = _item(ex, value, inner, context.value if isinstance(context, t.Map) else None)
+    body = item_of(ex, value, inner, context.value if isinstance(context, t.Map) else None)
     return ir.MapOf(type=t.Map(binder.type, body.type), span=span, binder=binder, body=body)
 
 
@@ -184,6 +191,26 @@ def _append(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> i
     return ir.Append(type=operand.type, span=use.span, operand=operand, item=item)
 
 
+def _head(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+    operand = ex.complete(lambda: _sequence(ex, use.arguments[0], scope))
+    assert isinstance(operand.type, t.Seq)
+    index = operand.type.index
+    first: ir.Expr = ir.Const(1, type=t.Int(), span=use.span)
+    if isinstance(index, t.Order):
+        first = ir.Next(ir.Const(0, type=index, span=use.span), type=index, span=use.span)
+    return ir.At(operand, first, type=value_of(operand.type.item), span=use.span)
+
+
+def _tail(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+    operand = _sequence(ex, use.arguments[0], scope, wanted)
+    return ir.Suffix(operand, ir.Const(2, type=t.Int(), span=use.span), type=operand.type, span=use.span)
+
+
+def _subsets(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+    operand = operators.as_set(ex, ex.value(use.arguments[0], scope))
+    return ir.Subsets(operand, type=t.Set(operand.type), span=use.span)
+
+
 def _old(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     if not scope.old:
         hint = "use `old(…)` only in `step` properties and `after` blocks; for a definition `d`, write `old(d)` there"
@@ -205,8 +232,10 @@ def _greater(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> 
     return ir.If(type=first.type, span=use.span, condition=test, then=then, otherwise=otherwise)
 
 
-# The elaboration of each built-in function, and the names of its parameters.
-BUILTIN_FUNCTIONS: dict[str, tuple[Callable[[Expressions, Use, Scope, t.Type | None], ir.Expr], tuple[str, ...]]] = {
+Function: TypeAlias = tuple[Callable[[Expressions, Use, Scope, t.Type | None], ir.Expr], tuple[str, ...]]
+"""The elaboration of a function, and the names of its parameters."""
+
+BUILTIN_FUNCTIONS: dict[str, Function] = {
     "size": (_size, ("set",)),
     "length": (_length, ("sequence",)),
     "append": (_append, ("sequence", "item")),
@@ -214,3 +243,10 @@ BUILTIN_FUNCTIONS: dict[str, tuple[Callable[[Expressions, Use, Scope, t.Type | N
     "max": (_greater, ("a", "b")),
     "min": (_greater, ("a", "b")),
 }
+
+DEFAULT_FUNCTIONS: dict[str, Function] = {
+    "head": (_head, ("sequence",)),
+    "tail": (_tail, ("sequence",)),
+    "subsets": (_subsets, ("set",)),
+}
+"""The built-in functions that a spec can replace with its own."""

@@ -15,18 +15,20 @@ from quorate.language.elaborate.context import (
     Member,
     NeedsType,
     Procedure,
+    Recursion,
     Role,
     Scope,
     TypeName,
 )
-from quorate.language.elaborate.formulas import collections
-from quorate.language.elaborate.formulas.binders import self_binder, value_parameters
-from quorate.language.elaborate.formulas.coercions import plain, value_of
+from quorate.language.elaborate.formulas import collections, unions
+from quorate.language.elaborate.formulas.binders import local, self_binder, value_parameters
+from quorate.language.elaborate.formulas.coercions import brief, conversion, plain, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.connectivity import Links
 from quorate.language.elaborate.system.disks import Disks
 from quorate.language.elaborate.system.rounds import Rounds
+from quorate.language.elaborate.type_trees import type_of
 from quorate.language.element_names import is_element
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
@@ -77,6 +79,8 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope) -> ir.Expr:
     text, span = tree.text, tree.span
     symbol = ex.symbols.lookup(tree)
     match symbol:
+        case EnumValue(t.Record()):
+            return _case(ex, span, s.Word(span, text), symbol, (), scope)
         case EnumValue(type_, position):
             return ir.Const(type=type_, span=span, value=position)
         case ir.ConstantDecl():
@@ -129,7 +133,8 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
         near = [*scope.names, *(n for n, known in symbols.names.items() if isinstance(known, values))]
     else:
         called = symbols.names.items()
-        near = [*collections.BUILTIN_FUNCTIONS, *(n for n, known in called if isinstance(known, Definition | TypeName))]
+        near = [*collections.BUILTIN_FUNCTIONS, *collections.DEFAULT_FUNCTIONS]
+        near += [n for n, known in called if isinstance(known, Definition | TypeName)]
     symbols.unknown(word, what, () if otherwise else [*members, *near], "Q0201", otherwise)
 
 
@@ -143,7 +148,8 @@ def dot(ex: Expressions, tree: s.Dot, scope: Scope, wanted: t.Type | None) -> ir
     """
     word, span = tree.name, tree.span
     neighbour = word.text in ("next", "prev")
-    base = unwrapped(ex.infer(tree.operand, scope, plain(wanted)) if neighbour else ex.value(tree.operand, scope))
+    base = ex.infer(tree.operand, scope, plain(wanted)) if neighbour else before_dot(ex, tree.operand, word, scope)
+    base = unwrapped(base)
     match base.type:
         case t.Record() | t.Message():
             return field(ex, span, base, word)
@@ -158,6 +164,18 @@ def dot(ex: Expressions, tree: s.Dot, scope: Scope, wanted: t.Type | None) -> ir
             return _member(ex, word, span, member, scope, base)
         case _:
             no_field(ex, base.type, word)
+
+
+def before_dot(ex: Expressions, tree: s.ExprTree, member: s.Word, scope: Scope) -> ir.Expr:
+    """The value before a dot. `zero` is the first node of the role that has this member."""
+    if not (isinstance(tree, s.Name) and tree.text == "zero"):
+        return ex.value(tree, scope)
+    roles = [role for role in ex.symbols.roles.values() if isinstance(role.type, t.Order)]
+    having = [role for role in roles if member.text in role.members] or roles
+    if len(having) > 1:
+        hint = f"write `(min n in {having[0].name})` for the first node of `{having[0].name}`"
+        ex.report.error("Q0302", "the type of `zero` is unknown here", tree.span, hint)
+    return ex.check(tree, having[0].type, scope) if having else ex.value(tree, scope)
 
 
 def _moved(ex: Expressions, role: Role, word: s.Word, scope: Scope, node: ir.Expr) -> ir.Expr | None:
@@ -212,6 +230,8 @@ def fields_of(ex: Expressions, type_: t.Record | t.Message) -> tuple[tuple[str, 
 def field(ex: Expressions, span: Span, base: ir.Expr, word: s.Word) -> ir.Expr:
     """A field of a record or message."""
     assert isinstance(base.type, t.Record | t.Message)
+    if (union := unions.declared(ex, base.type)) is not None:
+        return unions.field(ex, span, base, word, union)
     fields = dict(fields_of(ex, base.type))
     if word.text in fields:
         ex.symbols.uses.record(word, owner=base.type.name, type_=fields[word.text])
@@ -270,8 +290,8 @@ def _member(ex: Expressions, word: s.Word, span: Span, symbol: Member, scope: Sc
 def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     """`f(…)`: a built-in function, a definition, or a record."""
     word, span, arguments = tree.name, tree.span, tree.arguments
-    if word.text in collections.BUILTIN_FUNCTIONS:
-        run, parameters = collections.BUILTIN_FUNCTIONS[word.text]
+    if (built_in := _built_in(ex, word.text, scope)) is not None:
+        run, parameters = built_in
         if len(arguments) != len(parameters):
             ex.unmatched(arguments, scope)
             ex.arity(word.text, parameters, len(arguments), span)
@@ -285,7 +305,9 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
         case Definition():
             node = scope.node if symbol.role is not None else None
             return call(ex, span, symbol, arguments, scope, node)
-        case TypeName(t.Record() as type_):
+        case EnumValue(t.Record()):
+            return _case(ex, span, word, symbol, arguments, scope)
+        case TypeName(t.Record() as type_) if unions.declared(ex, type_) is None:
             return _construct(ex, span, type_, symbol.span, arguments, scope)
         case Broken():
             raise Failed
@@ -311,6 +333,23 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
             ex.report.error("Q0304", f"`{word.text}` does not take arguments", word.span, hint, note)
 
 
+def _built_in(ex: Expressions, name: str, scope: Scope) -> collections.Function | None:
+    """The built-in function with this name. A variable `head` does not hide `head(s)`, but a definition does."""
+    members = scope.role.members if scope.role is not None else {}
+    match members.get(name) or ex.symbols.names.get(name):
+        case Definition() | TypeName(t.Record()) | EnumValue(t.Record()) | Broken():
+            return collections.BUILTIN_FUNCTIONS.get(name)
+        case _:
+            return collections.BUILTIN_FUNCTIONS.get(name) or collections.DEFAULT_FUNCTIONS.get(name)
+
+
+def _case(
+    ex: Expressions, span: Span, word: s.Word, case: EnumValue, arguments: tuple[s.ExprTree, ...], scope: Scope
+) -> ir.Expr:
+    types = unions.parameters(ex, case, word, len(arguments), span)
+    return unions.construct(ex, case, ex.checks([*zip(arguments, types, strict=True)], scope), span)
+
+
 def _construct(
     ex: Expressions, span: Span, type_: t.Record, declared: Span, arguments: tuple[s.ExprTree, ...], scope: Scope
 ) -> ir.Expr:
@@ -325,7 +364,7 @@ def _construct(
 
 def method(ex: Expressions, tree: s.Method, scope: Scope) -> ir.Expr:
     """`n.d(…)`: a definition of a role, evaluated for a node."""
-    node, word = unwrapped(ex.value(tree.operand, scope)), tree.name
+    node, word = unwrapped(before_dot(ex, tree.operand, tree.name, scope)), tree.name
     role = ex.symbols.role_of(node.type)
     if role is None:
         message = f"a value of type `{t.show(node.type)}` does not have definitions"
@@ -380,10 +419,11 @@ def call(
     node: ir.Expr | None,
 ) -> ir.Expr:
     """A call of a definition. `node` is the node for a definition of a role."""
-    decl = define(ex, definition, span)
+    again = scope.recursive.head if scope.recursive is not None and scope.recursive.definition is definition else None
+    decl = again or define(ex, definition, span)
     ex.reach(span, definition.depth)
     scope.reads.add(definition.reads, span)
-    if node is not None and definition.reads.state is not None and not is_self(node, definition.role, scope):
+    if node is not None and (again or definition.reads.state) and not is_self(node, definition.role, scope):
         scope.reads.mark("nodes", span)
     first = () if node is None else (node,)
     parameters = decl.parameters[len(first) :]
@@ -392,6 +432,8 @@ def call(
         ex.unmatched(arguments, scope)
         ex.arity(definition.item.name.text, [p.name for p in parameters], len(arguments), span, note)
     values = ex.checks([(a, p.type) for a, p in zip(arguments, parameters, strict=True)], scope, note)
+    if again is not None:
+        return ir.Recur((*first, *values), ex.symbols.another(again.body), type=decl.type, span=span)
     return ir.Call(type=decl.type, span=span, name=decl.name, arguments=(*first, *values))
 
 
@@ -404,16 +446,38 @@ def define(ex: Expressions, definition: Definition, use: Span) -> ir.DefinitionD
     if definition.working:
         note = ("the definition is here", definition.span)
         message = f"`{definition.item.name.text}` is defined in terms of itself"
-        ex.report.error(
-            "Q0406", message, use, "definitions cannot be recursive; use a quantifier or a set comprehension", note
-        )
+        hint = "to let a definition call itself directly, give it a type and a line `decreases …`"
+        ex.report.error("Q0406", message, use, hint, note)
     with ex.measured(definition):
         scope = Scope(role=definition.role, reads=definition.reads)
         node, scope = self_binder(ex, definition.role, scope)
         parameters, scope = value_parameters(ex, definition.item.parameters, scope)
-        body = ex.value(definition.item.body, scope)
-        owner = definition.role.name if definition.role is not None else ""
-        ex.symbols.uses.record(definition.item.name, owner=owner, type_=body.type)
-        parameters = (*node, *parameters)
+        item, parameters = definition.item, (*node, *parameters)
+        result = None if item.result is None else type_of(ex, item.result)
+        if item.measure is not None:
+            parameters, body = _recursive(ex, definition, parameters, result, scope)
+        else:
+            body = ex.value(item.body, scope) if result is None else ex.check(item.body, result, scope)
+        role = definition.role.name if definition.role is not None else ""
+        ex.symbols.uses.record(item.name, owner=role, type_=body.type)
         definition.decl = ir.DefinitionDecl(definition.qualified, definition.span, parameters, body.type, body)
     return definition.decl
+
+
+def _recursive(
+    ex: Expressions, definition: Definition, inner: tuple[ir.Binder, ...], result: t.Type | None, scope: Scope
+) -> tuple[tuple[ir.Binder, ...], ir.Expr]:
+    """The parameters and the body of a definition with a measure. `inner` are the parameters in `scope`."""
+    item = definition.item
+    assert item.measure is not None
+    if result is None:
+        hint = "write it before the `=`, as in `define f(n in Int): Int = …`"
+        ex.report.error("Q0302", f"the recursive definition `{item.name.text}` needs a type", item.name.span, hint)
+    measure = ex.value(item.measure, scope)
+    if not isinstance(measure.type, t.Int | t.Order):
+        ex.mismatch(measure, "Int", conversion(measure.type, t.Int(), brief(measure.span)))
+    head = ir.DefinitionDecl(definition.qualified, definition.span, inner, value_of(result), measure)
+    body = ex.check(item.body, result, replace(scope, recursive=Recursion(definition, head)))
+    outer = tuple(ex.symbols.fresh(binder.name, binder.type, binder.span) for binder in inner)
+    arguments = tuple(local(binder, binder.span) for binder in outer)
+    return outer, ir.Recursive(arguments, inner, measure, body, type=head.type, span=item.body.span)

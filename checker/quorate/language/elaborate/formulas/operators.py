@@ -9,8 +9,9 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Failed, NeedsType, Scope, TypeName
 from quorate.language.elaborate.formulas.binders import item_type, local
-from quorate.language.elaborate.formulas.coercions import brief, conversion, lifted, value_of
+from quorate.language.elaborate.formulas.coercions import brief, conversion, fits, lifted, plain, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.positions import positions
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
@@ -41,14 +42,18 @@ def operation(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.
         case "=>" | "<=>":
             left, right = ex.checks([(tree.left, t.Bool()), (tree.right, t.Bool())], scope)
             return ir.Binary(type=t.Bool(), span=span, operator=operator, left=left, right=right)
-        case "+" | "-" | "*":
+        case "+":
+            return _plus(ex, tree, scope, plain(wanted))
+        case "-" | "*" | "/" | "%":
             left, right = ex.report.both(
                 lambda: _integer(ex, tree.left, scope, operator), lambda: _integer(ex, tree.right, scope, operator)
             )
+            if operator in ("/", "%"):
+                return ir.Divide("/" if operator == "/" else "%", left, right, type=t.Int(), span=span)
             return ir.Binary(type=t.Int(), span=span, operator=operator, left=left, right=right)
         case "union" | "intersect" | "minus":
             hint = wanted if isinstance(wanted, t.Set) else None
-            left, right = (_as_set(ex, e) for e in _operands(ex, tree.left, tree.right, scope, hint))
+            left, right = (as_set(ex, e) for e in _operands(ex, tree.left, tree.right, scope, hint))
             if hint is not None:
                 left, right = lifted(left, hint) or left, lifted(right, hint) or right
             left, right = _unified(ex, left, right)
@@ -57,23 +62,51 @@ def operation(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.
             raise AssertionError(operator)
 
 
+def _plus(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+    """The sum of two integers, or the concatenation of two sequences."""
+    hint = wanted if isinstance(wanted, t.Seq) else t.Int()
+    try:
+        left = ex.infer(tree.left, scope, hint)
+    except NeedsType:
+        right = ex.infer(tree.right, scope, hint)
+        left = ex.check(tree.left, right.type, scope)
+    except Failed:
+        with suppress(Failed, NeedsType):  # to report its errors as well
+            ex.infer(tree.right, scope, hint)
+        raise
+    else:
+        if isinstance(left.type, t.Seq):
+            right = ex.complete(lambda: ex.infer(tree.right, scope, left.type))
+        else:
+            _, right = ex.report.both(lambda: _numeric(ex, left, "+"), lambda: _integer(ex, tree.right, scope, "+"))
+    if not isinstance(left.type, t.Seq):
+        return ir.Binary("+", _numeric(ex, left, "+"), right, type=t.Int(), span=tree.span)
+    if not fits(right.type, left.type):
+        item = f"for a sequence with this item, write `[{brief(right.span)}]`"
+        ex.mismatch(right, t.show(left.type), item if fits(right.type, left.type.item) else None)
+    return ir.Concat(left, right, type=left.type, span=tree.span)
+
+
 def _integer(ex: Expressions, tree: s.ExprTree, scope: Scope, operator: str) -> ir.Expr:
-    expr = ex.complete(lambda: ex.infer(tree, scope, t.Int()))
+    return _numeric(ex, ex.complete(lambda: ex.infer(tree, scope, t.Int())), operator)
+
+
+def _numeric(ex: Expressions, expr: ir.Expr, operator: str) -> ir.Expr:
     match expr.type:
         case t.Int():
             return expr
         case t.Order():
             ex.mismatch(expr, "Int", "for elements of an order, use `.next` and `.prev`")
-        case t.Set() | t.Quorum():
+        case t.Set() | t.Quorum() if operator in ("+", "-", "*"):
             word = {"+": "union", "-": "minus", "*": "intersect"}[operator]
             ex.mismatch(expr, "Int", f"for sets, write `{word}`")
-        case t.Seq():
-            ex.mismatch(expr, "Int", "to extend a sequence, write `append(s, x)`")
+        case t.Seq() if operator == "+":
+            ex.mismatch(expr, "Int", "to put an item before a sequence, write `[x] + s`")
         case _:
             ex.mismatch(expr, "Int", conversion(expr.type, t.Int(), brief(expr.span)))
 
 
-def _as_set(ex: Expressions, expr: ir.Expr) -> ir.Expr:
+def as_set(ex: Expressions, expr: ir.Expr) -> ir.Expr:
     """The value as a set. A quorum is converted to the set of its members."""
     match expr.type:
         case t.Set():
@@ -191,7 +224,7 @@ def _compare(ex: Expressions, left: s.ExprTree, operator: str, right: s.ExprTree
             return member if operator == "in" else ir.Not(type=t.Bool(), span=span, operand=member)
         case "subset":
             first, second = _operands(ex, left, right, scope, None)
-            first, second = _unified(ex, _as_set(ex, first), _as_set(ex, second))
+            first, second = _unified(ex, as_set(ex, first), as_set(ex, second))
             return ir.Binary(type=t.Bool(), span=span, operator="subset", left=first, right=second)
         case "==" | "!=":
             first, second = _compared(ex, left, right, scope)
@@ -248,4 +281,11 @@ def _membership(ex: Expressions, span: Span, left: s.ExprTree, right: s.ExprTree
             ex.infer(left, scope)
         raise
     wanted = item_type(ex, container)
-    return ir.Binary(type=t.Bool(), span=span, operator="in", left=ex.check(left, wanted, scope), right=container)
+    item = ex.check(left, wanted, scope)
+    if isinstance(container, ir.Subsets):
+        return ir.Binary("subset", item, container.operand, type=t.Bool(), span=span)
+    if isinstance(container.type, t.Seq):
+        position, there = positions(ex, container)
+        same = ir.Binary("==", there, item, type=t.Bool(), span=span)
+        return ir.Quantified("exists", (position,), None, same, type=t.Bool(), span=span)
+    return ir.Binary("in", item, container, type=t.Bool(), span=span)

@@ -7,7 +7,7 @@ from typing import assert_never
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Scope
-from quorate.language.elaborate.formulas import collections, name_resolution, operators
+from quorate.language.elaborate.formulas import collections, iteration, name_resolution, operators, unions
 from quorate.language.elaborate.formulas.binders import bind_all
 from quorate.language.elaborate.formulas.coercions import plain
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -32,6 +32,18 @@ def typed(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None
             return collections.subscript(ex, span, operand, key, scope)
         case s.Slice():
             return collections.prefix(ex, tree, scope, wanted)
+        case s.Suffix():
+            return collections.suffix(ex, tree, scope, wanted)
+        case s.Is():
+            return unions.test(ex, tree, scope)
+        case s.SeqImage():
+            return iteration.sequence_of(ex, tree, scope, wanted)
+        case s.Sum():
+            return iteration.total(ex, tree, scope)
+        case s.Fold():
+            return iteration.fold(ex, tree, scope, wanted)
+        case s.Reach():
+            return iteration.reach(ex, tree, scope)
         case s.Unary():
             return operators.unary(ex, tree, scope)
         case s.BinaryOperation():

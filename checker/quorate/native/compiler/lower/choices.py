@@ -14,9 +14,14 @@ from quorate.language import ir
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.context import Lowering
+from quorate.native.compiler.lower.integers import limits, signed
 from quorate.native.compiler.lower.membership import contains
 from quorate.native.compiler.lower.values import (
     Lowered,
+    add_item,
+    built,
+    count_of,
+    each_item,
     equal,
     is_valid,
     item_at,
@@ -100,6 +105,10 @@ def elements(lower: Lowering, domain: ir.Expr, binder: ir.Binder) -> tuple[list[
         case ir.SetLiteral(items=(only,)):
             let, value = named(lower.value(only), binder.name)
             return [*let], value
+        case ir.Interval(low=low, high=high):
+            return _interval(lower.value(low), lower.value(high), binder.name)
+        case ir.Subsets(operand=operand):
+            return _subsets(lower, lower.value(operand), binder.name)
         case ir.BagItems(bag=bag):
             return _messages(lower.value(bag), binder.name)
         case ir.Heads():
@@ -119,6 +128,34 @@ def items(whole: Lowered, wish: str, expected: sh.Shape | None = None) -> tuple[
     source, name, item = items_of(whole, wish)
     let, value = named(item, wish)
     return [*let_whole, c.Loop(name, source, ()), *let], value
+
+
+def _interval(low: Lowered, high: Lowered, wish: str) -> tuple[list[Opening], Lowered]:
+    """A loop over the integers between two values."""
+    (let_low, low), (let_high, high) = named(low, "low"), named(high, "high")
+    name, least = c.Name(wish, c.SIGNED), limits(low).low
+    loop = c.Loop(name, c.Range(signed(low), signed(high) + 1), ())
+    return [*let_low, *let_high, loop], Lowered(sh.Integer(least, max(least, limits(high).high)), name)
+
+
+def _subsets(lower: Lowering, whole: Lowered, wish: str) -> tuple[list[Opening], Lowered]:
+    """A loop over the subsets of a set. Bit i of the counter says whether the subset has element i of the set."""
+    shape = whole.shape
+    assert isinstance(shape, sh.Collection)
+    let_whole, whole = named(whole, "items")
+    let_count, count = named(count_of(whole), "size")
+    few = lower.checked(c.operation("<=", count.term, ir.MOST_IN_SUBSETS), count)
+    end, chosen, rest = (c.Name(name, c.WORD) for name in ("subsets", "chosen", "rest"))
+
+    def fill(row: c.Name) -> c.Body:
+        def take(item: Lowered) -> c.Body:
+            return c.When(rest & 1, (add_item(row, 0, shape, item),)), c.Assign(rest, rest // 2)
+
+        return c.Declare(rest, chosen), *each_item(whole, take)
+
+    let, value = named(built(shape, wish, fill), wish)
+    loop = c.Loop(chosen, c.Range(c.ZERO, end), ())
+    return [*let_whole, *let_count, c.Let(end, c.TRUE << few.term), loop, *let], value
 
 
 def _messages(bag: Lowered, wish: str) -> tuple[list[Opening], Lowered]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import field
 
 from quorate.bounds import Bound
@@ -25,6 +25,16 @@ class Escape:
 
 
 @frozen
+class Unrolling:
+    """A level of a recursion that is unrolled. Its measure is at most `most`. `calls` counts those of all levels."""
+
+    of: ir.Recursive
+    most: float
+    depth: int
+    calls: Iterator[int]
+
+
+@frozen
 class Lowering(ABC):
     """Translates the expressions of one function to terms. They read `state` and, in `old(…)`, the state `old`.
 
@@ -38,6 +48,7 @@ class Lowering(ABC):
     old: c.Name | None = None
     names: dict[int, Lowered] = field(default_factory=dict)
     kept: dict[object, Lowered] = field(default_factory=dict)
+    unrolling: Unrolling | None = None
 
     @abstractmethod
     def value(self, expr: ir.Expr) -> Lowered:

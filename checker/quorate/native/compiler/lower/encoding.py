@@ -39,6 +39,22 @@ class Encoding:
         except sh.Unsupported:
             return None
 
+    def least_shape(self, type_: ty.Type) -> sh.Shape:
+        """A shape on which all operations of the type can be lowered. Integers without bounds are 0."""
+        match type_:
+            case ty.Int():
+                return sh.Integer(0, 0)
+            case ty.Option(item):
+                return sh.Optional(self.least_shape(item))
+            case ty.Map(key, value):
+                return sh.Mapping(self.shapes.of(key), self.least_shape(value))
+            case ty.Set(item):
+                return self.shapes.set_of(self.least_shape(item))
+            case ty.Seq(index, item):
+                return SequenceShape(self.shapes.of(index), self.least_shape(item), self.domains.longest(type_))
+            case _:
+                return self.shapes.of(type_)
+
     # --- quorums
 
     def element_shape(self, quorum: str) -> sh.Finite:

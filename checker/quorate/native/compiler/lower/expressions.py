@@ -11,7 +11,7 @@ from quorate.language import types as ty
 from quorate.language.traverse import free, subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower import membership, quantifiers, sequences, sets
+from quorate.native.compiler.lower import integers, iteration, membership, quantifiers, sequences, sets
 from quorate.native.compiler.lower.context import Lowering
 from quorate.native.compiler.lower.values import (
     Lowered,
@@ -121,9 +121,21 @@ class ExpressionLowering(Lowering):
                 return sequences.appended(self, self.value(operand), self.value(item))
             case ir.Prefix(operand=operand, end=end):
                 return sequences.prefix(self, self.value(operand), self.value(end))
+            case ir.Suffix(operand=operand, start=start):
+                return sequences.suffix(self, self.value(operand), self.value(start))
+            case ir.Concat(left=left, right=right):
+                return sequences.concatenated(self, self.value(left), self.value(right))
+            case ir.Divide(operator=operator, left=left, right=right):
+                return integers.divided(self, operator, self.value(left), self.value(right))
+            case ir.Fold():
+                return iteration.fold(self, expr)
+            case ir.Closure():
+                return iteration.closure(self, expr)
+            case ir.Recursive() | ir.Recur():
+                return iteration.unrolled(self, expr)
             case ir.SentMatch():
                 return truth(membership.sent_match(self, expr))
-            case ir.BagItems() | ir.Heads():
+            case ir.BagItems() | ir.Heads() | ir.Interval() | ir.Subsets():
                 return sets.materialized(self, expr)
             case ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.Enqueue() | ir.Dequeue():
                 return sequences.changed(self, expr)
@@ -199,7 +211,7 @@ class ExpressionLowering(Lowering):
             case "<" | "<=" | ">" | ">=":
                 return truth(ordered(self.value(left), operator, self.value(right)))
             case "+" | "-" | "*":
-                return _arithmetic(operator, self.value(left), self.value(right))
+                return integers.arithmetic(operator, self.value(left), self.value(right))
             case "in":
                 let, item = named(self.value(left), "item")
                 return truth(c.Block(let, membership.contains(self, item, right)))
@@ -218,9 +230,11 @@ def _name(expr: ir.Expr) -> str | None:
             return f"{name}_{field}"
         case ir.Call(name=name):
             return name.rsplit(".", 1)[-1]
-        case ir.Extreme(kind=kind):
+        case ir.Extreme(kind=kind) | ir.Fold(kind=kind):
             return kind
-        case ir.SetOf():
+        case ir.Suffix() | ir.Concat():
+            return "sequence"
+        case ir.SetOf() | ir.Closure():
             return "set"
         case ir.Size() | ir.QueueLength():
             return "size"
@@ -242,7 +256,7 @@ def _record(declared: sh.Tuple, fields: list[Lowered]) -> Lowered:
     """A record with these fields. Their integers can be outside of the declared ranges."""
     shapes = [sh.join(part, value.shape) for (_, part), value in zip(declared.fields, fields, strict=True)]
     names = [name for name, _ in declared.fields]
-    shape = sh.Tuple(declared.type, tuple(zip(names, shapes, strict=True)))
+    shape = replace(declared, fields=tuple(zip(names, shapes, strict=True)))
     return construct(shape, [convert(value, part) for value, part in zip(fields, shapes, strict=True)])
 
 
@@ -260,17 +274,3 @@ def _either(condition: c.Term, then: Lowered, otherwise: Lowered) -> Lowered:
     if not sh.is_wide(shape):
         return Lowered(shape, c.Select(condition, then.term, otherwise.term))
     return built(shape, "choice", lambda row: [c.When(condition, (put(row, 0, then),), (put(row, 0, otherwise),))])
-
-
-def _arithmetic(operator: str, left: Lowered, right: Lowered) -> Lowered:
-    a, b = left.shape, right.shape
-    assert isinstance(a, sh.Integer) and isinstance(b, sh.Integer)
-    match operator:
-        case "+":
-            shape = sh.Integer(a.low + b.low, a.high + b.high)
-        case "-":
-            shape = sh.Integer(a.low - b.high, a.high - b.low)
-        case _:
-            corners = [x * y for x in (a.low, a.high) for y in (b.low, b.high)]
-            shape = sh.Integer(min(corners), max(corners))
-    return Lowered(shape, c.operation(operator, left.term, right.term))

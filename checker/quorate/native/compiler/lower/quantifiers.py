@@ -225,7 +225,9 @@ def is_easier(lower: Lowering, conclusion: ir.Expr, premise: ir.Expr) -> bool:
 
 def _cost(guard: ir.Expr) -> int:
     """A rough cost: 0 for comparisons, 1 for membership in sets of messages, 2 for loops."""
-    if any(isinstance(e, ir.Quantified | ir.SetOf | ir.Extreme | ir.Call) for e in subterms(guard)):
+    if any(
+        isinstance(e, ir.Quantified | ir.SetOf | ir.Extreme | ir.Fold | ir.Closure | ir.Call) for e in subterms(guard)
+    ):
         return 2
     return int(any(isinstance(e, ir.SentMatch) for e in subterms(guard)))
 

@@ -18,6 +18,7 @@ from quorate.native.compiler.lower.values import (
     all_named,
     built,
     convert,
+    count_of,
     each_item,
     equal,
     every_item,
@@ -37,8 +38,8 @@ def set_of(lower: Lowering, expr: ir.SetOf) -> Lowered:
     return built(shape, "set", lambda row: nested(openings, (add_item(row, 0, shape, item),)))
 
 
-def materialized(lower: Lowering, expr: ir.BagItems | ir.Heads) -> Lowered:
-    """The messages of a bag, or the first messages of queues, as a set."""
+def materialized(lower: Lowering, expr: ir.BagItems | ir.Heads | ir.Interval | ir.Subsets) -> Lowered:
+    """A set for which `choices.elements` has a loop."""
     assert isinstance(expr.type, ty.Set)
     binder = ir.Binder("item", next(lower.encoding.uids), expr.type.item, expr, expr.span)
     item = ir.Local(type=binder.type, span=expr.span, name="item", uid=binder.uid)
@@ -128,20 +129,9 @@ def size_of(lower: Lowering, operand: ir.Expr) -> Lowered:
     match operand:
         case ir.Binary(operator="union", left=left, right=ir.SetLiteral(items=(item,))):
             let, whole = named(lower.set_value(left), "set")
-            count, old = _count_of(whole), has_item(whole, lower.value(item))
+            count, old = count_of(whole), has_item(whole, lower.value(item))
             assert isinstance(count.shape, sh.Integer)
             more = count.term + c.Select(old, c.ZERO, c.TRUE)
             return after(let, Lowered(sh.Integer(0, count.shape.high + 1), more))
         case _:
-            return _count_of(lower.set_value(operand))
-
-
-def _count_of(whole: Lowered) -> Lowered:
-    """The number of items of a set."""
-    shape = whole.shape
-    assert isinstance(shape, sh.Collection)
-    if shape.room is not None:
-        return whole.length
-    function = "count_bits" if sh.is_wide(shape) else "__builtin_popcountll"
-    width = (sh.bits(shape),) if sh.is_wide(shape) else ()
-    return Lowered(sh.Integer(0, sh.bits(shape)), c.operation(c.SIGNED, c.operation(function, whole.term, *width)))
+            return count_of(lower.set_value(operand))

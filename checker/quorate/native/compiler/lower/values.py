@@ -9,6 +9,7 @@ from collections.abc import Callable
 from collections.abc import Sequence as Several
 from math import prod
 
+from quorate.language import types as ty
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.support.frozen import frozen
@@ -155,6 +156,17 @@ def lookup(wish: str, shape: sh.Shape, values: Several[int], index: c.Term) -> L
     step = 64 * sh.words(shape)
     table = sum(number << step * i for i, number in enumerate(values))
     return Lowered(shape, c.Part(c.Table(wish, table, step * len(values)), index * step))
+
+
+def count_of(whole: Lowered) -> Lowered:
+    """The number of items of a set."""
+    shape = whole.shape
+    assert isinstance(shape, sh.Collection)
+    if shape.room is not None:
+        return whole.length
+    function = "count_bits" if sh.is_wide(shape) else "__builtin_popcountll"
+    width = (sh.bits(shape),) if sh.is_wide(shape) else ()
+    return Lowered(sh.Integer(0, sh.bits(shape)), c.operation(c.SIGNED, c.operation(function, whole.term, *width)))
 
 
 # --- values under construction ----------------------------------------------------------------------
@@ -394,7 +406,7 @@ def is_valid(value: Lowered) -> c.Term:
         case sh.Optional():
             return c.either(c.negated(value.is_some), is_valid(value.content))
         case sh.Tuple(_, fields):
-            return c.both(*(is_valid(value.field(name)) for name, _ in fields))
+            return c.both(_has_its_fields(value, shape), *(is_valid(value.field(name)) for name, _ in fields))
         case sh.Mapping() | sh.Collection():
             return every_item(value, _valid_part)
         case sh.Sequence(_, item, longest):
@@ -407,6 +419,21 @@ def is_valid(value: Lowered) -> c.Term:
             return c.both(c.operation("<=", length, longest), *filled)
         case _:
             raise AssertionError(f"there are no loops over {shape}")
+
+
+def _has_its_fields(value: Lowered, shape: sh.Tuple) -> c.Term:
+    """Whether a value of an enum with fields has those of its case, and no others. True for other records."""
+    if not shape.cases:
+        return c.TRUE
+    case, *fields = (value.field(name) for name, _ in shape.fields)
+
+    def agrees(layout: tuple[ty.Type | None, ...]) -> c.Term:
+        fixed = (
+            (field, type_) for field, type_ in zip(fields, layout, strict=True) if not isinstance(type_, ty.Option)
+        )
+        return c.both(*(c.negated(field.is_some) if type_ is None else field.is_some for field, type_ in fixed))
+
+    return c.either(*(c.both(c.operation("==", case.term, i), agrees(each)) for i, each in enumerate(shape.cases)))
 
 
 def _valid_part(part: Lowered) -> c.Term:

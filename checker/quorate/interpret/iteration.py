@@ -1,0 +1,89 @@
+"""Evaluation that repeats: folds, subsets, transitive closure and recursion."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Sequence
+
+from quorate.interpret.closures import Env, Eval, StateValues
+from quorate.interpret.domains import MOST_VALUES, Value, all_subsets, too_many
+from quorate.interpret.evaluation_errors import Fault
+from quorate.language import ir
+from quorate.source import SpecError
+
+
+def fold(expr: ir.Fold, elements: Eval, initial: Eval, where: Eval | None, body: Eval) -> Eval:
+    """The last value of the accumulator."""
+    element, accumulator = (binder.uid for binder in expr.binders)
+
+    def folded(s: StateValues, e: Env) -> Value:
+        values, result = elements(s, e), initial(s, e)
+        for value in values:
+            e[element], e[accumulator] = value, result
+            if where is None or where(s, e):
+                result = body(s, e)
+        return result
+
+    return folded
+
+
+def subsets(expr: ir.Subsets, whole: Eval, ordered: Callable[[Collection[Value]], Sequence[Value]]) -> Eval:
+    """The subsets of a set, in order."""
+
+    def listed(s: StateValues, e: Env) -> Sequence[Value]:
+        items = ordered(whole(s, e))
+        if len(items) > ir.MOST_IN_SUBSETS:
+            what = f"`{expr.operand.span.text}` has {len(items)} elements, too many to enumerate its subsets"
+            raise Fault("Q0612", f"{what}: the limit is {ir.MOST_IN_SUBSETS}", expr.span)
+        return [*all_subsets(items)]
+
+    return listed
+
+
+def closure(expr: ir.Closure, start: Eval, successors: Eval) -> Eval:
+    """The elements that can be reached. Raises SpecError (Q0508) if they seem to have no end, as integers can."""
+    uid = expr.binder.uid
+
+    def reached(s: StateValues, e: Env) -> frozenset[Value]:
+        todo = [*start(s, e)]
+        found = {*todo}
+        while todo:
+            e[uid] = todo.pop()
+            new = successors(s, e) - found
+            found |= new
+            todo += new
+            if len(found) > MOST_VALUES:
+                raise SpecError([too_many(f"`reach` finds more than {MOST_VALUES:,} elements", expr.span)])
+        return frozenset(found)
+
+    return reached
+
+
+class Recursion:
+    """A definition that calls itself. `body` is set when it is compiled, which needs this object."""
+
+    body: Eval
+
+    def __init__(self, expr: ir.Recursive, measure: Eval) -> None:
+        self._uids = [binder.uid for binder in expr.binders]
+        self._measure, self._text = measure, expr.measure.span.text
+
+    def _bound(self, arguments: Sequence[Eval], s: StateValues, e: Env) -> Env:
+        """The names of a call. They are a copy, because the caller still needs its own."""
+        return {**e, **{uid: argument(s, e) for uid, argument in zip(self._uids, arguments, strict=True)}}
+
+    def first(self, arguments: Sequence[Eval]) -> Eval:
+        """The outermost call."""
+        return lambda s, e: self.body(s, self._bound(arguments, s, e))
+
+    def again(self, arguments: Sequence[Eval], limit: Eval, expr: ir.Recur) -> Eval:
+        """A call from the body, which must decrease the measure."""
+
+        def call(s: StateValues, e: Env) -> Value:
+            inner = self._bound(arguments, s, e)
+            old, new = limit(s, e), self._measure(s, inner)
+            if not 0 <= new < old:
+                what = f"`{expr.span.text}` changes the measure `{self._text}` from {old} to {new}"
+                raise Fault("Q0611", f"{what}; it must decrease, and cannot be negative", expr.span)
+            return self.body(s, inner)
+
+        return call

@@ -1,0 +1,154 @@
+"""Elaboration of `forall x in D where P:` before an assignment or a `send`. All choices read the same state."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.elaborate import assignment_targets, build
+from quorate.language.elaborate.assignment_targets import AssignmentTarget
+from quorate.language.elaborate.context import Failed, Scope
+from quorate.language.elaborate.formulas.binders import Iteration, bind_all, iteration
+from quorate.language.elaborate.formulas.coercions import brief
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.iteration import has_order
+from quorate.language.elaborate.system import messages
+from quorate.language.syntax import tree as s
+from quorate.language.traverse import bottom_up, free, subterms
+
+# --- assignments ------------------------------------------------------------------------------------
+
+
+def assign(ex: Expressions, tree: s.ForallStatement, line: s.AssignStatement, scope: Scope, after: bool) -> ir.Assign:
+    """One assignment of maps. Each bound name is a key of the target, so no two choices assign the same place."""
+    binders, inner = bind_all(ex, tree.bindings, scope)
+    where, target = ex.report.both(
+        lambda: ex.optional(tree.where, inner), lambda: assignment_targets.resolve(ex, line.target, inner, after)
+    )
+    value = ex.check(line.value, target.type, inner)
+    if len(binders) < sum(len(binding.names) for binding in tree.bindings):
+        raise Failed
+    keys = _keys(ex, binders, target, line.target)
+    last = max(keys)
+    _, whole, key = target.steps[last]
+    assert not isinstance(key, str)
+    value = assignment_targets.rebuilt(ex, replace(target, steps=target.steps[last + 1 :]), value)
+    types = {binder.uid: _key_type(target.steps[step][1]) for step, binder in keys.items()}
+    tests = [test for binder in binders for test in _inside(binder, types[binder.uid])] + ([where] if where else [])
+    if tests:
+        value = ir.If(build.all_of(tests), value, build.at(whole, key), type=value.type, span=tree.span)
+    for step in reversed(range(last + 1)):
+        if step in keys:
+            binder = replace(keys[step], type=types[keys[step].uid], domain=None)
+            value = ir.MapOf(binder, value, type=target.steps[step][1].type, span=tree.span)
+        else:
+            value = assignment_targets.rebuilt(ex, replace(target, steps=target.steps[step : step + 1]), value)
+    if any(_may_be_no_key(ex, binder, types[binder.uid]) for binder in binders):
+        exists = build.compare(build.at(whole, key), "==", build.at(whole, key))  # undefined for a wrong key
+        checked = ir.Quantified("forall", binders, where, exists, type=t.Bool(), span=tree.span)
+        value = ir.If(checked, value, target.steps[0][1], type=value.type, span=tree.span)
+    return ir.Assign(target.variable.name, ex.symbols.another(value), tree.span)
+
+
+def _keys(
+    ex: Expressions, binders: Sequence[ir.Binder], target: AssignmentTarget, written: s.ExprTree
+) -> dict[int, ir.Binder]:
+    """The bound names, by the first step of the target that uses each. It must be a key of a map there."""
+    found = {}
+    for binder in binders:
+        uses = (i for i, (_, _, key) in enumerate(target.steps) if not isinstance(key, str) and binder.uid in free(key))
+        step = next(uses, None)
+        if step is None or not isinstance(target.steps[step][2], ir.Local):
+            message = f"`{binder.name}` is not a key in `{brief(written.span)}`, so its choices could assign one place"
+            hint = f"assign `{binder.name}.field` or `m[{binder.name}]`; to use one choice, write `pick`"
+            ex.report.error("Q0408", message, written.span, hint)
+        if not isinstance(target.steps[step][1].type, t.Map):
+            hint = f"assign the whole sequence: `s := [… for {binder.name} in 1..length(s)]`"
+            ex.report.error("Q0408", "`forall` cannot assign the items of a sequence", written.span, hint)
+        found[step] = binder
+    return found
+
+
+def _key_type(whole: ir.Expr) -> t.Type:
+    assert isinstance(whole.type, t.Map)
+    return whole.type.key
+
+
+def _inside(binder: ir.Binder, keys: t.Type) -> list[ir.Expr]:
+    """The condition that a key is a choice for the name, unless all are."""
+    if binder.domain is None and binder.type == keys:
+        return []
+    every = build.where(replace(binder, domain=None), build.truth(True, binder.span))
+    return [build.compare(build.use(binder), "in", binder.domain or every)]
+
+
+def _may_be_no_key(ex: Expressions, binder: ir.Binder, keys: t.Type) -> bool:
+    """Whether a choice can have an integer outside of the range of the keys."""
+
+    def has_integers(type_: t.Type) -> bool:
+        if isinstance(type_, t.Record):
+            return any(has_integers(field) for _, field in ex.symbols.records[type_.name].fields)
+        return isinstance(type_, t.Range) or any(map(has_integers, t.component_types(type_)))
+
+    return bool(_inside(binder, keys)) and has_integers(keys)
+
+
+# --- messages ---------------------------------------------------------------------------------------
+
+
+def send(ex: Expressions, tree: s.ForallStatement, line: s.SendStatement, scope: Scope) -> list[ir.Statement]:
+    """The statements of one `send`, each changed to take effect for all choices."""
+    names = iteration(ex, tree.bindings, scope)
+    where, statements = ex.report.both(
+        lambda: ex.optional(tree.where, names.scope), lambda: messages.send(ex, line, names.scope)
+    )
+    if scope.role is not None and (line.after_sync or line.message.text in scope.role.waits):
+        hint = "to send to many nodes, write `send … to each n in …`"
+        ex.report.error("Q0431", "a message that waits for a sync cannot be sent with `forall`", line.span, hint)
+    found: list[ir.Statement] = []
+    for statement in statements:
+        assert isinstance(statement, ir.Assign)
+        value = _for_all(ex, names, where and names.closed(ex, where), statement, line)
+        found.append(ir.Assign(statement.variable, ex.symbols.another(value), tree.span))
+    return found
+
+
+def _for_all(
+    ex: Expressions, names: Iteration, where: ir.Expr | None, one: ir.Assign, line: s.SendStatement
+) -> ir.Expr:
+    """The value of a set, a bag or the queues after the change for each choice."""
+    value = names.closed(ex, one.value)
+    match value:
+        case ir.Binary(operator="union", right=ir.SetLiteral(items=(message,)) as new):
+            return replace(value, right=ir.SetOf(names.binders, where, message, type=new.type, span=new.span))
+        case ir.Binary(operator="union", right=ir.SetOf() as new):
+            tests = [test for test in (where, new.where) if test is not None]
+            both = build.all_of(tests) if tests else None
+            return replace(value, right=replace(new, binders=(*names.binders, *new.binders), where=both))
+        case ir.BagWith() | ir.BagWithAll():
+            pass
+        case _:
+            _check_order(ex, names, value, line)
+
+    def repeated(binders: Sequence[ir.Binder], start: ir.Expr) -> ir.Expr:
+        if not binders:
+            return bottom_up(value, lambda e: start if isinstance(e, ir.Read) and e.name == one.variable else e)
+        so_far = ex.symbols.fresh("messages", value.type, one.span)
+        body, test = repeated(binders[1:], build.use(so_far)), None if binders[1:] else where
+        return ir.Fold("forall", (binders[0], so_far), start, test, body, type=value.type, span=one.span)
+
+    return repeated(names.binders, ir.Read(one.variable, type=value.type, span=one.span))
+
+
+def _check_order(ex: Expressions, names: Iteration, queues: ir.Expr, line: s.SendStatement) -> None:
+    """Report a name without an order whose choices can send on one channel."""
+    message = next(part.message for part in subterms(queues) if isinstance(part, ir.Enqueue))
+    assert isinstance(message, ir.Construct)
+    ends = {end.uid for end in message.fields[-2:] if isinstance(end, ir.Local)}
+    for binder in names.binders:
+        if not has_order(binder) and binder.uid not in ends:
+            what = f"the messages for the choices of `{binder.name}` have no order, but the network is `fifo`"
+            hint = "choose from a sequence, a range or an order, or send one message for each sender or receiver"
+            ex.report.error("Q0305", what, line.span, hint)

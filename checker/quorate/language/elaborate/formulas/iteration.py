@@ -1,0 +1,115 @@
+"""Elaboration of sums, folds, sequence comprehensions and `reach`."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.elaborate import build
+from quorate.language.elaborate.context import NeedsType, Scope
+from quorate.language.elaborate.formulas.binders import Iteration, bind_one, iteration, local, unshadowed
+from quorate.language.elaborate.formulas.coercions import brief, lifted, plain, value_of
+from quorate.language.elaborate.formulas.collections import item_of
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.operators import as_set
+from quorate.language.syntax import tree as s
+
+
+def total(ex: Expressions, tree: s.Sum, scope: Scope) -> ir.Expr:
+    """`sum x in D, y in E where P: e`, as one fold for each name."""
+    names = iteration(ex, tree.bindings, scope)
+    where, term = ex.report.both(
+        lambda: ex.optional(tree.where, names.scope), lambda: ex.check(tree.body, t.Int(), names.scope)
+    )
+    where, term = where and names.closed(ex, where), names.closed(ex, term)
+    zero = ir.Const(0, type=t.Int(), span=tree.span)
+    for binder in reversed(names.binders):
+        so_far = ex.symbols.fresh("total", t.Int(), tree.span)
+        more = ir.Binary("+", build.use(so_far), term, type=t.Int(), span=tree.span)
+        term, where = ir.Fold("sum", (binder, so_far), zero, where, more, type=t.Int(), span=tree.span), None
+    return term
+
+
+def fold(ex: Expressions, tree: s.Fold, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+    """`fold x in D from a = initial: body`"""
+    names = _in_order(ex, tree.binding, scope, "`fold`", "write `sum`, a quantifier or a set comprehension")
+    initial = item_of(ex, tree.initial, scope, wanted)
+    unshadowed(ex, tree.accumulator, names.scope)
+    accumulator = ex.symbols.fresh(tree.accumulator.text, initial.type, tree.accumulator.span)
+    inner = ex.symbols.bind(tree.accumulator, local(accumulator, accumulator.span), names.scope)
+    body = names.closed(ex, ex.check(tree.body, initial.type, inner))
+    return ir.Fold("fold", (names.binders[0], accumulator), initial, None, body, type=initial.type, span=tree.span)
+
+
+def sequence_of(ex: Expressions, tree: s.SeqImage, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+    """`[e for x in D where P]`. The result has the positions that the context wants, or else those of `D`."""
+    names = _in_order(ex, tree.binding, scope, "`[… for …]`", "for a set, write `{… for …}`")
+    context = plain(wanted)
+    index, hint = (context.index, context.item) if isinstance(context, t.Seq) else (_index(names.written[0]), None)
+    if index is None:
+        raise NeedsType("[…]", tree.span)
+    where, item = ex.report.both(
+        lambda: ex.optional(tree.where, names.scope), lambda: item_of(ex, tree.item, names.scope, hint)
+    )
+    type_ = t.Seq(index, item.type)
+    so_far = ex.symbols.fresh("items", type_, tree.span)
+    longer = ir.Append(build.use(so_far), names.closed(ex, item), type=type_, span=tree.span)
+    empty, where = ir.SeqLiteral((), type=type_, span=tree.span), where and names.closed(ex, where)
+    return ir.Fold("for", (names.binders[0], so_far), empty, where, longer, type=type_, span=tree.span)
+
+
+def _index(source: ir.Binder) -> t.Type | None:
+    """Positions that are enough for all values of a name, if its domain tells them."""
+    match source.domain, source.type:
+        case ir.Node(type=t.Seq(index)), _:
+            return index
+        case ir.Interval(low=ir.Const(value=1), high=ir.Length(operand=ir.Node(type=t.Seq(index)))), _:
+            return index
+        case None, t.Range(ir.Const(value=1) as one, high):
+            return t.Range(replace(one, value=0), high)
+        case _:
+            return None
+
+
+def _in_order(ex: Expressions, binding: s.Binding, scope: Scope, what: str, hint: str) -> Iteration:
+    """One name whose values have an order. An arbitrary order would distinguish the elements of a sort."""
+    if len(binding.names) != 1:
+        extra = binding.names[1].span.to(binding.names[-1].span)
+        ex.report.error("Q0307", f"{what} binds one name", extra, "bind one name")
+    names = iteration(ex, (binding,), scope)
+    if not has_order(names.binders[0]):
+        message = f"{what} needs a sequence, integers or an order, but `{brief(binding.domain.span)}` has no order"
+        ex.report.error("Q0305", message, binding.domain.span, hint)
+    return names
+
+
+def has_order(binder: ir.Binder) -> bool:
+    """Whether the values of the name are integers or elements of an order."""
+    return isinstance(binder.type, t.Int | t.Range | t.Order)
+
+
+def reach(ex: Expressions, tree: s.Reach, scope: Scope) -> ir.Expr:
+    """`reach x in S by successors`. The successors are a set, one value, or an option."""
+    binder, inner = bind_one(ex, tree.binding, scope, "`reach` binds one name")
+    if binder.domain is None:
+        hint = "start from a set of elements, such as `{root}`"
+        ex.report.error("Q0306", "`reach` cannot start from a whole type", tree.binding.domain.span, hint)
+    type_ = t.Set(binder.type)
+    successors = ex.complete(lambda: ex.infer(tree.successors, inner, type_))
+    successors = as_set(ex, successors) if isinstance(successors.type, t.Quorum) else successors
+    if lifted(successors, type_) is None:
+        successors = _single(ex, successors, type_)
+    return ir.Closure(replace(binder, domain=as_set(ex, binder.domain)), successors, type=type_, span=tree.span)
+
+
+def _single(ex: Expressions, value: ir.Expr, type_: t.Set) -> ir.Expr:
+    """The set with this value, or the empty set for none."""
+    span = value.span
+    if lifted(value, type_.item) is value:
+        return build.set_of(type_, [value], span)
+    if lifted(value, t.Option(type_.item)) is None:
+        ex.mismatch(value, t.show(type_))
+    absent = build.compare(value, "==", ir.NoneValue(type=value.type, span=span))
+    content = ir.Unwrap(ex.symbols.another(value), type=value_of(type_.item), span=span)
+    return ir.If(absent, build.set_of(type_, [], span), build.set_of(type_, [content], span), type=type_, span=span)

@@ -1,0 +1,50 @@
+"""Iteration over a sequence. The typed form has none: a name ranges over the positions, and the item is looked up."""
+
+from __future__ import annotations
+
+from itertools import islice
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.elaborate import build
+from quorate.language.elaborate.formulas.coercions import value_of
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.expanded_size import MOST_OPERATIONS
+from quorate.language.traverse import subterms
+
+
+def copied(ex: Expressions, expr: ir.Expr) -> ir.Expr:
+    """The expression with new uids. Reports one that has grown too large, as copies of copies do."""
+    if any(islice(subterms(expr), MOST_OPERATIONS, None)):
+        message = f"this expression expands to more than {MOST_OPERATIONS:,} operations"
+        ex.report.error("Q0417", message, expr.span, "name the sequences in it with `let`")
+    return ex.symbols.another(expr)
+
+
+def positions(ex: Expressions, sequence: ir.Expr) -> tuple[ir.Binder, ir.Expr]:
+    """A name that ranges over the positions of a sequence, and the item there."""
+    assert isinstance(sequence.type, t.Seq)
+    index, span = value_of(sequence.type.index), sequence.span
+    length = ir.Length(sequence, type=index, span=span)
+    if isinstance(index, t.Int):
+        domain: ir.Expr = ir.Interval(ir.Const(1, type=index, span=span), length, type=t.Set(index), span=span)
+    else:
+        domain = between(ex, ir.Const(0, type=index, span=span), "<", length)
+    binder = ex.symbols.fresh("position", index, span, domain)
+    return binder, ir.At(copied(ex, sequence), build.use(binder), type=value_of(sequence.type.item), span=span)
+
+
+def between(ex: Expressions, low: ir.Expr, operator: ir.BinaryOperator, high: ir.Expr) -> ir.Expr:
+    """The set of the elements `x` of an order with `low operator x <= high`."""
+    span = low.span.to(high.span)
+    binder = ex.symbols.fresh("element", high.type, span)
+    above = ir.Binary(operator, low, build.use(binder), type=t.Bool(), span=span)
+    below = ir.Binary("<=", build.use(binder), high, type=t.Bool(), span=span)
+    return build.where(binder, build.all_of([above, below]))
+
+
+def items(ex: Expressions, sequence: ir.Expr) -> ir.Expr:
+    """The set of the items of a sequence."""
+    assert isinstance(sequence.type, t.Seq)
+    binder, item = positions(ex, sequence)
+    return ir.SetOf((binder,), None, item, type=t.Set(sequence.type.item), span=sequence.span)

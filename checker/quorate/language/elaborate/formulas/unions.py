@@ -1,0 +1,86 @@
+"""Elaboration of the values of an `enum` with fields: cases, tests and fields. They are records (`ir.UnionDecl`)."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.elaborate import build
+from quorate.language.elaborate.context import EnumValue, Failed, Scope
+from quorate.language.elaborate.formulas.coercions import lifted, plain, value_of
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.name_uses import Alternatives
+from quorate.language.syntax import tree as s
+from quorate.source import Span
+
+
+def declared(ex: Expressions, type_: t.Type) -> ir.UnionDecl | None:
+    """The declaration of the type, if it is an enum with fields."""
+    found = ex.symbols.records.get(type_.name) if isinstance(type_, t.Record) else None
+    return found if isinstance(found, ir.UnionDecl) else None
+
+
+def parameters(ex: Expressions, case: EnumValue, word: s.Word, given: int, span: Span) -> list[t.Type]:
+    """The types of the fields of a case. Reports a wrong number of arguments."""
+    union = declared(ex, case.type)
+    if union is None:  # its declaration has an error
+        raise Failed
+    fields = union.cases[case.position]
+    if given != len(fields):
+        ex.arity(word.text, [name for name, _ in fields], given, span, (f"`{word.text}` is declared here", case.span))
+    return [type_ for _, type_ in fields]
+
+
+def construct(ex: Expressions, case: EnumValue, values: Sequence[ir.Expr], span: Span) -> ir.Expr:
+    """The value of a case with these fields."""
+    union = declared(ex, case.type)
+    assert union is not None
+    given = {name: value for (name, _), value in zip(union.cases[case.position], values, strict=True)}
+    fields: list[ir.Expr] = [ir.Const(case.position, type=union.fields[0][1], span=span)]
+    for name, option in union.fields[1:]:
+        value = lifted(given[name], option) if name in given else None
+        fields.append(value or ir.NoneValue(type=value_of(option), span=span))
+    return ir.Construct(tuple(fields), type=case.type, span=span)
+
+
+def field(ex: Expressions, span: Span, base: ir.Expr, word: s.Word, union: ir.UnionDecl) -> ir.Expr:
+    """A field. It is undefined in the cases that do not have it."""
+    types = {name: type_ for case in union.cases for name, type_ in case}
+    if word.text not in types:
+        message, listed = f"no case of `{union.name}` has a field `{word.text}`", ", ".join(f"`{n}`" for n in types)
+        ex.symbols.not_among(word, Alternatives(types, owner=union.name), "Q0206", message, f"they have {listed}")
+    type_ = value_of(types[word.text])
+    ex.symbols.uses.record(word, owner=union.name, type_=types[word.text])
+    stored = ir.FieldOf(base, word.text, type=value_of(dict(union.fields)[word.text]), span=span)
+    having = [position for position, case in enumerate(union.cases) if word.text in dict(case)]
+    if not isinstance(type_, t.Option):
+        return ir.Unwrap(stored, type=type_, span=span)
+    has_it = build.any_of([_is(ex.symbols.another(base), union, position, span) for position in having])
+    undefined = ir.Unwrap(ex.symbols.another(stored), type=type_.item, span=span)
+    return ir.If(has_it, stored, ir.Lift(undefined, type=type_, span=span), type=type_, span=span)
+
+
+def test(ex: Expressions, tree: s.Is, scope: Scope) -> ir.Expr:
+    """`x is case`. It is false for none."""
+    value, word, span = ex.value(tree.operand, scope), tree.case, tree.span
+    type_ = plain(value.type) or value.type
+    union = declared(ex, type_)
+    enum = type_ if union is None else union.fields[0][1]
+    if not isinstance(enum, t.Enum):
+        ex.report.error("Q0301", f"`is` needs a value of an enum, got `{t.show(type_)}`", value.span, "write `==`")
+    cases = ex.symbols.enums[enum.name].values
+    if word.text not in cases:
+        message, listed = f"`{word.text}` is not a case of `{t.show(type_)}`", ", ".join(f"`{n}`" for n in cases)
+        ex.symbols.not_among(word, Alternatives(cases), "Q0201", message, f"use one of {listed}")
+    ex.symbols.uses.record(word)
+    if not isinstance(value.type, t.Option):
+        return _is(value, union, cases.index(word.text), span)
+    present = build.compare(value, "!=", ir.NoneValue(type=value.type, span=span))
+    content = ir.Unwrap(ex.symbols.another(value), type=type_, span=value.span)
+    return ir.And((present, _is(content, union, cases.index(word.text), span)), type=t.Bool(), span=span)
+
+
+def _is(value: ir.Expr, union: ir.UnionDecl | None, position: int, span: Span) -> ir.Expr:
+    case = value if union is None else ir.FieldOf(value, t.CASE, type=union.fields[0][1], span=span)
+    return ir.Binary("==", case, ir.Const(position, type=case.type, span=span), type=t.Bool(), span=span)

@@ -1,0 +1,131 @@
+"""The conditions under which a step stays within the orders of an instance.
+
+The step is disabled after the last element of an order, see `ir.Next`. TLA+ has no such rule, so the exported action
+has these conditions as guards.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.elaborate import build
+from quorate.language.traverse import children, free, freshened, substitute, subterms
+from quorate.source import Span
+
+LAST = "last "
+"""`Read(LAST + name)` is the greatest element of the order `name`."""
+
+
+class OrderBounds:
+    """Finds the operations of a spec that can reach the end of an order.
+
+    `refusal` makes the error for an expression that has no such conditions, from its description and its position.
+    """
+
+    def __init__(self, analysis: Analysis, uids: Iterator[int], refusal: Callable[[str, Span], Exception]) -> None:
+        self.analysis, self.uids, self.refusal = analysis, uids, refusal
+
+    def may_end(self, expr: ir.Expr) -> bool:
+        """Whether the expression contains such an operation, directly or through definitions."""
+        return any(
+            _last(e) is not None or (isinstance(e, ir.Call) and self.may_end(self.analysis.definitions[e.name].body))
+            for e in subterms(expr)
+        )
+
+    def conditions(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+        """Conditions that are all true if the evaluation of the expression does not reach the end of an order.
+
+        Like the evaluation, they consider only operands that are evaluated.
+        """
+        if not self.may_end(expr):
+            return ()
+        match expr:
+            case ir.And(items=items):
+                return self._in_turn(items, items)
+            case ir.Or(items=items):
+                return self._in_turn(items, [build.not_(item) for item in items])
+            case ir.Binary(operator="=>", left=left, right=right):
+                return (*self.conditions(left), *_if(left, self.conditions(right)))
+            case ir.If(condition=test, then=then, otherwise=other):
+                branches = (*_if(test, self.conditions(then)), *_if(build.not_(test), self.conditions(other)))
+                return (*self.conditions(test), *branches)
+            case ir.Quantified(binders=binders, where=where, body=body):
+                return self._for_each(binders, where, body)
+            case ir.SetOf(binders=binders, where=where, item=item):
+                return self._for_each(binders, where, item)
+            case ir.MapOf(binder=binder, body=body):
+                return self._for_each((binder,), None, body)
+            case ir.Extreme(binder=binder, where=where, key=key):
+                return self._for_each((binder,), where, key)
+            case ir.Fold():
+                return self._folded(expr)
+            case ir.Closure() | ir.Recursive():
+                what = f"`{expr.span.text}`, which repeats an operation that can reach the end of an order,"
+                raise self.refusal(what, expr.span)
+            case ir.Call(arguments=arguments):
+                given = tuple(c for argument in arguments for c in self.conditions(argument))
+                return (*given, *self.conditions(self.analysis.unfolded(expr, self.uids)))
+            case _:
+                inner = tuple(c for child in children(expr) for c in self.conditions(child))
+                own = _last(expr)
+                return inner if own is None else (*inner, own)
+
+    def _in_turn(self, items: Sequence[ir.Expr], passed: Sequence[ir.Expr]) -> tuple[ir.Expr, ...]:
+        """The conditions of items that are evaluated in order, each only if those before it have `passed`."""
+        found: list[ir.Expr] = []
+        for i, item in enumerate(items):
+            conditions = self.conditions(item)
+            found += _if(build.all_of(passed[:i]), conditions) if i else conditions
+        return tuple(found)
+
+    def _folded(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
+        """The conditions for each element. There, the accumulator is the fold over the smaller elements."""
+        element, accumulator = expr.binders
+        conditions = self._for_each((element,), expr.where, expr.body)
+        if any(accumulator.uid in free(condition) for condition in conditions):
+            copy = freshened(expr, self.uids)
+            assert isinstance(copy, ir.Fold)
+            smaller = ir.Binary("<", build.use(copy.binders[0]), build.use(element), type=ty.Bool(), span=expr.span)
+            so_far = replace(copy, where=build.all_of([smaller, *filter(None, [copy.where])]))
+            conditions = tuple(substitute(condition, {accumulator.uid: so_far}) for condition in conditions)
+        return (*self.conditions(expr.initial), *conditions)
+
+    def _for_each(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, body: ir.Expr) -> tuple[ir.Expr, ...]:
+        first, rest = binders[0], binders[1:]
+        domain = () if first.domain is None else self.conditions(first.domain)
+        if rest:
+            inner = self._for_each(rest, where, body)
+        elif where is None:
+            inner = self.conditions(body)
+        else:
+            inner = (*self.conditions(where), *_if(where, self.conditions(body)))
+        return (*domain, *(build.quantified("forall", (first,), condition) for condition in inner))
+
+
+def _last(expr: ir.Expr) -> ir.Expr | None:
+    """The condition under which an operation itself does not pass the end of an order, or None if it cannot."""
+    match expr:
+        case ir.Next(operand=operand, type=ty.Order(name)):
+            return _compare(operand, "<", name, expr.span)
+        case ir.Append(operand=operand, type=ty.Seq(ty.Order(name) as index)):
+            return _compare(ir.Length(operand, type=index, span=expr.span), "<", name, expr.span)
+        case ir.Concat(left=left, right=right, type=ty.Seq(ty.Order(name) as index)):
+            first, second = (ir.Length(each, type=ty.Int(), span=expr.span) for each in (left, right))
+            return _compare(ir.Binary("+", first, second, type=index, span=expr.span), "<=", name, expr.span)
+        case ir.SeqLiteral(items=items, type=ty.Seq(ty.Order(name) as index)) if items:
+            return _compare(ir.Const(len(items), type=index, span=expr.span), "<=", name, expr.span)
+        case _:
+            return None
+
+
+def _compare(left: ir.Expr, operator: ir.BinaryOperator, order: str, span: Span) -> ir.Expr:
+    last = ir.Read(LAST + order, type=ty.Order(order), span=span)
+    return ir.Binary(operator, left, last, type=ty.Bool(), span=span)
+
+
+def _if(premise: ir.Expr, conditions: Iterable[ir.Expr]) -> tuple[ir.Expr, ...]:
+    return tuple(ir.Binary("=>", premise, c, type=ty.Bool(), span=c.span) for c in conditions)

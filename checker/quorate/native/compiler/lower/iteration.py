@@ -1,0 +1,174 @@
+"""Folds, transitive closure and recursion.
+
+Their values can grow with each repetition, so the body is lowered repeatedly to find a shape for all of them.
+"""
+
+from __future__ import annotations
+
+import itertools
+import math
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import free
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.lower.choices import choices, items, nested
+from quorate.native.compiler.lower.context import Lowering, Unrolling
+from quorate.native.compiler.lower.integers import limits, signed
+from quorate.native.compiler.lower.membership import has_item
+from quorate.native.compiler.lower.values import (
+    Lowered,
+    add_item,
+    after,
+    all_named,
+    convert,
+    each_item,
+    named,
+    of_code,
+    put,
+    zero,
+)
+
+MOST_GROWTH = 1_000
+"""How often a shape may grow."""
+
+MOST_LEVELS, MOST_CALLS = 16, 256
+"""Limits of a recursion that is unrolled: its depth, and the copies of its body."""
+
+
+def _declared(name: c.Name, value: Lowered) -> c.Declare:
+    """A variable that starts as a copy of the value."""
+    return c.Declare(name, value.term, max(1, sh.bits(value.shape)) if value.is_wide else 0)
+
+
+def _variable(wish: str, shape: sh.Shape) -> c.Name:
+    return c.Name(wish, c.ROW if sh.is_wide(shape) else c.SIGNED if isinstance(shape, sh.Integer) else c.WORD)
+
+
+def _assigned(name: c.Name, value: Lowered) -> c.Statement:
+    return put(name, 0, value, blank=False) if value.is_wide else c.Assign(name, value.term)
+
+
+# --- folds ------------------------------------------------------------------------------------------
+
+
+def fold(lower: Lowering, expr: ir.Fold) -> Lowered:
+    """The last value of the accumulator.
+
+    The body reads a copy that is declared in the loop, so that no value that depends on it is moved out of the loop.
+    """
+    element, accumulator = expr.binders
+    rounds = _most_choices(lower, element)
+    openings = choices(lower, element)
+    initial = lower.value(expr.initial)
+    shape = _accumulated(lower, expr, initial.shape, rounds)
+    result, before = _variable(expr.kind, shape), _variable(accumulator.name, shape)
+    lower.names[accumulator.uid] = Lowered(shape, before)
+    test = [] if expr.where is None else [c.When(lower.condition(expr.where), ())]
+    step = nested(test, (_assigned(result, convert(lower.value(expr.body), shape)),))
+    lets = [*itertools.takewhile(lambda opening: isinstance(opening, c.Let), openings)]  # the domain comes first
+    loop = nested(openings[len(lets) :], (_declared(before, Lowered(shape, result)), *step))
+    return after([*lets, _declared(result, convert(initial, shape)), *loop], Lowered(shape, result))
+
+
+def _most_choices(lower: Lowering, binder: ir.Binder) -> int:
+    if binder.domain is None or isinstance(binder.domain, ir.Interval):
+        choices(lower, binder)
+        return sh.size(lower.names[binder.uid].shape)
+    shape = lower.set_value(binder.domain).shape
+    assert isinstance(shape, sh.Collection)
+    return sh.bits(shape) if shape.room is None else shape.room
+
+
+def _accumulated(lower: Lowering, expr: ir.Fold, shape: sh.Shape, rounds: int) -> sh.Shape:
+    """A shape for the values of the accumulator in this many rounds, if it starts with a value of the given shape."""
+    uid = expr.binders[1].uid
+    match expr.body:
+        case ir.Binary(operator="+", left=ir.Local() as total, right=term) if total.uid == uid and uid not in free(
+            term
+        ):
+            assert isinstance(shape, sh.Integer)
+            each = limits(lower.value(term))
+            return sh.Integer(shape.low + rounds * min(0, each.low), shape.high + rounds * max(0, each.high))
+    shape = sh.join(shape, lower.encoding.least_shape(expr.type))
+    for done in range(rounds):
+        lower.names[uid] = Lowered(shape, _variable("before", shape))
+        shape, old = sh.join(shape, lower.value(expr.body).shape), shape
+        if shape == old:
+            break
+        if done == MOST_GROWTH:
+            raise sh.Unsupported(f"the value of a `{expr.kind}` grows more than {MOST_GROWTH:,} times")
+    return shape
+
+
+# --- transitive closure -----------------------------------------------------------------------------
+
+
+def closure(lower: Lowering, expr: ir.Closure) -> Lowered:
+    """The elements that can be reached, by breadth-first search. Each level has at least one new element."""
+    assert expr.binder.domain is not None
+    start = lower.value(expr.binder.domain)
+    shape = _reached(lower, expr, sh.join(start.shape, lower.encoding.least_shape(expr.type)))
+    let, start = named(convert(start, shape), "start")
+    found, new, level = (_variable(wish, shape) for wish in ("reached", "new", "level"))
+    openings, lower.names[expr.binder.uid] = items(Lowered(shape, level), expr.binder.name)
+
+    def visit(item: Lowered) -> c.Body:
+        let, item = named(convert(item, shape.item), "successor")
+        added = (add_item(found, 0, shape, item), add_item(new, 0, shape, item))
+        return *let, c.When(c.negated(has_item(Lowered(shape, found), item)), added)
+
+    search = nested(openings, each_item(lower.value(expr.successors), visit))
+    body = (_declared(level, Lowered(shape, new)), _assigned(new, zero(shape)), *search)
+    levels = sh.bits(shape) if shape.room is None else shape.room
+    loop = c.Loop(c.Name("depth", c.WORD), c.Range(c.ZERO, c.Constant(levels)), body)
+    return after([*let, _declared(found, start), _declared(new, start), loop], Lowered(shape, found))
+
+
+def _reached(lower: Lowering, expr: ir.Closure, shape: sh.Shape) -> sh.Collection:
+    """A shape of sets that also has the successors of their elements."""
+    for _ in range(MOST_GROWTH):
+        assert isinstance(shape, sh.Collection)
+        lower.names[expr.binder.uid] = Lowered(shape.item, _variable("item", shape.item))
+        larger = sh.join(shape, lower.value(expr.successors).shape)
+        if larger == shape:
+            return shape
+        shape = larger
+    raise sh.Unsupported("the integers in a `reach` have no known bounds")
+
+
+# --- recursion --------------------------------------------------------------------------------------
+
+
+def unrolled(lower: Lowering, expr: ir.Recursive | ir.Recur) -> Lowered:
+    """A copy of the body for this call. The greatest value of the measure limits the depth."""
+    lets, arguments = all_named([lower.value(each) for each in expr.arguments], "argument")
+    if isinstance(expr, ir.Recursive):
+        level = Unrolling(expr, math.inf, 0, itertools.count(1))
+        return after(lets, _at(lower, level, arguments).value(expr.body))
+    outer = lower.unrolling
+    assert outer is not None
+    let_limit, limit = named(lower.value(expr.limit), "limit")
+    level = replace(outer, most=min(outer.most, limits(limit).high) - 1, depth=outer.depth + 1)
+    if level.depth + level.most > MOST_LEVELS or next(level.calls) > MOST_CALLS:
+        raise sh.Unsupported(f"`{expr.span.text}` needs more than {MOST_LEVELS} levels or {MOST_CALLS} calls")
+    inner = _at(lower, level, arguments)
+    let_measure, measure = named(inner.value(level.of.measure), "measure")
+    if level.most < 0:
+        return after([*lets, *let_limit, *let_measure], lower.checked(c.FALSE, _unused(lower, expr.type)))
+    less = c.both(c.operation("<=", 0, signed(measure)), c.operation("<", signed(measure), signed(limit)))
+    return after([*lets, *let_limit, *let_measure], lower.checked(less, inner.value(level.of.body)))
+
+
+def _at(lower: Lowering, level: Unrolling, arguments: list[Lowered]) -> Lowering:
+    """The context of one copy of the body."""
+    names = {binder.uid: value for binder, value in zip(level.of.binders, arguments, strict=True)}
+    return replace(lower, names={**lower.names, **names}, kept={}, unrolling=level)
+
+
+def _unused(lower: Lowering, type_: ty.Type) -> Lowered:
+    """A value for code that never runs."""
+    shape = lower.encoding.least_shape(type_)
+    return zero(shape) if sh.is_wide(shape) else of_code(shape, c.ZERO)

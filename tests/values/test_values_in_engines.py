@@ -1,0 +1,44 @@
+"""Sequences, arithmetic, subsets, folds, unions, graphs and `forall` statements mean the same in all engines.
+
+The invariants of the specs beside this file state the right values.
+"""
+
+from __future__ import annotations
+
+from functools import cache
+from pathlib import Path
+
+import pytest
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.explore.reference import up_to
+from quorate.verdict import Outcome
+
+from tests.fuzz.case import Case
+from tests.fuzz.checks import export
+from tests.native.agreeing import both
+
+each_spec = pytest.mark.parametrize("name", sorted(path.stem for path in Path(__file__).parent.glob("*.spec")))
+
+
+@cache
+def case(name: str) -> Case:
+    return Case((Path(__file__).parent / f"{name}.spec").read_text(encoding="utf-8"))
+
+
+@each_spec
+def test_the_interpreter_finds_the_stated_values(name: str) -> None:
+    verdict = check(case(name).spec, case(name).decl, Options(), engine=up_to(1000))
+    assert verdict.outcome is Outcome.PASSED
+
+
+@pytest.mark.slow
+@each_spec
+def test_native_code_agrees(name: str) -> None:
+    interpreted, compiled = both(case(name).spec, case(name).decl)
+    assert interpreted == compiled
+
+
+@each_spec
+def test_the_exported_module_agrees(name: str) -> None:
+    assert export.export_agrees(case(name)) is None
