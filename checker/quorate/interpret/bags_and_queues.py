@@ -5,11 +5,12 @@ A bag is a tuple of (message, count), sorted by message. A queue is a tuple of (
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any, TypeAlias
 
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Value
+from quorate.language import ir
 from quorate.language import types as ty
 
 MessageCounts: TypeAlias = tuple[tuple[Value, int], ...]
@@ -49,6 +50,20 @@ def heads(channels: Eval, kind: str, receiver: Eval, position: Callable[[Value],
         return frozenset([row[to][0][1] for row in rows if row[to] and row[to][0][0] == kind])
 
     return first
+
+
+def matching(expr: ir.InTransit, store: Eval, fields: Mapping[int, Eval], key: Callable[[Value], Any]) -> Eval:
+    """The bag of the messages in a bag or in queues that have these fields, which are given by position."""
+    assert isinstance(expr.type, ty.Bag) and isinstance(expr.type.item, ty.Message)
+    kind, queues = expr.type.item.name, isinstance(expr.store.type, ty.Map)
+
+    def bag(s: StateValues, e: Env) -> MessageCounts:
+        whole, wanted = store(s, e), [(i, field(s, e)) for i, field in fields.items()]
+        if queues:
+            whole = _with((), (m for row in whole for queue in row for of, m in queue if of == kind), key)
+        return tuple((m, n) for m, n in whole if all(m[i] == value for i, value in wanted))
+
+    return bag
 
 
 def enqueue(queue: Eval, message: Eval, type_: ty.Type) -> Eval:

@@ -42,6 +42,16 @@ class _Conjunct:
     names: Env
 
 
+@frozen
+class _Source:
+    """`place == values`, `place in values` or `place subset values`. The right side `reads` only other cells."""
+
+    place: Place
+    operator: str
+    values: ir.Expr
+    reads: set[Place]
+
+
 @dataclass
 class InitialPredicate:
     """The predicate in one world. `start` has the values of all variables except those in `unknown`.
@@ -195,11 +205,15 @@ class InitialPredicate:
         """Steps that satisfy the conjuncts, and give values to the `wanted` cells. `known` grows with each step."""
         steps: list[Step] = []
         todo = [(each, self._reads(each.formula, each.names), self.analysis.total(each.formula)) for each in conjuncts]
+
+        def is_ready(conjunct: _Conjunct, reads: set[Place]) -> bool:
+            source = self._source(conjunct, known)
+            return (reads if source is None else source.reads) <= known
+
         while todo:
-            # A conjunct that may be undefined keeps its position.
-            movable = itertools.takewhile(lambda item: item[2], todo)
-            solved = (i for i, (each, reads, _) in enumerate(movable) if reads <= known or self._source(each, known))
-            conjunct, reads, _ = todo.pop(next(solved, 0))
+            movable = itertools.takewhile(lambda item: item[2], todo)  # one that may be undefined keeps its position
+            position = next((i for i, (each, reads, _) in enumerate(movable) if is_ready(each, reads)), 0)
+            conjunct, reads, _ = todo.pop(position)
             steps += self._solving(conjunct, reads, known)
             known |= reads
         return steps + self._enumerating(wanted - known)
@@ -207,38 +221,38 @@ class InitialPredicate:
     def _solving(self, conjunct: _Conjunct, reads: set[Place], known: set[Place]) -> list[Step]:
         formula, names = conjunct.formula, conjunct.names
         if (source := self._source(conjunct, known)) is not None:
-            return [self._taking(*source, names, known)]
+            return [*self._enumerating(source.reads - known), self._taking(source, names, known)]
         if not reads <= known and (alternatives := self._alternatives(conjunct)) is not None:
             plans = [self._plan(self._split(each.formula, each.names), set(known), reads) for each in alternatives]
             return [lambda values: dict.fromkeys(found for plan in plans for found in self._run(plan, values))]
         holds = self.clause(formula)
         return [*self._enumerating(reads - known), lambda values: (values,) if holds(values, dict(names)) else ()]
 
-    def _source(self, conjunct: _Conjunct, known: set[Place]) -> tuple[Place, str, ir.Expr] | None:
-        """For `x == e`, `x in e` and `x subset e`, where only `x` is not known: `x`, the operator and `e`."""
+    def _source(self, conjunct: _Conjunct, known: set[Place]) -> _Source | None:
+        """The conjunct as the source of the values of a place that is not known yet, if it is one."""
         formula, names = conjunct.formula, conjunct.names
         if not isinstance(formula, ir.Binary) or formula.operator not in ("==", "in", "subset"):
             return None
         sides = [(formula.left, formula.right), (formula.right, formula.left)][: 1 + (formula.operator == "==")]
-        for target, source in sides:
+        for target, values in sides:
             place, wanted = self._place(target, names), ty.Set(target.type) if formula.operator == "in" else target.type
             quorums = formula.operator == "subset" and isinstance(wanted, ty.Quorum)
-            if place is None or quorums or ty.erased(wanted) != ty.erased(source.type):
-                continue
-            if not known.issuperset(self._cells(place)) and self._reads(source, names) <= known:
-                return place, formula.operator, source
+            if place is not None and not quorums and ty.erased(wanted) == ty.erased(values.type):
+                missing, reads = set(self._cells(place)) - known, self._reads(values, names)
+                if missing and missing.isdisjoint(reads):
+                    return _Source(place, formula.operator, values, reads)
         return None
 
-    def _taking(self, place: Place, operator: str, source: ir.Expr, names: Env, known: set[Place]) -> Step:
+    def _taking(self, source: _Source, names: Env, known: set[Place]) -> Step:
         """The step that takes the values of a place from an expression."""
-        type_, evaluate = self._type(place), self.clause(source)
-        outside, kept = self.domains.outside(type_), known.intersection(self._cells(place))
+        place, operator, evaluate = source.place, source.operator, self.clause(source.values)
+        outside, kept = self.domains.outside(self._type(place)), known.intersection(self._cells(place))
 
         def candidates(value: Value) -> Iterable[Value]:
             if operator == "==":
                 return (value,)
-            assert isinstance(source.type, ty.Set)
-            items = sorted(value, key=self.domains.key(source.type.item))
+            assert isinstance(source.values.type, ty.Set)
+            items = sorted(value, key=self.domains.key(source.values.type.item))
             if operator == "in":
                 return items
             return (frozenset(some) for size in range(len(items) + 1) for some in itertools.combinations(items, size))
