@@ -8,8 +8,7 @@ from dataclasses import replace
 from typing import Literal, TypeAlias, assert_never
 
 from quorate.bounds import Limit
-from quorate.export.expressions import TlaExpressions, TlaScope
-from quorate.export.order_bounds import LIMIT
+from quorate.export.expressions import LIMIT, TlaExpressions, TlaScope
 from quorate.export.terms import AND, OR, Tla, after, bullets, call, equation, indented, is_true, tuple_of
 from quorate.export.unsupported import unsupported
 from quorate.language import ir

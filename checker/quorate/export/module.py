@@ -124,6 +124,8 @@ class Module:
             match declared:
                 case ir.DefinitionDecl():
                     yield from ("", *self.definition(declared))
+                case ir.UnionDecl(name):
+                    yield f"{self.names['type', name]} == {self.expressions.union(declared).text}"
                 case ir.RecordDecl(name):
                     yield self.record(ty.Record(name))
                 case ir.MessageDecl(name):

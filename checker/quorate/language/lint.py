@@ -8,7 +8,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
 from quorate.language.liveness import bound_names, formulas
-from quorate.language.traverse import binders, expressions, statements, subterms
+from quorate.language.traverse import binders, everything, expressions, statements, subterms
 from quorate.source import Diagnostic, Severity, Span
 
 
@@ -107,6 +107,8 @@ def _bounds(type_: t.Type) -> tuple[ir.Expr, ...]:
 
 def _unused_names(spec: ir.Spec) -> Iterator[Diagnostic]:
     used = {part.name for expr in _all_expressions(spec) for part in subterms(expr) if isinstance(part, ir.Call)}
+    ranges = (part for part in everything(spec) if isinstance(part, t.Range))  # they have the body, under its name
+    used |= {part.span.text for each in ranges for end in _bounds(each) for part in subterms(end)}
     invoked = {s.procedure for s in _statements(spec) if isinstance(s, ir.Invoke)}
     places = {definition.span for definition in spec.definitions if definition.name in used}  # `synced` uses copies
     for definition in spec.definitions:

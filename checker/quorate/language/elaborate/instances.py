@@ -8,7 +8,8 @@ from typing import NoReturn, TypeAlias, assert_never, get_args
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import Broken, Failed, Scope, Symbols, TypeName
+from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope, Symbols, TypeName
+from quorate.language.elaborate.formulas import unions
 from quorate.language.elaborate.formulas.coercions import brief
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.name_resolution import fields_of
@@ -257,7 +258,14 @@ class _Instance:
             case s.SetDisplay(_, items), t.Set(item):
                 values = tuple(self._value(i, item) for i in items)
                 return ir.SetLiteral(type=type_, span=span, items=values)
-            case s.Apply(_, word, arguments), t.Record(name) if word.text == name:
+            case s.Apply(_, word, arguments), t.Record() if (
+                isinstance(case := self.symbols.lookup(word), EnumValue) and case.type == type_
+            ):
+                types = unions.parameters(self.expressions, case, word, len(arguments), span)
+                return unions.construct(self.expressions, case, [*map(self._value, arguments, types)], span)
+            case s.Apply(_, word, arguments), t.Record(name) if word.text == name and not unions.declared(
+                self.expressions, type_
+            ):
                 self.symbols.uses.record(word)
                 fields = fields_of(self.expressions, type_)
                 if len(fields) != len(arguments):

@@ -81,6 +81,10 @@ class Reach:
                 return inner + (None in expr.fields and self._arity(expr.messages.type) > 0)
             case ir.Size() | ir.QueueLength() if self._arity(expr.operand.type):
                 return math.inf
+            case ir.Suffix() | ir.Concat() | ir.Fold() | ir.Closure() | ir.Recursive() | ir.Subsets() if any(
+                self._arity(type_) for type_ in (expr.type, *(binder.type for binder in binders(expr)))
+            ):
+                return math.inf
             case _:
                 return inner + bound
 

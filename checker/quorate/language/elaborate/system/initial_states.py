@@ -29,7 +29,7 @@ def has_any(symbols: Symbols, role: Role | None, tree: s.ExprTree) -> bool:
             return has_any(symbols, role, value)
         case s.Conditional(_, _, then, otherwise):
             return has_any(symbols, role, then) or has_any(symbols, role, otherwise)
-        case s.Apply(_, name, arguments) if name.text in symbols.records:
+        case s.Apply(_, name, arguments) if type(symbols.records.get(name.text)) is ir.RecordDecl:
             return any(has_any(symbols, role, argument) for argument in arguments)
         case _:
             return False
