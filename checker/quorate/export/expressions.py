@@ -202,7 +202,7 @@ class TlaExpressions:
                 return self._repeated(expr, scope)
             case (
                 ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.BagItems() | ir.Heads() | ir.Enqueue()
-                | ir.Dequeue() | ir.QueueLength() | ir.Empty()
+                | ir.Dequeue() | ir.QueueLength() | ir.Empty() | ir.InTransit()
             ):  # fmt: skip
                 return self._transit(expr, scope)
             case _:
@@ -400,7 +400,7 @@ class TlaExpressions:
     def _transit(
         self,
         expr: ir.BagWith | ir.BagWithAll | ir.BagWithout | ir.BagItems | ir.Heads | ir.Enqueue | ir.Dequeue
-        | ir.QueueLength | ir.Empty,
+        | ir.QueueLength | ir.Empty | ir.InTransit,
         scope: TlaScope,
     ) -> Tla:  # fmt: skip
         """An operation on messages in transit."""
@@ -413,6 +413,8 @@ class TlaExpressions:
                 return infix(self.term(bag, scope), "(-)", _single(self.term(message, scope)))
             case ir.BagItems(bag=bag):
                 return call("BagToSet", self.term(bag, scope))
+            case ir.InTransit():
+                return self._matching(expr, scope)
             case ir.Heads(channels=channels, kind=kind, receiver=receiver):
                 return call("Heads", self.term(channels, scope), Tla(f'"{kind}"'), self.term(receiver, scope))
             case ir.Enqueue(queue=queue, message=message):
@@ -427,6 +429,18 @@ class TlaExpressions:
                 return Tla("EmptyBag" if isinstance(type_, ty.Bag) else "<<>>")
             case _:
                 assert_never(expr)
+
+    def _matching(self, expr: ir.InTransit, scope: TlaScope) -> Tla:
+        assert isinstance(expr.type, ty.Bag) and isinstance(expr.type.item, ty.Message)
+        kind, bag = expr.type.item, self.term(expr.store, scope)
+        if isinstance(expr.store.type, ty.Map):
+            bag = call("InQueues", bag, Tla(f'"{kind.name}"'))
+        name, inner = self._named("m", scope)
+        given = zip(self.fields(kind), expr.fields, strict=True)
+        tests = [infix(Tla(f"{name}.{f}"), "=", self.term(value, inner)) for (f, _), value in given if value]
+        if not tests:
+            return bag
+        return call("Only", bag, Tla(f"{{{name} \\in DOMAIN {bag.text} : {junction(AND, tests).text}}}"))
 
     # --- repetition ---------------------------------------------------------------------------------
 

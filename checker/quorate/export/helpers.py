@@ -75,6 +75,15 @@ HELPERS = {
         "        : y \\in DOMAIN channels[x]} : x \\in DOMAIN channels})",
         "The number of messages in all queues.",
     ),
+    "InQueues": (
+        "InQueues(channels, kind) ==\n"
+        "    LET places == UNION {UNION {{<<channels[x][y][i], i>> : i \\in DOMAIN channels[x][y]}\n"
+        "            : y \\in DOMAIN channels[x]} : x \\in DOMAIN channels}\n"
+        "        these == {x \\in places : x[1].kind = kind}\n"
+        "    IN [m \\in {x[1].message : x \\in these} |-> Cardinality({x \\in these : x[1].message = m})]",
+        "The bag of the messages of one kind in all queues.",
+    ),
+    "Only": ("Only(bag, S) == [m \\in S |-> bag[m]]", "The part of a bag with these messages."),
     "ItemsOfBags": (
         "ItemsOfBags(bags) == UNION {DOMAIN bags[x] : x \\in DOMAIN bags}",
         "The set of the messages in the bags of all nodes.",

@@ -143,6 +143,9 @@ class Evaluator:
             case ir.BagItems(bag=bag):
                 items_of = go(bag)
                 return lambda s, e: frozenset([message for message, _ in items_of(s, e)])
+            case ir.InTransit(store=store, fields=fields):
+                given = {i: go(field) for i, field in enumerate(fields) if field is not None}
+                return bags_and_queues.matching(expr, go(store), given, self._bag_key(expr.type))
             case ir.Heads(channels=channels, kind=kind, receiver=receiver):
                 return self._heads(channels, kind, receiver)
             case ir.Enqueue(queue=queue, message=message):

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import field, replace
 from typing import TypeAlias, assert_never
 
-from quorate.bounds import Limit
+from quorate.bounds import Constraint, Limit
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
 from quorate.language.ir import (
@@ -60,7 +60,7 @@ class Bound:
     """Like a guard, but steps that it disables are counted under the instance's limit `bound`."""
 
     condition: Expr
-    bound: Limit
+    bound: Limit | Constraint
     span: Span = field(compare=False, repr=False)
 
 

@@ -86,6 +86,7 @@ class Foldable:
     def _of_steps(self) -> _Reasons:
         spec, analysis, uids = self._spec, Analysis(self._spec), count(1 << 40)
         roots = [v.initial for v in spec.variables if v.initial is not None]
+        roots += spec.initially
         roots += [clause for each in spec.properties for clause in each.clauses]
         for action in spec.actions:
             roots += [b.domain for b in action.parameters if b.domain is not None]

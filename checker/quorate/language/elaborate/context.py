@@ -250,6 +250,8 @@ class Symbols:
     history: frozenset[str] = frozenset()
     # kinds of messages that some role handles
     handled: frozenset[str] = frozenset()
+    # whether some formula reads a bag or the queues
+    reads_transit: bool = False
     # names of variables and definitions, including those of roles
     varying: frozenset[str] = frozenset()
     # the expressions of top-level definitions without parameters, which bounds of ranges can use if they are constant

@@ -534,6 +534,17 @@ class BagItems(Node):
 
 
 @frozen
+class InTransit(Node):
+    """The bag of the messages in `store` that have these fields. None matches any value.
+
+    `store` is a bag, or a map of maps of queues. The type of the result says which kind of messages is meant.
+    """
+
+    store: Expr
+    fields: tuple[Expr | None, ...]
+
+
+@frozen
 class Heads(Node):
     """The messages of kind `kind` at the head of a queue to `receiver`: a set with at most one for each sender.
 
@@ -577,5 +588,5 @@ Expr: TypeAlias = (
     | Not | And | Or | Binary | If | Quantified | SetOf | MapOf | SetLiteral | SeqLiteral | Extreme | Next | Previous
     | Size | SizeOf | Length | Append | Prefix | Suffix | Concat | SentMatch
     | Divide | Interval | Subsets | Fold | Closure | Recursive | Recur
-    | BagWith | BagWithAll | BagWithout | BagItems | Heads | Enqueue | Dequeue | QueueLength | Empty
+    | BagWith | BagWithAll | BagWithout | BagItems | InTransit | Heads | Enqueue | Dequeue | QueueLength | Empty
 )  # fmt: skip

@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TypeAlias
 
-from quorate.bounds import Limit
+from quorate.bounds import Constraint, Limit
 from quorate.language.ir.expressions import Binder, Expr
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -27,7 +27,7 @@ class Within:
     """A bound of the instance: like `Require`, but disabled steps are counted under `bound` and reported."""
 
     condition: Expr
-    bound: Limit
+    bound: Limit | Constraint
     span: Span = field(compare=False, repr=False)
 
 

@@ -39,6 +39,8 @@ def named(spec: ir.Spec, paths: Iterable[Path], domains: Domains, constants: Map
         names.bind(v.type, None, {})
         if v.initial is not None:
             names.within(v.initial, {})
+    for formula in spec.initially:
+        names.within(formula, {})
     for p in spec.properties:
         for clause in p.clauses:
             names.within(clause, {})

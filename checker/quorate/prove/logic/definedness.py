@@ -168,7 +168,7 @@ def _operation(expr: Expr, env: Environment, e: SymbolicEvaluator) -> _Course:
             | ir.WithField() | ir.Call() | ir.Not() | ir.And() | ir.Or() | ir.Binary() | ir.If() | ir.Quantified()
             | ir.SetOf() | ir.MapOf() | ir.SetLiteral() | ir.Size() | ir.SizeOf() | ir.Length() | ir.SentMatch()
             | ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.BagItems() | ir.Heads() | ir.Enqueue()
-            | ir.Dequeue() | ir.QueueLength() | ir.Empty() | ir.Interval() | ir.Subsets()
+            | ir.Dequeue() | ir.QueueLength() | ir.Empty() | ir.InTransit() | ir.Interval() | ir.Subsets()
         ):  # fmt: skip
             return _Course()
         case _:

@@ -216,6 +216,8 @@ class SymbolicEvaluator:
                 return self.sent(expr, env)
             case ir.Size():
                 raise NotInLogic("proofs for every size do not support the size of a set")
+            case ir.InTransit() | ir.BagItems(bag=ir.InTransit()) | ir.QueueLength(operand=ir.InTransit()):
+                raise NotInLogic("proofs for every size do not support the messages in transit in a bag or a queue")
             case (
                 ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.BagItems() | ir.Heads() | ir.Enqueue()
                 | ir.Dequeue() | ir.QueueLength() | ir.Empty()

@@ -120,6 +120,7 @@ OPERATIONS: Mapping[str, Meaning] = {
     "BagWithAll": Meaning("`send … to each`", "the bag with one more copy of each", ""),
     "BagWithout": Meaning("`on`, loss", "the bag with one copy less", ""),
     "BagItems": Meaning("`on`", "the messages in the bag", ""),
+    "InTransit": Meaning("`flying M(x, _)`, `copies`", "the messages in a bag or in queues with these fields", ""),
     "Heads": Meaning("`on`", "the first message of each queue", ""),
     "Enqueue": Meaning("`send`", "(*queue, message)", ""),
     "Dequeue": Meaning("`on`, loss", "queue[1:]", ""),

@@ -321,6 +321,8 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
         case None if word.text == "queued" and scope.role is not None:
             scope.reads.mark("state", span)
             return messages.queued(ex, span, scope.node, arguments)
+        case None if word.text == "copies":
+            return messages.copies(ex, tree, scope)
         case None if word.text == "synced":
             if len(arguments) != 1:
                 ex.arity("synced", ["expression"], len(arguments), span)

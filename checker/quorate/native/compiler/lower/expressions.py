@@ -11,7 +11,7 @@ from quorate.language import types as ty
 from quorate.language.traverse import free, subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower import integers, iteration, membership, quantifiers, sequences, sets
+from quorate.native.compiler.lower import integers, iteration, membership, quantifiers, sequences, sets, transit
 from quorate.native.compiler.lower.context import Lowering
 from quorate.native.compiler.lower.values import (
     Lowered,
@@ -139,6 +139,8 @@ class ExpressionLowering(Lowering):
                 return sets.materialized(self, expr)
             case ir.BagWith() | ir.BagWithAll() | ir.BagWithout() | ir.Enqueue() | ir.Dequeue():
                 return sequences.changed(self, expr)
+            case ir.InTransit():
+                return transit.matching(self, expr)
             case ir.QueueLength(operand=operand):
                 return sequences.queue_length(self, operand)
             case ir.Empty(type=type_):
