@@ -15,7 +15,6 @@ from typing import assert_never
 
 from quorate.export import terms
 from quorate.export.names import Names
-from quorate.export.order_bounds import LIMIT
 from quorate.export.terms import AND, LEVELS, OPEN, OR, Row, Tla, call, headed, infix, junction, listed, of_rows
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
@@ -25,6 +24,9 @@ from quorate.language.elaborate import build
 from quorate.language.order_bounds import LAST, OrderBounds
 from quorate.language.traverse import free, subterms
 from quorate.support.frozen import frozen
+
+LIMIT = "limit "
+"""`Read(LIMIT + name)` is the limit `name` of the instance."""
 
 _OPERATORS = {
     "=>": "=>",
