@@ -273,6 +273,7 @@ class _Question(ctypes.Structure):
         ("initial", ctypes.c_uint32),
         ("within", ctypes.c_uint32),
         ("excluded", ctypes.POINTER(ctypes.c_uint8)),
+        ("missed", ctypes.c_uint64),
     )
 
 
@@ -286,6 +287,7 @@ class NativeQuestion:
     initial: bool
     within: bool
     excluded: Sequence[bool]
+    missed: int = 0
 
 
 class NativeFairGraph:
@@ -330,6 +332,7 @@ class NativeFairGraph:
             wanted.initial,
             wanted.within,
             ctypes.cast(excluded, ctypes.POINTER(ctypes.c_uint8)),
+            wanted.missed,
         )
         status = self._search.call(lambda: self._c.fair_run(self._graph, ctypes.byref(question)))
         if FairStatus(status) is not FairStatus.RUN:
