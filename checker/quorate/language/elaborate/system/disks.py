@@ -14,6 +14,7 @@ from quorate.language import types as t
 from quorate.language.elaborate import build
 from quorate.language.elaborate.context import Broken, Failed, File, Role, Scope, Symbols
 from quorate.language.elaborate.formulas.coercions import value_of
+from quorate.language.elaborate.system.initial_states import starts_with_any
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import bottom_up, substitute
 from quorate.source import Span
@@ -51,7 +52,7 @@ class Disks:
             hint = "list it in one line; an extension changes a line with `replace buffered`"
             report.error("Q0202", f"`{word.text}` is buffered twice", word.span, hint, first)
         seen[word.text] = word.span
-        if role.starts_with_any(word.text):
+        if starts_with_any(self.symbols, role, word.text):
             message = f"`{word.text}` starts with `any` value, so it cannot be buffered"
             report.error("Q0430", message, word.span, "declare a constant for its initial value", note)
         return decl
@@ -153,7 +154,7 @@ class Disks:
             if not isinstance(e, ir.At) or not isinstance(e.operand, ir.Read) or e.operand.name not in variables:
                 return e
             decl = variables[e.operand.name]
-            if decl.kind != "durable" or role.starts_with_any(decl.short_name):
+            if decl.kind != "durable" or starts_with_any(self.symbols, role, decl.short_name):
                 why = "starts with `any` value" if decl.kind == "durable" else "is not durable"
                 message = f"an initial value cannot depend on `{decl.short_name}`, which {why}"
                 hint = "use constants and durable fields with an initial value, or assign it in `on restart`"
