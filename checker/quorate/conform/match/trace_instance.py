@@ -20,6 +20,7 @@ from quorate.interpret.domains import Value
 from quorate.interpret.instance import Computed, Instance, World, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.endless import reached
 from quorate.language.specialise import for_instance
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
@@ -391,4 +392,5 @@ def chosen_at_first(spec: ir.Spec, known: Collection[str]) -> frozenset[str]:
     """
     types = [c.type for c in spec.constants if c.name not in known]
     types += [v.type for v in spec.variables if v.initial is None]
+    types += [part.type for part in reached(spec, spec.initially) if isinstance(part, ir.Binder)]
     return frozenset(name for type_ in types for name in sorts_in(type_))
