@@ -36,7 +36,7 @@ COLOURS, ELEMENT, SORT = c.Name("colours", "const Colours *"), c.Name("e", "uint
 def functions(encoding: Encoding, sorts: tuple[Permuted, ...]) -> Iterator[c.Function]:
     """The functions `permute` and `element_key`, and those that they call."""
     numbers = {sort.name: number for number, sort in enumerate(sorts)}
-    yield _Renaming(encoding, numbers).function()
+    yield permute_function(encoding, sorts)
     keys = [_Key(encoding, numbers, sort).function() for sort in sorts]
     yield from keys
     each = [
@@ -44,6 +44,11 @@ def functions(encoding: Encoding, sorts: tuple[Permuted, ...]) -> Iterator[c.Fun
         for i, key in enumerate(keys)
     ]
     yield c.Function("element_key", c.WORD, (STATE_READ, COLOURS, SORT, ELEMENT), (*each, c.Return(c.ZERO)))
+
+
+def permute_function(encoding: Encoding, sorts: tuple[Permuted, ...]) -> c.Function:
+    """The function `permute`, which renames the elements in a state."""
+    return _Renaming(encoding, {sort.name: number for number, sort in enumerate(sorts)}).function()
 
 
 def group_function(encoding: Encoding, sorts: tuple[Permuted, ...]) -> c.Function:
