@@ -68,6 +68,12 @@ HOT uint64_t folded(uint64_t a, uint64_t b)
     return a * b ^ (uint64_t)((__uint128_t)a * b >> 64);
 }
 
+/* A hash of two words. */
+static inline uint64_t mix(uint64_t a, uint64_t b)
+{
+    return folded(a ^ UINT64_C(0x9e3779b97f4a7c15), b ^ UINT64_C(0xd1b54a32d192ed03));
+}
+
 /* for (each bit i set in a 64-bit mask) */
 #define FOR_EACH_BIT(i, mask) \
     for (uint64_t i##_rest = (mask), i; i##_rest && (i = (uint64_t)__builtin_ctzll(i##_rest), 1); i##_rest &= i##_rest - 1)
@@ -203,12 +209,6 @@ typedef struct {
     const uint8_t *rows;
     uint32_t count;
 } Group;
-
-/* A hash of two words, for keys of elements. */
-static inline uint64_t mix(uint64_t a, uint64_t b)
-{
-    return folded(a ^ UINT64_C(0x9e3779b97f4a7c15), b ^ UINT64_C(0xd1b54a32d192ed03));
-}
 
 #endif /* STATE_BYTES */
 #endif /* MODEL_H */

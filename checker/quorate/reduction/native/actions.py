@@ -1,0 +1,121 @@
+"""Actions for one node and one message, with and without the centre."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from quorate.bounds import Limit
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.elaborate import build
+from quorate.language.traverse import expressions, statements
+from quorate.source import Span
+from quorate.support.frozen import frozen
+
+CENTRE = Limit("the centre", 0)
+"""The bound at which an action stops if it has to run without the centre."""
+
+
+def acting(nodes: ty.Type, span: Span) -> ir.Read:
+    """The input of a step that has its node. No variable has such a name."""
+    return ir.Read(f"acting {ty.show(nodes)}", type=nodes, span=span)
+
+
+def handled(message: str, span: Span) -> ir.Read:
+    """The input of a handler that has its message."""
+    return ir.Read(f"handled {message}", type=ty.Message(message), span=span)
+
+
+def for_inputs(action: ir.ActionDecl, owner: int | None) -> ir.ActionDecl:
+    """The action, for only the node and the message that are its inputs."""
+    parameters = list(action.parameters)
+    if owner is not None:
+        node = parameters[owner]
+        only = _only(acting(node.type, node.span))
+        if node.domain is not None:
+            is_member = build.compare(build.use(node), "in", node.domain)
+            only = ir.SetOf((replace(node, domain=only),), is_member, build.use(node), type=only.type, span=node.span)
+        parameters[owner] = replace(node, domain=only)
+    if action.handles:
+        assert action.message is not None
+        parameters[-1] = replace(parameters[-1], domain=_only(handled(action.message, action.span)))
+    return replace(action, parameters=tuple(parameters), fairness=None)
+
+
+def _only(value: ir.Expr) -> ir.Expr:
+    return build.set_of(ty.Set(value.type), (value,), value.span)
+
+
+@frozen
+class Alone:
+    """Makes steps stop at `CENTRE` just before they first use the centre. So only some branches need it.
+
+    `local`: the variables of nodes. Sending a message does not use the centre.
+    """
+
+    analysis: Analysis
+    local: frozenset[str]
+
+    def action(self, action: ir.ActionDecl) -> ir.ActionDecl:
+        """The action without the centre. It is equal to the given one if this never uses the centre."""
+        for i, parameter in enumerate(action.parameters):
+            if parameter.domain is not None and self._reads_centre(parameter.domain):
+                return replace(action, parameters=action.parameters[:i], body=_stop(action.span), history=())
+        whole = (*action.body, *action.history)
+        body = self._body(whole)
+        return action if body == whole else replace(action, body=body, history=())
+
+    def procedures(self) -> Iterator[ir.ProcedureDecl]:
+        """The procedures that these actions invoke, in addition to those of the spec."""
+        for procedure in self.analysis.spec.procedures:
+            if (body := self._body(procedure.body)) != procedure.body:
+                yield replace(procedure, name=_alone(procedure.name), body=body)
+
+    def _body(self, body: Sequence[ir.Statement]) -> tuple[ir.Statement, ...]:
+        kept: list[ir.Statement] = []
+        for statement in body:
+            if isinstance(statement, ir.Choice):
+                kept.append(self._choice(statement))
+            elif any(map(self._uses_centre, statements((statement,)))):
+                return (*kept, *_stop(statement.span))
+            elif isinstance(statement, ir.Invoke):
+                inner = next(p.body for p in self.analysis.spec.procedures if p.name == statement.procedure)
+                is_same = self._body(inner) == inner
+                kept.append(statement if is_same else replace(statement, procedure=_alone(statement.procedure)))
+            else:
+                kept.append(statement)
+        return tuple(kept)
+
+    def _choice(self, choice: ir.Choice) -> ir.Choice:
+        branches: list[tuple[ir.Expr, tuple[ir.Statement, ...]]] = []
+        for condition, body in choice.branches:
+            if self._reads_centre(condition):
+                return replace(choice, branches=tuple(branches), otherwise=_stop(condition.span))
+            branches.append((condition, self._body(body)))
+        return replace(choice, branches=tuple(branches), otherwise=self._body(choice.otherwise))
+
+    def _uses_centre(self, statement: ir.Statement) -> bool:
+        match statement:
+            case ir.Assign(name, ir.Binary("union", ir.Read(same), new)) if name == same and self._is_sent(name):
+                return self._reads_centre(new)
+            case ir.Assign(name) if name not in self.local:
+                return True
+            case _:
+                return any(map(self._reads_centre, expressions(statement)))
+
+    def _is_sent(self, name: str) -> bool:
+        return any(v.name == name and v.kind == "sent" for v in self.analysis.spec.variables)
+
+    def _reads_centre(self, expr: ir.Expr) -> bool:
+        return not self.analysis.reads(expr) <= self.local
+
+
+def _alone(procedure: str) -> str:
+    return f"{procedure} alone"
+
+
+def _stop(span: Span) -> tuple[ir.Statement, ...]:
+    false = build.truth(False, span)
+    return ir.Within(false, CENTRE, span), ir.Require(false, span)

@@ -1,0 +1,159 @@
+"""The description of a generated model for the search in C: its nodes, kinds of messages, actions and goals."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from ctypes import Array, Structure, c_uint64
+from functools import cached_property
+from typing import TypeVar
+
+from quorate.explore.problem import Problem
+from quorate.explore.search import DEADLOCK, FAULT
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.lower.encoding import WORLD
+from quorate.native.compiler.state_packing import Field
+from quorate.reduction.native import library, renamings
+from quorate.reduction.native.library import MOST_NODES, NO_KIND, Finding, Task
+from quorate.reduction.native.parts import Part, parts_of
+from quorate.reduction.native.program import Program, node_types, sent_variables
+from quorate.reduction.native.task import Split
+from quorate.support.frozen import frozen
+
+_S = TypeVar("_S", bound=Structure)
+
+
+def subjects(problem: Problem) -> tuple[int, ...]:
+    """The subjects in the order of the numbers of their findings."""
+    return (DEADLOCK, FAULT, *range(len(problem.goals)))
+
+
+@frozen
+class Description:
+    problem: Problem
+    split: Split
+    program: Program
+
+    @property
+    def spec(self) -> ir.Spec:
+        return self.problem.interpreter.spec
+
+    @cached_property
+    def nodes(self) -> tuple[tuple[ty.Type, int], ...]:
+        """The type and the element of each node."""
+        sizes = self.program.shapes.domains.size
+        return tuple((type_, element) for type_ in node_types(self.spec, self.split) for element in range(sizes(type_)))
+
+    def task(self, *, careful: bool) -> Task:
+        """The task, without the model and the options of the search. Raises Unsupported."""
+        if len(self.nodes) > MOST_NODES:
+            raise sh.Unsupported(f"there are more than {MOST_NODES} nodes")
+        regions, group = self.program.regions, renamings.group(self.program.sorts)
+        parts = [*map(self._part, parts_of(Analysis(self.spec), self.split.local, self.problem.goals, whole=careful))]
+        return Task(
+            state_words=regions.words,
+            variable_words=regions.variables.state_words,
+            acting_word=regions.acting_word,
+            handled_word=regions.handled_word,
+            node_count=len(self.nodes),
+            kind_count=len(regions.sent),
+            action_count=len(self.spec.actions),
+            goal_count=len(self.problem.goals),
+            part_count=len(parts),
+            renaming_count=len(group),
+            renaming_bytes=renamings.RENAMING_BYTES,
+            masks=_words(self._masks(), regions.variables.state_words),
+            elements=_words([*(element for _, element in self.nodes), 0], 1),
+            kinds=_array(library.Kind, [*map(_kind, regions.sent)]),
+            actions=_array(library.Action, [*map(self._action, range(len(self.spec.actions)))]),
+            parts=_array(library.Part, parts),
+            renamings=b"".join(map(renamings.packed, group)),
+            sources=b"".join(map(self._sources, group)),
+            findings=bytes(map(self.finding, subjects(self.problem))),
+            careful=careful,
+        )
+
+    def _nodes_of(self, types: Iterable[ty.Type]) -> int:
+        wanted = {*types}
+        return sum(1 << number for number, (type_, _) in enumerate(self.nodes) if type_ in wanted)
+
+    def _key(self, name: str) -> ty.Type:
+        type_ = next(variable.type for variable in self.spec.variables if variable.name == name)
+        assert isinstance(type_, ty.Map)
+        return type_.key
+
+    def _masks(self) -> Iterator[int]:
+        """The bits of each node and of the centre. All have the world, on which the constants depend."""
+        fields = self.program.regions.variables.fields
+        world = sum(_mask(field) for field in fields if field.name == WORLD)
+        local = [(self._key(field.name), field) for field in fields if field.name in self.split.local]
+        for type_, element in self.nodes:
+            yield world + sum(_mask(_entry(field, element)) for key, field in local if key == type_)
+        yield sum(_mask(field) for field in fields if field.name not in self.split.local)
+
+    def _action(self, number: int) -> library.Action:
+        action, owner = self.spec.actions[number], self.split.owners[number]
+        nodes = 1 << len(self.nodes) if owner is None else self._nodes_of([action.parameters[owner].type])
+        kinds = [variable.message for variable in sent_variables(self.spec)]
+        kind = kinds.index(action.message) if action.handles else NO_KIND
+        return library.Action(nodes, kind, self.program.shared[number])
+
+    def _part(self, part: Part) -> library.Part:
+        regions = self.program.regions
+        nodes = self._nodes_of(map(self._key, part.reads & self.split.local))
+        mask = sum(_mask(field) for field in regions.state.fields if field.name in {*part.reads, WORLD})
+        return library.Part(
+            goal=part.goal,
+            is_step=self.problem.goals[part.goal].kind == "step",
+            nodes=nodes,
+            arity=min(nodes.bit_count(), MOST_NODES if part.arity is None else part.arity),
+            centre=not nodes or not part.reads <= self.split.local,
+            mask=_words([mask], regions.words),
+        )
+
+    def _sources(self, renaming: renamings.Renaming) -> bytes:
+        """For each node and the centre, the one that gets its name."""
+        rows = {ty.Sort(name): row for name, row in renaming.items()}
+        sources = (
+            number - element + rows[type_].index(element) if isinstance(type_, ty.Sort) and type_ in rows else number
+            for number, (type_, element) in enumerate(self.nodes)
+        )
+        return bytes((*sources, len(self.nodes)))
+
+    def finding(self, subject: int) -> Finding:
+        """How the search treats a subject."""
+        is_probe = subject >= 0 and self.problem.goals[subject].kind == "probe"
+        return Finding(
+            Finding.STOP_ALONE * (subject in self.problem.stop_on)
+            | Finding.STOP_TOGETHER * (subject in self.problem.enough)
+            | Finding.WITH_RUN * (not is_probe)
+        )
+
+
+def _mask(field: Field) -> int:
+    return (1 << sh.bits(field.shape)) - 1 << field.at
+
+
+def _entry(field: Field, key: int) -> Field:
+    """The place of one value of a map."""
+    assert isinstance(field.shape, sh.Mapping)
+    return Field(field.name, field.shape.value, field.at + key * sh.bits(field.shape.value))
+
+
+def _kind(field: Field) -> library.Kind:
+    shape = field.shape
+    assert isinstance(shape, sh.Collection)
+    head = 0 if shape.room is None else sh.length_bits(shape)
+    return library.Kind(field.at // 64, sh.words(shape), sh.bits(shape.item), head, shape.room or sh.bits(shape))
+
+
+def _words(numbers: Iterable[int], each: int) -> Array[c_uint64]:
+    """The numbers as an array, with `each` words for each of them."""
+    packed = b"".join(number.to_bytes(8 * each, "little") for number in numbers)
+    return (c_uint64 * (len(packed) // 8)).from_buffer_copy(packed)
+
+
+def _array(type_: type[_S], items: Sequence[_S]) -> Array[_S]:
+    return (type_ * len(items))(*items)

@@ -1,0 +1,120 @@
+"""Runs the search over nodes and inboxes for a problem, and returns its results as values of the interpreter."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import closing
+from dataclasses import replace
+
+from quorate.explore.engine import Unavailable
+from quorate.explore.problem import Options, Problem
+from quorate.explore.search import End, Found, OnProgress, Progress, memory_used
+from quorate.interpret.interpreter import State
+from quorate.interpret.replay import NotARun
+from quorate.native.build import BuildError
+from quorate.native.compiler.lower.encoding import WORLD
+from quorate.native.compiler.shapes import Unsupported
+from quorate.native.engine import FIRST_ROOM, MOST_ROOM
+from quorate.native.library import OutOfMemory
+from quorate.reduction.native.description import Description, subjects
+from quorate.reduction.native.library import Ending, Finding, Search, compiled
+from quorate.reduction.native.program import generate
+from quorate.reduction.native.task import Reductions, Searched, Split
+from quorate.support import machine
+
+
+def search(
+    problem: Problem,
+    split: Split,
+    options: Options,
+    progress: OnProgress = None,
+    *,
+    reductions: Reductions = Reductions.ALL,
+    census: bool = False,
+    start: float | None = None,
+) -> Searched:
+    """Search a problem on the set network, without a deadlock check. The time limit counts from `start`.
+
+    Of the options, only the threads and the limits on memory, time and states count. With `census`, the result has
+    the `combinations`. Raises Unavailable if there is no compiler or the engine does not support something, and
+    SpecError if an initial value is undefined.
+    """
+    began, room, careful = start or time.monotonic(), FIRST_ROOM, False
+    nothing = Searched(End.INTERRUPTED, 0, 0, 0, (), (False,) * len(problem.interpreter.spec.actions), frozenset())
+    while room <= MOST_ROOM:
+        try:
+            program = generate(problem, split, room, symmetric=Reductions.SYMMETRY in reductions)
+            description = Description(problem, split, program)
+            task = description.task(careful=careful)
+            libraries = compiled(program.text)
+            task.reductions, task.census, task.threads = reductions.value, census, options.threads or machine.cores()
+            task.most_bytes = max(0, (options.memory or machine.memory() // 10 * 8) - memory_used())
+            task.most_states = min(options.states or 1 << 63, 1 << 63)
+            running = Search(*libraries, task)
+        except (Unsupported, BuildError) as reason:
+            raise Unavailable(str(reason)) from None
+        except RecursionError:
+            raise Unavailable("a step or expression is nested too deeply to be compiled") from None
+        except OutOfMemory:
+            return replace(nothing, end=End.MEMORY)
+        except KeyboardInterrupt:
+            return nothing
+        with closing(running):
+            ending = _run(running, options.timeout, began, progress)
+            if ending not in (Ending.FULL, Ending.CAREFUL):
+                return _results(description, running, End[ending.name])
+        room *= 2 if ending is Ending.FULL else 1
+        careful |= ending is Ending.CAREFUL
+    raise Unavailable(f"a collection may have more than {MOST_ROOM} items")
+
+
+def _run(running: Search, timeout: float | None, began: float, progress: OnProgress) -> Ending:
+    def watch() -> None:
+        counts, seconds = running.counts(), time.monotonic() - began
+        if timeout is not None and seconds > timeout:
+            running.stop(Ending.TIME)
+        if progress is not None:
+            progress(Progress(counts.stored, counts.transitions, 0, counts.waiting, seconds))
+
+    return running.run(watch)
+
+
+def _results(description: Description, running: Search, end: End) -> Searched:
+    counts, program, actions = running.counts(), description.program, len(description.spec.actions)
+    return Searched(
+        end=end,
+        stored=counts.stored,
+        expanded=counts.expanded,
+        transitions=counts.transitions,
+        found=tuple(sorted(_found(description, running), key=lambda each: (len(each.run), each.subject))),
+        taken=tuple(map(running.occurs, range(actions))),
+        bounds=frozenset(bound for i, bound in enumerate(program.bounds, actions) if running.occurs(i)),
+        symmetry=tuple(sort.name for sort in program.sorts),
+        combinations=frozenset(_state(description, packed) for packed in running.census()),
+    )
+
+
+def _found(description: Description, running: Search) -> Iterator[Found]:
+    for number, subject in enumerate(subjects(description.problem)):
+        run = running.run_to(number)
+        if run == [] and Finding.WITH_RUN in description.finding(subject):
+            raise NotARun("a step of the reduced search has no real message")
+        if run is not None:
+            yield Found(subject, tuple(_with_all_messages(description, run)))
+
+
+def _with_all_messages(description: Description, run: Sequence[bytes]) -> Iterator[State]:
+    """The states of a run, in which the packed ones have only the latest messages."""
+    sets = {i: frozenset[object]() for i, v in enumerate(description.spec.variables) if v.kind == "sent"}
+    for packed in run:
+        state = _state(description, packed)
+        sets = {i: before | state[i] for i, before in sets.items()}
+        yield tuple(sets.get(i, value) for i, value in enumerate(state))
+
+
+def _state(description: Description, packed: bytes) -> State:
+    """A packed state in the form of the interpreter. If it ends after the variables, no message has been sent."""
+    layout = description.program.regions.state
+    values = dict(zip(layout.by_name, layout.decode(packed), strict=True))
+    return (*(values[variable.name] for variable in description.spec.variables), values.get(WORLD, 0))

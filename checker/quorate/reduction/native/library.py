@@ -1,0 +1,145 @@
+"""Python interface of the search in C, with ctypes. The structures and numbers are those of runtime/interface.h."""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Callable
+from contextlib import ExitStack, closing
+from ctypes import POINTER, c_char_p, c_uint64, c_void_p
+from enum import IntEnum, IntFlag
+from pathlib import Path
+
+from quorate.native.build import Compilation, Work, build, kept
+from quorate.native.engine import EVERY, QUICK
+from quorate.native.library import OutOfMemory, in_thread
+from quorate.support.digests import source_digest
+
+SOURCES = Path(__file__).parent / "runtime"
+MOST_NODES, NO_KIND = 63, (1 << 32) - 1
+
+
+class Ending(IntEnum):
+    COMPLETE = 1
+    FOUND = 2
+    STATES = 3
+    MEMORY = 4
+    TIME = 5
+    INTERRUPTED = 6
+    FULL = 7
+    CAREFUL = 8
+
+
+class Finding(IntFlag):
+    STOP_ALONE = 1
+    STOP_TOGETHER = 2
+    WITH_RUN = 4
+
+
+def _words(names: str) -> list[tuple[str, type[c_uint64]]]:
+    return [(name, c_uint64) for name in names.split()]
+
+
+class Kind(ctypes.Structure):
+    _fields_ = _words("word words width head room")
+
+
+class Action(ctypes.Structure):
+    _fields_ = _words("nodes kind shared")
+
+
+class Part(ctypes.Structure):
+    _fields_ = (*_words("goal is_step nodes arity centre"), ("mask", POINTER(c_uint64)))
+
+
+class Task(ctypes.Structure):
+    _fields_ = (
+        ("model", c_void_p),
+        *_words("state_words variable_words acting_word handled_word"),
+        *_words("node_count kind_count action_count goal_count part_count renaming_count renaming_bytes"),
+        ("masks", POINTER(c_uint64)),
+        ("elements", POINTER(c_uint64)),
+        ("kinds", POINTER(Kind)),
+        ("actions", POINTER(Action)),
+        ("parts", POINTER(Part)),
+        ("renamings", c_char_p),
+        ("sources", c_char_p),
+        ("findings", c_char_p),
+        *_words("reductions careful census threads most_bytes most_states"),
+    )
+
+
+class Counts(ctypes.Structure):
+    _fields_ = _words("stored expanded waiting transitions rounds locals messages bytes")
+
+
+def _including(name: str) -> str:
+    return f'#include "../../reduction/native/runtime/{name}" /* {source_digest(SOURCES)} */\n'
+
+
+def runtime() -> Work:
+    """The search, which is the same for all models."""
+    return Work(_including("search.c"), (), "-O2", kernel=None)
+
+
+def model(text: str) -> Work:
+    """A generated model. Nearly all of its results are cached, so it is compiled quickly."""
+    return Work(text + _including("adaptor.c"), (), QUICK, kernel=None)
+
+
+def compiled(text: str) -> tuple[ctypes.CDLL, ctypes.CDLL]:
+    """The search and a model, which are compiled at the same time. Raises BuildError."""
+    with ExitStack() as stack:
+        search = kept(runtime()) or stack.enter_context(closing(Compilation(runtime())))
+        made = build(model(text))
+        return search.result() if isinstance(search, Compilation) else search, made
+
+
+class Search:
+    """One search; call `close` when its results have been read. Raises OutOfMemory."""
+
+    def __init__(self, library: ctypes.CDLL, model: ctypes.CDLL, task: Task) -> None:
+        self._c, self._task = library, task
+        task.model = ctypes.addressof(c_void_p.in_dll(model, "model"))
+        library.reduced_new.restype = c_void_p
+        library.reduced_finding.restype = library.reduced_census.restype = ctypes.c_int64
+        self._search = c_void_p(library.reduced_new(ctypes.byref(task)))
+        if not self._search:
+            raise OutOfMemory
+
+    def run(self, watch: Callable[[], None]) -> Ending:
+        """Run the search until it ends, and call `watch` from time to time. Ctrl-C stops the search."""
+        return Ending(
+            in_thread(lambda: self._c.reduced_run(self._search), watch, EVERY, lambda: self.stop(Ending.INTERRUPTED))
+        )
+
+    def stop(self, why: Ending) -> None:
+        self._c.reduced_stop(self._search, why)
+
+    def counts(self) -> Counts:
+        """The current counts. Can be called at any time."""
+        counts = Counts()
+        self._c.reduced_counts(self._search, ctypes.byref(counts))
+        return counts
+
+    def occurs(self, mark: int) -> bool:
+        """Whether an action has a step or, for the numbers after these, whether a bound disables one."""
+        return bool(self._c.reduced_occurs(self._search, mark))
+
+    def run_to(self, finding: int) -> list[bytes] | None:
+        """The packed states of the run to a finding, each with the messages of its step. None if it was not found."""
+        states = c_void_p()
+        count = self._c.reduced_finding(self._search, finding, ctypes.byref(states))
+        return None if count < 0 else _pieces(states, count, self._task.state_words)
+
+    def census(self) -> list[bytes]:
+        """The packed variables of all reachable states, if the task asks for them and the search is complete."""
+        variables = c_void_p()
+        count = self._c.reduced_census(self._search, ctypes.byref(variables))
+        return _pieces(variables, count, self._task.variable_words)
+
+    def close(self) -> None:
+        self._c.reduced_free(self._search)
+
+
+def _pieces(start: c_void_p, count: int, words: int) -> list[bytes]:
+    return [ctypes.string_at((start.value or 0) + 8 * words * i, 8 * words) for i in range(count)]

@@ -1,0 +1,77 @@
+"""Parts of goals: which variables can make a goal hit or undefined, and of how many nodes at once."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+
+from quorate.explore.problem import Goal
+from quorate.language import ir
+from quorate.language.analysis import Analysis
+from quorate.language.elaborate import build
+from quorate.language.traverse import children, free
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Part:
+    """A reason for a goal to be hit or undefined. If it holds in a state, it also holds in each state that agrees on
+    what it `reads` of the centre and of some `arity` nodes. None stands for all nodes."""
+
+    goal: int
+    reads: frozenset[str]
+    arity: int | None
+
+
+def parts_of(analysis: Analysis, local: frozenset[str], goals: Sequence[Goal], *, whole: bool) -> Iterator[Part]:
+    """A part for each clause of a property, and one for each other goal. With `whole`, one over all nodes for each."""
+    for number, goal in enumerate(goals):
+        for clause in goal.clauses if goal.is_violation and not whole else (build.all_of(goal.clauses),):
+            keys = _Keys(analysis, local)
+            keys.of_decisive(clause, not goal.is_violation, frozenset())
+            yield Part(number, analysis.reads(clause), None if whole or keys.is_open else len(keys.found))
+
+
+@dataclass
+class _Keys:
+    """Collects the keys at which a formula reads local variables. `is_open`: some key is not fixed by `chosen` names,
+    for which a single choice is enough to give the formula its value."""
+
+    analysis: Analysis
+    local: frozenset[str]
+    found: set[ir.Expr] = field(default_factory=set)
+    is_open: bool = False
+    uids: Iterator[int] = field(default_factory=lambda: itertools.count(-(1 << 42), -1))
+
+    def of_decisive(self, expr: ir.Expr, value: bool, chosen: frozenset[int]) -> None:
+        """Only the last operand of a junction can choose names: the others decide whether it is evaluated."""
+        match expr:
+            case ir.Quantified(kind, binders, _, body) if (kind == "exists") is value:
+                chosen |= {binder.uid for binder in binders}
+                self.of_all(children(expr)[:-1], chosen)
+                self.of_decisive(body, value, chosen)
+            case ir.And() | ir.Or() | ir.Binary(operator="=>"):
+                self.of_all(children(expr)[:-1], chosen)
+                self.of_decisive(children(expr)[-1], value, chosen)
+            case ir.Not(operand):
+                self.of_decisive(operand, not value, chosen)
+            case ir.Call(arguments=arguments):
+                self.of_all(arguments, chosen)
+                self.of_decisive(self.analysis.unfolded(expr, self.uids), value, chosen)
+            case _:
+                self.of_all((expr,), chosen)
+
+    def of_all(self, exprs: Sequence[ir.Expr], chosen: frozenset[int]) -> None:
+        for expr in exprs:
+            if self.is_open or not self.analysis.reads(expr) & self.local:
+                continue
+            match expr:
+                case ir.At(ir.Read() | ir.Old(ir.Read()), key) if free(key) <= chosen and not self.analysis.reads(key):
+                    self.found.add(key)
+                case ir.Read():
+                    self.is_open = True
+                case ir.Call(arguments=arguments):
+                    self.of_all((*arguments, self.analysis.unfolded(expr, self.uids)), chosen)
+                case _:
+                    self.of_all(children(expr), chosen)

@@ -1,0 +1,167 @@
+"""The model in C for a search over nodes and inboxes. It is made of the same functions as that of the plain search."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from quorate.bounds import Bound
+from quorate.explore.problem import Goal, Problem
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.elaborate import build
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.affected_properties import Touch
+from quorate.native.compiler.interchangeable_sorts import Permuted, permuted_sorts
+from quorate.native.compiler.lower.encoding import Encoding, encoding_of
+from quorate.native.compiler.lower.functions import symmetry
+from quorate.native.compiler.lower.functions.actions import action_function
+from quorate.native.compiler.lower.functions.initial_states import initial_function
+from quorate.native.compiler.lower.functions.properties import ACTION, STATE_AFTER, STATE_BEFORE, goal_function
+from quorate.native.compiler.lower.values import THE_WORKER
+from quorate.native.compiler.print_c import program_text
+from quorate.native.compiler.program import MOST_BOUNDS, optimised
+from quorate.native.compiler.state_packing import Field, Layout, lay_out
+from quorate.reduction.native.actions import Alone, acting, for_inputs, handled
+from quorate.reduction.native.task import Observed, Split
+from quorate.support.frozen import frozen
+
+OBSERVED_ROOM = 16
+"""The centre has all observed messages, and so their lists are this many times as long as others."""
+
+
+@frozen
+class Regions:
+    """A packed state, as interface.h describes it. Each set in `sent` begins a word, and so do the `inputs`."""
+
+    variables: Layout
+    sent: tuple[Field, ...]
+    inputs: tuple[Field, ...]
+    acting_word: int
+
+    @property
+    def handled_word(self) -> int:
+        return self.acting_word + 1
+
+    @property
+    def words(self) -> int:
+        return self.handled_word + max((sh.words(field.shape) for field in self.inputs), default=1)
+
+    @property
+    def state(self) -> Layout:
+        """The fields of a state of the spec."""
+        return Layout((*self.variables.fields, *self.sent))
+
+
+@frozen
+class Program:
+    """C text with the layout of its states. `shared`: for each action, whether it may use the centre."""
+
+    text: str
+    regions: Regions
+    shapes: sh.Shapes
+    bounds: tuple[Bound, ...]
+    sorts: tuple[Permuted, ...]
+    shared: tuple[bool, ...]
+
+
+def sent_variables(spec: ir.Spec) -> tuple[ir.VariableDecl, ...]:
+    """The sets of sent messages. Their positions are the numbers of the kinds."""
+    return tuple(variable for variable in spec.variables if variable.kind == "sent")
+
+
+def node_types(spec: ir.Spec, split: Split) -> tuple[ty.Type, ...]:
+    """The types whose elements are nodes, in the order in which nodes are numbered."""
+    keys = (v.type.key for v in spec.variables if v.name in split.local and isinstance(v.type, ty.Map))
+    owners = (a.parameters[i].type for a, i in zip(spec.actions, split.owners, strict=True) if i is not None)
+    return tuple(dict.fromkeys((*keys, *owners)))
+
+
+def generate(problem: Problem, split: Split, room: int, *, symmetric: bool) -> Program:
+    """The program for a problem. `room`: the capacity of lists. Raises Unsupported and SpecError."""
+    plain = encoding_of(problem.interpreter.instance, room)
+    spec, regions = plain.analysis.spec, _regions(plain, split)
+    alone = Alone(plain.analysis, split.local)
+    encoding = replace(
+        plain,
+        layout=Layout((*regions.state.fields, *regions.inputs)),
+        analysis=Analysis(replace(spec, procedures=(*spec.procedures, *alone.procedures()))),
+    )
+    whole = [for_inputs(action, owner) for action, owner in zip(spec.actions, split.owners, strict=True)]
+    first = {i: alone.action(action) for i, action in enumerate(whole) if split.owners[i] is not None}
+    shared = tuple(first.get(i) != action for i, action in enumerate(whole))
+    numbered = first | {len(whole) + i: action for i, action in enumerate(whole) if shared[i]}
+    touch = Touch(encoding.analysis, ())
+    steps = {number: action_function(encoding, number, action, touch) for number, action in numbered.items()}
+    tests = (test for variable in sent_variables(spec) for test in _tests(spec, variable, split.observed))
+    goals = {number: goal_function(encoding, number, goal) for number, goal in enumerate((*problem.goals, *tests))}
+    sorts = permuted_sorts(plain) if symmetric else ()
+    functions = [
+        initial_function(encoding, problem.interpreter),
+        *steps.values(),
+        *goals.values(),
+        _dispatch("take", (STATE_BEFORE,), steps),
+        _dispatch("look", (STATE_BEFORE, STATE_AFTER), goals),
+        next(symmetry.functions(replace(encoding, layout=regions.state), sorts)),
+    ]
+    macros = {"STATE_BYTES": 8 * regions.words, "ACTIONS": 1}
+    text, bounds = program_text([f"{spec.name}: generated, do not edit."], macros, [*map(optimised, functions)], ())
+    if len(bounds) > MOST_BOUNDS:
+        raise sh.Unsupported(f"there are more than {MOST_BOUNDS} bounds")
+    return Program(text, regions, plain.shapes, bounds, sorts, shared)
+
+
+def _regions(plain: Encoding, split: Split) -> Regions:
+    spec, shapes = plain.analysis.spec, plain.shapes
+    sets = {variable.name: str(variable.message) for variable in sent_variables(spec)}
+    variables = lay_out((field.name, field.shape) for field in plain.layout.fields if field.name not in sets)
+    observed = {each.message for each in split.observed}
+    sent, word = [], variables.state_words
+    for name, message in sets.items():
+        room = shapes.room * (OBSERVED_ROOM if message in observed else 1)
+        sent.append(Field(name, shapes.set_of(shapes.of(ty.Message(message)), room), 64 * word))
+        word += sh.words(sent[-1].shape)
+    inputs = [(acting(nodes, spec.span), word) for nodes in node_types(spec, split)]
+    inputs += [(handled(message, spec.span), word + 1) for message in sets.values()]
+    fields = tuple(Field(read.name, shapes.of(read.type), 64 * at) for read, at in inputs)
+    return Regions(variables, tuple(sent), fields, word)
+
+
+def _tests(spec: ir.Spec, variable: ir.VariableDecl, observed: Sequence[Observed]) -> Iterator[Goal]:
+    """Goals about the handled message: whether it is for the acting node, whether it is observed, and exact."""
+    decl = next(message for message in spec.messages if message.name == variable.message)
+    message, span = handled(decl.name, decl.span), decl.span
+
+    def matches(patterns: Iterable[Observed]) -> ir.Expr:
+        each = (build.all_of([build.truth(True, span), *equalities(p.fields)]) for p in patterns)
+        return build.any_of([build.truth(False, span), *each])
+
+    def equalities(values: Sequence[ir.Expr | None]) -> Iterator[ir.Expr]:
+        for (name, type_), value in zip(decl.layout, values, strict=False):
+            if value is not None:
+                yield build.compare(ir.FieldOf(message, name, type=ty.erased(type_), span=span), "==", value)
+
+    roles = {action.parameters[0].type for action in spec.actions if action.handles and action.message == decl.name}
+    addressed = build.truth(True, span)
+    if decl.receiver is not None and roles == {decl.receiver}:
+        addressed = build.compare(build.receiver(decl, message), "==", acting(decl.receiver, span))
+    patterns = [each for each in observed if each.message == decl.name]
+    for condition in (addressed, matches(patterns), matches(each for each in patterns if each.exact)):
+        yield Goal(decl.name, "probe", (condition,), span)
+
+
+def _dispatch(name: str, states: tuple[c.Name, ...], functions: dict[int, c.Function]) -> c.Function:
+    """A function that calls one of these, by its number."""
+    calls = (
+        c.When(c.operation("==", ACTION, number), (c.Do(c.operation(function.name, *_arguments(function))),))
+        for number, function in functions.items()
+    )
+    return c.Function(name, "void", (THE_WORKER, ACTION, *states), tuple(calls))
+
+
+def _arguments(function: c.Function) -> Iterator[c.Name]:
+    """The parameters of `_dispatch` with the same names as those of the function."""
+    known = {name.wish: name for name in (THE_WORKER, ACTION, STATE_BEFORE, STATE_AFTER)}
+    return (known[parameter.wish] for parameter in function.parameters)

@@ -1,0 +1,45 @@
+"""The group of renamings that the search uses. It has a table with a row for each, so large groups are cut down."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Mapping, Sequence
+from math import factorial, prod
+from typing import TypeAlias
+
+from quorate.native.compiler.interchangeable_sorts import MOST_ELEMENTS, MOST_SORTS, Permuted
+
+MOST_RENAMINGS = 5040
+
+Row: TypeAlias = tuple[int, ...]
+Renaming: TypeAlias = Mapping[str, Row]
+"""For each permuted sort, the new name of each element."""
+
+
+def group(sorts: Sequence[Permuted]) -> list[Renaming]:
+    """A group of allowed renamings, the identity first. The last elements of large sorts keep their names."""
+    moving = {sort: sort.size for sort in sorts}
+
+    def count(sort: Permuted) -> int:
+        return factorial(moving[sort]) if sort.rows is None else len(_rows(sort, moving[sort]))
+
+    while prod(map(count, sorts)) > MOST_RENAMINGS:
+        moving[max(sorts, key=count)] -= 1
+    names = [sort.name for sort in sorts]
+    return [dict(zip(names, rows, strict=True)) for rows in itertools.product(*map(_rows, sorts, moving.values()))]
+
+
+def _rows(sort: Permuted, moving: int) -> list[Row]:
+    """The allowed permutations that move only the first elements, in order."""
+    rest = tuple(range(moving, sort.size))
+    if sort.rows is None:
+        return [(*row, *rest) for row in itertools.permutations(range(moving))]
+    return sorted(row for row in sort.rows if row[moving:] == rest)
+
+
+def packed(renaming: Renaming) -> bytes:
+    """A `Renaming` of model.h."""
+    return b"".join(bytes(row).ljust(MOST_ELEMENTS, b"\0") for row in renaming.values()).ljust(RENAMING_BYTES, b"\0")
+
+
+RENAMING_BYTES = MOST_SORTS * MOST_ELEMENTS

@@ -1,0 +1,204 @@
+/* The expansion of a reduced state: the closures of its nodes under silent steps, and the other steps from these. */
+#ifndef EXPANSION_H
+#define EXPANSION_H
+
+#include "goals.h"
+#include "store.h"
+
+/* Set `members` and `members_seen` to the closure of a node. The other moves are added to `louds`, unless it is NULL. */
+static void find_closure(Worker *w, Component *const *state, uint32_t node, Members *members, Louds *louds)
+{
+    bool lazy = w->task->reductions & LAZY;
+    uint64_t transitions = 0;
+    members->count = 0;
+    clear_stamps(&w->members_seen);
+    stamp(w, &w->members_seen, state[node]->entry.number);
+    PUSH(w, *members, (Member){state[node], NULL, 0});
+    for (size_t i = 0; i < members->count && node != w->centre; i++) {
+        Component *from = members->items[i].component;
+        const Moves *moves = moves_of(w, from);
+        leave_if_ended(w);
+        transitions += moves->count;
+        for (const Move *move = moves->moves; move < moves->moves + moves->count; move++) {
+            if (lazy && is_old_news(w, state, node, move->news)) {
+                if (stamp(w, &w->members_seen, move->to->entry.number)) PUSH(w, *members, (Member){move->to, move, i});
+            } else if (louds) {
+                PUSH(w, *louds, (Loud){{from, move->to->local, NULL, move->sent}, *move});
+            }
+        }
+    }
+    SET(w->transitions, GET(w->transitions) + transitions);
+}
+
+/* Check the `steps` from a component, which use the centre, and add them to the loud ones. */
+static void add_shared_steps(Worker *w, Check *check, Component *from)
+{
+    uint64_t node = from->local->node;
+    Louds *louds = &w->louds[node];
+    size_t first = louds->count;
+    if (count_marks(w, w->marks)) report_undefined(w, check->state, from);
+    SET(w->transitions, GET(w->transitions) + w->steps.count);
+    FOR_EACH_ITEM(step, w->steps) PUSH(w, *louds, (Loud){{from, step->to, step->centre, step->sent}, {0}});
+    for (Loud *loud = louds->items + first; loud < louds->items + louds->count; loud++) {
+        reach(w, loud->step.centre, GET(check->state->components[w->centre]->local->rank) + 1);
+        loud->move = node == w->centre ? (Move){from, loud->step.sent, loud->step.sent} : shared_move(w, &loud->step);
+        if (w->search->has_steps) check_step(w, check, &loud->step);
+    }
+}
+
+static void visit_member(Worker *w, Check *check, Component *member)
+{
+    const Component *centre = check->state->components[w->centre];
+    if (member == centre) {
+        take_all(w, centre->local, NULL, centre);
+        add_shared_steps(w, check, member);
+        return;
+    }
+    const Moves *moves = moves_of(w, member);
+    if (moves->undefined) report_undefined(w, check->state, member);
+    if (w->search->has_steps) check_moves(w, check, member);
+    if (!moves->need_count) return;
+    forget_steps(w);
+    for (const Need *need = moves->needs; need < moves->needs + moves->need_count; need++)
+        take(w, need->action, member->local, need->message, centre);
+    add_shared_steps(w, check, member);
+}
+
+/* --- successors ----------------------------------------------------------------------------------------------------- */
+
+static void take_loud(Worker *w, Component *const *state, const Loud *loud, Component **next)
+{
+    const Step *step = &loud->step;
+    bool changes_centre = step->centre && step->centre != state[w->centre]->local;
+    memcpy(next, state, (w->centre + 1) * sizeof *next);
+    next[step->to->node] = loud->move.to;
+    if (changes_centre) next[w->centre] = changed_centre(w, state[w->centre], step->centre, w->search->no_messages);
+    send(w, next, loud->move.news, changes_centre);
+}
+
+HOT bool same_others(const Worker *w, Component *const *a, Component *const *b, uint32_t node)
+{
+    for (uint32_t other = 0; other <= w->centre; other++)
+        if (other != node && a[other] != b[other]) return false;
+    return true;
+}
+
+/* Set `successors` to the states after the loud steps of a node. `order` gets their positions in its low half, sorted
+ * by a hash of the other components in its high half. */
+static void find_successors(Worker *w, const Stored *state, uint32_t node)
+{
+    size_t width = w->centre + 1;
+    w->successors.count = w->order.count = 0;
+    RESERVE(w, w->successors, w->louds[node].count * width);
+    for (size_t i = 0; i < w->louds[node].count; i++) {
+        Component **next = w->successors.items + i * width;
+        uint64_t hash = 0;
+        take_loud(w, state->components, &w->louds[node].items[i], next);
+        for (uint32_t other = 0; other < width; other++)
+            if (other != node) hash = mix(hash, next[other]->entry.number);
+        PUSH(w, w->order, hash << 32 | i);
+    }
+    SORT(w->order, x)
+}
+
+/* Store the successors by one node, except for those in the closure of the state itself or of another successor. */
+static void store_successors(Worker *w, const Stored *state, uint32_t node)
+{
+    size_t width = w->centre + 1;
+    Component *const *covering = NULL; /* the last stored successor */
+    bool is_closed = false;            /* `covered` has its closure */
+    find_successors(w, state, node);
+    FOR_EACH_ITEM(position, w->order) {
+        Component *const *next = w->successors.items + (uint32_t)*position * width;
+        if (same_others(w, next, state->components, node)) {
+            bool is_member = false;
+            FOR_EACH_ITEM(member, w->closures[node]) is_member |= member->component == next[node];
+            if (is_member) continue;
+        }
+        if (covering && node != w->centre && same_others(w, next, covering, node)) {
+            if (next[node] == covering[node] || (is_closed && is_stamped(&w->covered, next[node]->entry.number))) continue;
+            if (w->task->reductions & LAZY && !(is_closed && is_stamped(&w->covered, covering[node]->entry.number))) {
+                find_closure(w, covering, node, &w->sibling_closure, NULL);
+                if (!is_closed) clear_stamps(&w->covered);
+                FOR_EACH_ITEM(member, w->sibling_closure) stamp(w, &w->covered, member->component->entry.number);
+                is_closed = true;
+                if (is_stamped(&w->covered, next[node]->entry.number)) continue;
+            }
+        } else {
+            is_closed = false;
+        }
+        covering = next;
+        store_state(w, next, state, w->louds[node].items[(uint32_t)*position].step);
+    }
+}
+
+/* --- the census ----------------------------------------------------------------------------------------------------- */
+
+/* Add the variables of all elements of the product, in which the nodes before `node` have `words`, and their images. */
+static void count_product(Worker *w, uint32_t node, const uint64_t *words)
+{
+    const Task *task = w->task;
+    uint64_t more[task->variable_words];
+    leave_if_ended(w);
+    if (node <= w->centre) {
+        FOR_EACH_ITEM(member, w->closures[node]) {
+            memcpy(more, words, sizeof more);
+            add_local(task, more, member->component->local);
+            count_product(w, node + 1, more);
+        }
+    } else if (!lookup(w, CENSUS, words, sizeof more)) {
+        memcpy(w->alone, words, sizeof more);
+        for (uint32_t r = 0; r < task->renaming_count; r++) intern(w, CENSUS, renamed_state(w, r), sizeof more);
+    }
+}
+
+static void expand(Worker *w, const Stored *state)
+{
+    Check check;
+    for (uint32_t node = 0; node <= w->centre; node++) {
+        w->louds[node].count = 0;
+        find_closure(w, state->components, node, &w->closures[node], &w->louds[node]);
+    }
+    check_states(w, &check, state);
+    for (uint32_t node = 0; node < w->centre + w->search->centre_acts; node++) {
+        FOR_EACH_ITEM(member, w->closures[node]) visit_member(w, &check, member->component);
+        store_successors(w, state, node);
+    }
+    if (w->task->census) count_product(w, 0, state->components[w->centre]->local->words);
+}
+
+/* --- initial states ------------------------------------------------------------------------------------------------- */
+
+typedef struct {
+    Listener listener;
+    Worker *worker;
+} Starter;
+
+static void hear_initial(Listener *listener, Event event, UNUSED uint32_t bound, const uint64_t *packed)
+{
+    Worker *w = ((Starter *)listener)->worker;
+    if (event != EVENT_STATE) leave(w, END_FULL);
+    Component *state[MOST_NODES + 1];
+    const Batch *news[MOST_NODES];
+    leave_if_ended(w);
+    clear_stamps(&w->sent);
+    for (uint32_t node = 0; node <= w->centre; node++) {
+        Local *local = local_in(w, node, packed);
+        reach(w, local, 1);
+        state[node] = component_of(w, begin_draft(w, &w->draft, local));
+        if (node == w->centre) break;
+        Move first = move_to(w, state[node], local, w->search->no_messages);
+        state[node] = first.to;
+        news[node] = first.news;
+    }
+    for (uint32_t node = 0; node < w->centre; node++) add_pending(w, news[node]);
+    send(w, state, w->search->no_messages, true);
+    store_state(w, state, NULL, (Step){0});
+}
+
+static void store_initial_states(Worker *w)
+{
+    w->task->model->initial(&(Starter){{hear_initial}, w}.listener);
+}
+
+#endif

@@ -1,0 +1,114 @@
+/* The search over nodes and inboxes, as its caller (library.py) and a model (adaptor.c) see it.
+ *
+ * The search is compiled once for all models. It knows a packed state as words: first the variables, then the set of
+ * sent messages of each kind, then two inputs of a step: the node that acts, and the message that it handles.
+ * Nodes are numbered from 0 over all roles, and the centre has the number after them.
+ */
+#ifndef INTERFACE_H
+#define INTERFACE_H
+
+#include <stdint.h>
+
+/* --- the model ----------------------------------------------------------------------------------------------------- */
+
+typedef enum {
+    EVENT_STATE,     /* an initial state, or the state after a step */
+    EVENT_CUT,       /* a bound disables a step */
+    EVENT_UNDEFINED, /* a step or a goal has an undefined operation */
+    EVENT_HIT,       /* the state or the step shows the goal */
+    EVENT_FULL,      /* a list is too short */
+} Event;
+
+typedef struct Listener {
+    void (*hear)(struct Listener *listener, Event event, uint32_t bound, const uint64_t *state);
+} Listener;
+
+/* After its goals, a model has these tests of the handled message, for each kind. */
+enum { IS_ADDRESSED, IS_OBSERVED, IS_EXACT, TESTS };
+
+typedef struct {
+    void (*initial)(Listener *listener);
+    /* Actions are numbered twice. With its first number, an action stops with a cut where it would use the centre. */
+    void (*take)(Listener *listener, uint32_t action, const uint64_t *state);
+    void (*look)(Listener *listener, uint32_t goal, const uint64_t *before, const uint64_t *after);
+    void (*rename)(const uint64_t *state, const void *renaming, uint64_t *out);
+} Model;
+
+/* --- the task ------------------------------------------------------------------------------------------------------ */
+
+#define MOST_NODES 63
+#define NO_KIND UINT32_MAX
+
+enum { EAGER = 1, DEAD = 2, SUBSUMPTION = 4, LAZY = 8 };
+enum { STOP_ALONE = 1, STOP_TOGETHER = 2, WITH_RUN = 4 };
+
+/* A kind of messages. Its set is a list (values.h) or, if `head` is 0, a row of `room` bits. */
+typedef struct {
+    uint64_t word, words; /* of the set in a state */
+    uint64_t width, head, room;
+} Kind;
+
+typedef struct {
+    uint64_t nodes;  /* a bit for each node that has the action, or the bit of the centre */
+    uint64_t kind;   /* that it handles, or NO_KIND */
+    uint64_t shared; /* whether it may use the centre */
+} Action;
+
+/* A reason for a goal to be hit or undefined. It depends only on the bits in `mask`, and there only on the centre (if
+ * `centre` is set) and on `arity` of the `nodes`. */
+typedef struct {
+    uint64_t goal, is_step, nodes, arity, centre;
+    const uint64_t *mask;
+} Part;
+
+typedef struct {
+    const Model *model;
+    uint64_t state_words, variable_words, acting_word, handled_word;
+    uint64_t node_count, kind_count, action_count, goal_count, part_count, renaming_count, renaming_bytes;
+    const uint64_t *masks;    /* for each node and the centre, `variable_words` words with its bits */
+    const uint64_t *elements; /* for each node, its number in its role */
+    const Kind *kinds;
+    const Action *actions;
+    const Part *parts;
+    const uint8_t *renamings; /* a group; the first one changes nothing */
+    const uint8_t *sources;   /* for each renaming and each node, the node that gets its name */
+    const uint8_t *findings;  /* for FAULT and each goal, as numbered in model.h: STOP_ALONE, STOP_TOGETHER, WITH_RUN */
+    uint64_t reductions;
+    uint64_t careful; /* keep idle steps, and evaluate step properties on every step */
+    uint64_t census;  /* collect the values of the variables in all reachable states */
+    uint64_t threads, most_bytes, most_states;
+} Task;
+
+/* --- the search ---------------------------------------------------------------------------------------------------- */
+
+typedef enum {
+    RUNNING,
+    END_COMPLETE,
+    END_FOUND,
+    END_STATES,
+    END_MEMORY,
+    END_TIME,
+    END_INTERRUPTED,
+    END_FULL,    /* search again with longer lists */
+    END_CAREFUL, /* search again with `careful` */
+} End;
+
+typedef struct {
+    uint64_t stored, expanded, waiting, transitions; /* in the current round */
+    uint64_t rounds, locals, messages, bytes;
+} Counts;
+
+typedef struct Search Search;
+
+Search *reduced_new(const Task *task); /* NULL: out of memory; the task must outlive the search */
+End reduced_run(Search *search);
+void reduced_stop(Search *search, End why);             /* from any thread */
+void reduced_counts(const Search *search, Counts *out); /* from any thread */
+/* Whether an action has a step. The bounds follow the actions: whether the bound disables a step. */
+int reduced_occurs(const Search *search, uint32_t mark);
+/* The number of states in the run to a finding, or -1 if it was not found. Each has the messages that its step sends. */
+int64_t reduced_finding(const Search *search, uint32_t finding, const uint64_t **states);
+uint64_t reduced_census(const Search *search, const uint64_t **variables);
+void reduced_free(Search *search);
+
+#endif

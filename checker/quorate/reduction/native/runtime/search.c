@@ -1,0 +1,255 @@
+/* The search over nodes and inboxes: its rounds and threads, and the functions of interface.h.
+ *
+ * A round uses classes of messages that are right for the graphs of the nodes as far as these are known. It pauses each
+ * time that it has doubled its work, and before it ends. If it has found new edges, the classes are computed again.
+ * Its results count only if the new classes confirm those that it used. Otherwise the next round begins.
+ */
+#include "alone.h"
+#include "classes.h"
+#include "queue.h"
+#include "runs.h"
+
+#define STACK_BYTES ((size_t)64 << 20) /* generated code has whole states on its stack */
+#define FIRST_PAUSE 4                  /* expanded states */
+#define GUESS_WORK 512                 /* for each expanded state */
+
+/* --- jobs ----------------------------------------------------------------------------------------------------------- */
+
+static void *run_job(void *worker)
+{
+    Worker *w = worker;
+    if (!setjmp(w->exit)) w->search->job(w);
+    pthread_mutex_lock(&w->search->queue_lock); /* so that no thread waits for one that has left */
+    pthread_cond_broadcast(&w->search->queue_changed);
+    pthread_mutex_unlock(&w->search->queue_lock);
+    return NULL;
+}
+
+/* Run a job on at most this many threads. Returns whether the search goes on. */
+static bool run(Search *search, void (*job)(Worker *w), uint64_t threads)
+{
+    if (GET(search->end) != RUNNING) return false;
+    pthread_attr_t attributes;
+    pthread_attr_init(&attributes);
+    pthread_attr_setstacksize(&attributes, STACK_BYTES);
+    search->job = job;
+    search->cursor = 0;
+    Worker *w = search->workers;
+    while (w < search->workers + threads && !pthread_create(&w->thread, &attributes, run_job, w)) w++;
+    if (w == search->workers) reduced_stop(search, END_MEMORY);
+    while (w > search->workers) pthread_join((--w)->thread, NULL);
+    pthread_attr_destroy(&attributes);
+    return GET(search->end) == RUNNING;
+}
+
+static void prepare(Worker *w)
+{
+    Search *search = w->search;
+    const Task *task = w->task;
+    for (Worker *each = search->workers; each < search->workers + task->threads; each++) {
+        uint64_t **states[] = {&each->alone, &each->whole[0], &each->whole[1], &each->renamed};
+        for (size_t i = 0; i < 4; i++) *states[i] = allocate(w, LASTING, 8 * task->state_words + 128);
+        each->marks = allocate(w, LASTING, 8 * search->mark_words + 128); /* 128: no two threads share a cache line */
+        each->seen = allocate(w, LASTING, 8 * search->mark_words + 128);
+    }
+    search->no_messages = intern(w, BATCHES, NULL, 0);
+    for (uint32_t node = 0; node <= w->centre; node++) add_slot(w, node, NULL);
+}
+
+static void begin_round(Worker *w)
+{
+    Search *search = w->search;
+    for (Worker *each = search->workers; each < search->workers + w->task->threads; each++) {
+        release(each, ROUND);
+        each->written[0] = each->written[1] = NULL;
+        each->image_cache = each->hash_cache = NULL;
+        memset(each->seen, 0, 8 * search->mark_words);
+        SET(each->transitions, 0);
+    }
+    for (TableName name = COMPONENTS; name < TABLES; name++) clear_table(&search->tables[name]);
+    for (uint32_t finding = 0; finding < FIRST_GOAL + w->task->goal_count; finding++)
+        SET(search->findings[finding].pending, false);
+    search->analysis = NULL;
+    search->queue.count = search->stored = search->expanded = 0;
+    search->rounds++;
+    prepare_caches(w);
+    store_initial_states(w);
+    hand_in(w);
+}
+
+static void explore(Worker *w)
+{
+    Stored *taken[MOST_TAKEN];
+    prepare_caches(w);
+    for (size_t count = 0; (count = exchange(w, taken, count));)
+        for (size_t i = 0; i < count; i++) expand(w, taken[i]);
+}
+
+static void guess(Worker *w)
+{
+    continue_guess(w, GUESS_WORK * w->search->pause_at);
+}
+
+/* Accept what the round has found so far. */
+static void confirm(Worker *w)
+{
+    Search *search = w->search;
+    for (uint32_t number = FAULT; number < FIRST_GOAL + w->task->goal_count; number++) {
+        Finding *finding = &search->findings[number];
+        if (!GET(finding->pending) || GET(finding->confirmed)) continue;
+        if (w->task->findings[number] & WITH_RUN) find_run(w, finding, number == FAULT);
+        SET(finding->confirmed, true);
+    }
+    for (uint32_t mark = 0; mark < MARK_UNDEFINED(w->task); mark++)
+        for (const Worker *each = search->workers; each < search->workers + w->task->threads; each++)
+            if (has_bit(each->seen, mark)) put_bit(search->known, mark);
+}
+
+static void collect_census(Worker *w)
+{
+    Plain **all = (Plain **)entries_of(w, CENSUS);
+    for (uint32_t i = 0; i < count_of(w->search, CENSUS); i++)
+        APPEND(w, w->search->census, all[i]->words, w->task->variable_words);
+}
+
+/* --- rounds --------------------------------------------------------------------------------------------------------- */
+
+static bool analyse(Search *search)
+{
+    return run(search, begin_analysis, 1) && run(search, find_own_classes, search->task->threads)
+           && run(search, end_analysis, 1);
+}
+
+/* A number that grows with everything that the classes depend on. */
+static uint64_t knowledge(const Search *search)
+{
+    uint64_t sum = count_of(search, EDGES) + count_bits(search->known, 0, 64 * search->mark_words);
+    for (uint32_t node = 0; node < search->task->node_count; node++) sum += GET(search->slots[node].count);
+    return sum;
+}
+
+/* Explore until the search ends, or until other classes are needed or much better. Returns whether it goes on. */
+static bool run_round(Search *search)
+{
+    const Task *task = search->task;
+    uint64_t analysed = knowledge(search), confirmed_edges = count_of(search, EDGES);
+    if (!run(search, begin_round, 1)) return false;
+    for (;;) {
+        SET(search->paused, false);
+        if (!run(search, explore, search->pause_at > 64 ? task->threads : 1)) return false;
+        if (search->expanded >= search->pause_at) search->pause_at *= 2;
+        if (search->rounds > 1 && confirmed_edges != count_of(search, EDGES)) {
+            analysed = knowledge(search);
+            confirmed_edges = count_of(search, EDGES);
+            if (!analyse(search)) return false;
+            if (!search->analysis->confirms) return true;
+        }
+        if (!run(search, confirm, 1)) return false;
+        if (!search->queue.count && task->census) run(search, collect_census, 1);
+        if (!search->queue.count) reduced_stop(search, END_COMPLETE);
+        if (has_enough(search)) reduced_stop(search, END_FOUND);
+        if (search->stored > task->most_states) reduced_stop(search, END_STATES);
+        if (GET(search->end) != RUNNING) return false;
+        if (!(task->reductions & DEAD)) continue;
+        if (analysed != knowledge(search)) {
+            analysed = knowledge(search);
+            if (!analyse(search)) return false;
+        }
+        if (search->analysis && search->analysis->changed > search->analysis->reached / 8) return true;
+    }
+}
+
+End reduced_run(Search *search)
+{
+    run(search, prepare, 1);
+    while (run_round(search)) {
+        uint64_t analysed = knowledge(search);
+        if (run(search, guess, 1) && (analysed == knowledge(search) || analyse(search))) adopt_classes(search);
+    }
+    return GET(search->end);
+}
+
+/* --- the other functions of interface.h ----------------------------------------------------------------------------- */
+
+static const size_t key_positions[TABLES] = {
+    [MESSAGES] = offsetof(Message, kind),     [BATCHES] = offsetof(Batch, messages),
+    [LOCALS] = offsetof(Local, node),         [RESULTS] = offsetof(Result, eager),
+    [EFFECTS] = offsetof(Effect, result),     [EDGES] = offsetof(Edge, from),
+    [CLASSES] = offsetof(Classes, first),     [VIEWS] = offsetof(Plain, words),
+    [COMPONENTS] = offsetof(Component, local), [BUCKETS] = offsetof(Bucket, numbers),
+    [SHARED_MOVES] = offsetof(SharedMove, step), [CLOSURES] = offsetof(Closure, locals),
+    [CHOICES] = offsetof(Plain, words),       [DECIDED] = offsetof(Plain, words),
+    [MEETS] = offsetof(Meet, of),             [CENSUS] = offsetof(Plain, words),
+};
+
+static void *zeroed(size_t bytes)
+{
+    void *memory;
+    return posix_memalign(&memory, 128, bytes) ? NULL : memset(memory, 0, bytes);
+}
+
+Search *reduced_new(const Task *task)
+{
+    uint32_t mark_words = MARK_NEEDS_CENTRE(task, (uint32_t)task->action_count) / 64 + 1;
+    size_t workers = task->threads * sizeof(Worker), findings = (FIRST_GOAL + task->goal_count) * sizeof(Finding);
+    Search *search = zeroed(sizeof(Search) + workers + findings + 8 * mark_words);
+    if (!search) return NULL;
+    search->task = task;
+    search->workers = (Worker *)(search + 1);
+    search->findings = (Finding *)(search->workers + task->threads);
+    search->known = (uint64_t *)(search->findings + FIRST_GOAL + task->goal_count);
+    search->mark_words = mark_words;
+    search->pause_at = FIRST_PAUSE;
+    for (Worker *w = search->workers; w < search->workers + task->threads; w++) {
+        w->search = search;
+        w->task = task;
+        w->centre = (uint32_t)task->node_count;
+    }
+    for (uint32_t a = 0; a < task->action_count; a++) search->centre_acts |= task->actions[a].nodes >> task->node_count;
+    for (const Part *part = task->parts; part < task->parts + task->part_count; part++) {
+        search->has_steps |= part->is_step;
+        search->has_wide_steps |= is_wide_step(task, part);
+    }
+    for (TableName name = 0; name < TABLES; name++) {
+        search->tables[name].key_at = key_positions[name];
+        search->tables[name].lifetime = name < COMPONENTS ? LASTING : ROUND;
+        for (int shard = 0; shard < SHARDS; shard++) pthread_mutex_init(&search->tables[name].shards[shard].lock, NULL);
+    }
+    for (int i = 0; i < BUCKET_LOCKS; i++) pthread_mutex_init(&search->bucket_locks[i], NULL);
+    pthread_mutex_init(&search->lock, NULL);
+    pthread_mutex_init(&search->queue_lock, NULL);
+    pthread_cond_init(&search->queue_changed, NULL);
+    return search;
+}
+
+void reduced_counts(const Search *search, Counts *out)
+{
+    *out = (Counts){search->stored, search->expanded, search->waiting, 0, search->rounds,
+                    count_of(search, LOCALS), count_of(search, MESSAGES), search->bytes};
+    for (uint32_t i = 0; i < search->task->threads; i++) out->transitions += GET(search->workers[i].transitions);
+}
+
+int reduced_occurs(const Search *search, uint32_t mark)
+{
+    return has_bit(search->known, mark);
+}
+
+int64_t reduced_finding(const Search *search, uint32_t number, const uint64_t **states)
+{
+    const Finding *finding = &search->findings[number];
+    *states = finding->run.items;
+    return GET(finding->confirmed) ? (int64_t)(finding->run.count / search->task->state_words) : -1;
+}
+
+uint64_t reduced_census(const Search *search, const uint64_t **variables)
+{
+    *variables = search->census.items;
+    return search->census.count / search->task->variable_words;
+}
+
+void reduced_free(Search *search)
+{
+    for (Worker *w = search->workers; w < search->workers + search->task->threads; w++)
+        for (Lifetime lifetime = 0; lifetime < LIFETIMES; lifetime++) release(w, lifetime);
+    free(search);
+}

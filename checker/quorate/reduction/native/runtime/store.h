@@ -1,0 +1,114 @@
+/* The reduced states: for each value of the variables and exact messages, those with maximal inboxes (an antichain). */
+#ifndef REDUCED_STORE_H
+#define REDUCED_STORE_H
+
+#include "symmetry.h"
+
+typedef struct {
+    Entry entry;
+    Stored *_Atomic first;
+    /* key */
+    uint32_t numbers[];
+} Bucket;
+
+static Bucket *bucket_of(Worker *w, Component *const *state)
+{
+    bool subsumption = w->task->reductions & SUBSUMPTION;
+    uint32_t key[MOST_NODES + 2], centre = w->centre;
+    for (uint32_t node = 0; node < centre; node++)
+        key[node] = subsumption ? state[node]->local->entry.number : state[node]->entry.number;
+    key[centre] = (subsumption ? exact_part(state[centre]) : state[centre])->entry.number;
+    key[centre + 1] = 0;
+    return intern(w, BUCKETS, key, 8 * (centre / 2 + 1));
+}
+
+static uint64_t signature_of(const Worker *w, Component *const *state)
+{
+    uint64_t signature = 0;
+    for (uint32_t node = 0; node <= w->centre; node++) {
+        for (uint32_t i = 0; i < inbox_words(state[node]); i++) signature |= state[node]->inbox[i];
+        signature = signature << 23 | signature >> 41;
+    }
+    return signature;
+}
+
+/* Whether the state `large` subsumes `small`, or is equal to it. Their nodes have the same local states. */
+static bool subsumes(const Worker *w, Component *const *large, Component *const *small)
+{
+    for (uint32_t node = 0; node <= w->centre; node++) {
+        const Component *many = large[node], *few = small[node];
+        if (many == few) continue;
+        if (inbox_words(few) > inbox_words(many)) return false;
+        for (uint32_t i = 0; i < inbox_words(few); i++)
+            if (few->inbox[i] & ~many->inbox[i]) return false;
+    }
+    return exact_part(large[w->centre]) == exact_part(small[w->centre]);
+}
+
+static bool is_subsumed(const Worker *w, const Bucket *bucket, Component *const *state)
+{
+    uint64_t signature = signature_of(w, state);
+    for (const Stored *other = GET(bucket->first); other; other = GET(other->next))
+        if (!(signature & ~other->signature) && subsumes(w, other->components, state)) return true;
+    return false;
+}
+
+/* Threads that read the list can go on from a state that was removed. */
+static void remove_subsumed(const Worker *w, Bucket *bucket, Component *const *state)
+{
+    uint64_t signature = signature_of(w, state);
+    Stored *_Atomic *link = &bucket->first;
+    for (Stored *other; (other = GET(*link));) {
+        if (other->signature & ~signature || !subsumes(w, state, other->components)) {
+            link = &other->next;
+            continue;
+        }
+        SET(other->subsumed, true);
+        SET(*link, GET(other->next));
+    }
+}
+
+/* States that are early in the graphs of the nodes come first, and of these the ones with many messages. So a state is
+ * seldom expanded before one that subsumes it. */
+static uint64_t priority_of(const Worker *w, Component *const *state)
+{
+    uint64_t rank = 0, messages = 0;
+    for (uint32_t node = 0; node <= w->centre; node++) {
+        rank += GET(state[node]->local->rank);
+        messages += count_bits(state[node]->inbox, 0, 64 * inbox_words(state[node]));
+    }
+    return rank << 44 | (messages < 4095 ? 4095 - messages : 0) << 32;
+}
+
+/* Store a state and add it to `fresh`, unless a stored state subsumes one of its images. */
+static void store_state(Worker *w, Component *const *state, const Stored *parent, Step step)
+{
+    size_t width = w->centre + 1;
+    Bucket *bucket = NULL;
+    find_ties(w, state);
+    w->images.count = 0;
+    RESERVE(w, w->images, w->ties.count * width);
+    FOR_EACH_ITEM(tie, w->ties) {
+        Component **image = w->images.items + w->images.count;
+        state_image(w, state, *tie, image);
+        if (!bucket) bucket = bucket_of(w, image);
+        else if (!memcmp(image, w->images.items, width * sizeof *image)) continue;
+        if (is_subsumed(w, bucket, image)) return;
+        w->images.count += width;
+    }
+    Stored *stored = allocate(w, ROUND, sizeof(Stored) + width * sizeof *state);
+    *stored = (Stored){NULL, signature_of(w, w->images.items), parent, step, w->ties.items[0], false};
+    memcpy(stored->components, w->images.items, width * sizeof *state);
+    lock(w, &w->search->bucket_locks[bucket->entry.number % BUCKET_LOCKS]);
+    bool is_new = true;
+    for (size_t at = 0; at < w->images.count && is_new; at += width) is_new = !is_subsumed(w, bucket, w->images.items + at);
+    for (size_t at = 0; at < w->images.count && is_new; at += width) remove_subsumed(w, bucket, w->images.items + at);
+    if (is_new) {
+        SET(stored->next, GET(bucket->first));
+        SET(bucket->first, stored);
+    }
+    unlock(w);
+    if (is_new) PUSH(w, w->fresh, (Waiting){priority_of(w, stored->components), stored});
+}
+
+#endif
