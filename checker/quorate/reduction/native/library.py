@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import ctypes
+import os
 from collections.abc import Callable
 from contextlib import ExitStack, closing
 from ctypes import POINTER, c_char_p, c_uint64, c_void_p
 from enum import IntEnum, IntFlag
 from pathlib import Path
 
-from quorate.native.build import Compilation, Work, build, kept
+from quorate.native import build
+from quorate.native.build import Compilation, Work, kept
 from quorate.native.engine import EVERY, QUICK
 from quorate.native.library import OutOfMemory, in_thread
 from quorate.support.digests import source_digest
@@ -73,7 +75,8 @@ class Counts(ctypes.Structure):
 
 
 def _including(name: str) -> str:
-    return f'#include "../../reduction/native/runtime/{name}" /* {source_digest(SOURCES)} */\n'
+    path = os.path.relpath(SOURCES / name, build.SOURCES)
+    return f'#include "{path}" /* {source_digest(SOURCES)} */\n'
 
 
 def runtime() -> Work:
@@ -90,7 +93,7 @@ def compiled(text: str) -> tuple[ctypes.CDLL, ctypes.CDLL]:
     """The search and a model, which are compiled at the same time. Raises BuildError."""
     with ExitStack() as stack:
         search = kept(runtime()) or stack.enter_context(closing(Compilation(runtime())))
-        made = build(model(text))
+        made = build.build(model(text))
         return search.result() if isinstance(search, Compilation) else search, made
 
 
