@@ -20,6 +20,9 @@ from quorate.prove.solver.threads import Threads
 prover = worker.Prover()
 """One context for all proofs: to make one takes longer than most proofs."""
 
+MOST_CLAUSES = 200_000
+"""Z3 does not count the steps in which it reads clauses. A solver process would be ended by its limit of time."""
+
 
 def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any]:
     """The answer that a solver process would give."""
@@ -30,6 +33,8 @@ def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any
     match request["op"]:
         case "prove":
             answer = prover.prove({**request, "fresh": False})
+        case "clauses" if len(request["clauses"]) > MOST_CLAUSES:
+            answer = {"answer": "unknown", "reason": "too many clauses"}
         case "clauses":
             answer = finite.add(**arguments)
         case "solve":
