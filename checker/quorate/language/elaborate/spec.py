@@ -39,6 +39,7 @@ from quorate.language.elaborate.statements import Bodies, BodyKind
 from quorate.language.elaborate.steps import Steps
 from quorate.language.elaborate.system.disks import Disks
 from quorate.language.elaborate.system.initial_states import InitialStates, has_any, matches
+from quorate.language.elaborate.system.messages import only_in_properties
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.node_faults import is_sound
 from quorate.language.elaborate.system.outboxes import Outbox
@@ -143,7 +144,9 @@ class _Elaborator:
         head = self.file.head
         if diagnostics or self.file.broken or head is None:
             return None, diagnostics
-        return self._spec(head.name, instances), diagnostics
+        spec = self._spec(head.name, instances)
+        only_in_properties(self.symbols, spec)
+        return None if self.report.diagnostics else spec, tuple(self.report.diagnostics)
 
     def _spec(self, name: s.Word, instances: tuple[ir.InstanceDecl, ...]) -> ir.Spec:
         symbols = self.symbols

@@ -77,6 +77,8 @@ class Reach:
                 return inner + 2 * bound
             case ir.Binary(operator="==" | "!=" | "subset") if self._is_collection(expr.left.type):
                 return inner + self._arity(expr.left.type)
+            case ir.InTransit() if self._arity(expr.type):
+                return math.inf
             case ir.SentMatch():
                 return inner + (None in expr.fields and self._arity(expr.messages.type) > 0)
             case ir.Size() | ir.QueueLength() if self._arity(expr.operand.type):

@@ -11,13 +11,14 @@ from typing import Literal, NoReturn
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
-from quorate.language.elaborate.context import Broken, Failed, Scope
+from quorate.language.elaborate.context import Broken, Failed, Scope, Symbols
 from quorate.language.elaborate.formulas import binders
 from quorate.language.elaborate.formulas.coercions import lifted, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system.network import Each, Networking
 from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
+from quorate.language.endless import reached
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
@@ -44,25 +45,71 @@ def declared(ex: Expressions, word: s.Word) -> ir.MessageDecl:
 
 
 def message_set(ex: Expressions, span: Span, word: s.Word, scope: Scope, flying: bool) -> ir.Expr:
-    """The set of all messages of a kind sent so far, or of those in transit in the current round."""
-    decl = declared(ex, word)
+    """The set of all messages of a kind sent so far, or of those in transit."""
+    decl, networking = declared(ex, word), Networking(ex.symbols)
+    _read(ex, decl, span, scope, flying)
+    if not flying:
+        return networking.sent(decl, span)
+    if Rounds(ex.symbols).exist:
+        return networking.under_way(decl, span)
+    bag = networking.in_transit(decl, (None,) * len(decl.layout), span)
+    return ir.BagItems(bag, type=t.Set(t.Message(decl.name)), span=span)
+
+
+def _read(ex: Expressions, decl: ir.MessageDecl, span: Span, scope: Scope, flying: bool) -> None:
+    """Record that a formula reads the messages of a kind. Reports if it needs those in transit, which are not known."""
     scope.reads.mark("sent", span)
     scope.reads.mark("state", span)
-    if not flying:
-        return Networking(ex.symbols).sent(decl, span)
-    if not Rounds(ex.symbols).exist:
-        hint = f"write `sent {word.text}` for all messages ever sent, or declare `network synchronous`"
-        ex.report.error("Q0422", "`flying` is only allowed with a `synchronous` network", span, hint)
-    if decl.name not in ex.symbols.handled:
+    network = ex.symbols.network
+    if flying and network is not None and network.kind == "set" and not network.abstract:
+        message = "a `duplicating` network does not know which messages are in transit"
+        hint = f"write `sent {decl.name}`: each message that was sent can still arrive"
+        ex.report.error("Q0422", message, span, hint)
+    if flying and decl.name not in ex.symbols.handled:
         hint = f"handle it in a role: `on {decl.name}`"
         ex.report.error("Q0422", f"`{decl.name}` is never in transit, because no role handles it", span, hint)
-    return Networking(ex.symbols).under_way(decl, span)
+
+
+def copies(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
+    """`copies(flying M(a, _) to n)` and `copies(m)`: the number of such messages in transit."""
+    fields: tuple[ir.Expr | None, ...]
+    match tree.arguments:
+        case (s.Sent(flying=True) as pattern,):
+            decl = declared(ex, pattern.message)
+            fields = _pattern(ex, decl, pattern, scope)
+        case (s.SentDomain(_, word, True),):
+            decl = declared(ex, word)
+            fields = (None,) * len(decl.layout)
+        case (argument,) if isinstance((one := ex.value(argument, scope)).type, t.Message):
+            decl, another = ex.symbols.messages[one.type.name], ex.symbols.another
+            fields = tuple(ir.FieldOf(another(one), f, type=value_of(of), span=one.span) for f, of in decl.layout)
+        case _:
+            hint = "write `copies(flying M)`, `copies(flying M(x, _) to n)`, or `copies(m)` for a message `m`"
+            ex.report.error("Q0422", "`copies` counts messages in transit", tree.span, hint)
+    _read(ex, decl, tree.span, scope, flying=True)
+    return ir.QueueLength(Networking(ex.symbols).in_transit(decl, fields, tree.span), type=t.Int(), span=tree.span)
+
+
+def only_in_properties(symbols: Symbols, spec: ir.Spec) -> None:
+    """Report steps that read a bag or the queues. A proof has neither, and no node can see them."""
+    steps = tuple(replace(action, fairness=None) for action in spec.actions) if symbols.reads_transit else ()
+    for span in dict.fromkeys(part.span for part in reached(spec, steps) if isinstance(part, ir.InTransit)):
+        hint = "use it only in properties, constraints and `fair where`; a step receives a message with `on`"
+        symbols.report.add("Q0422", "a step cannot depend on the messages in transit", span, hint)
 
 
 def sent(ex: Expressions, tree: s.Sent, scope: Scope) -> ir.Expr:
     """The condition that a message that matches the pattern was sent."""
     decl = declared(ex, tree.message)
     messages = message_set(ex, tree.message.span, tree.message, scope, tree.flying)
+    fields = _pattern(ex, decl, tree, scope)
+    if isinstance(messages, ir.BagItems):
+        return _some(ex, decl, messages, fields, tree.span)
+    return ir.SentMatch(type=t.Bool(), span=tree.span, messages=messages, fields=fields)
+
+
+def _pattern(ex: Expressions, decl: ir.MessageDecl, tree: s.Sent, scope: Scope) -> tuple[ir.Expr | None, ...]:
+    """The value that a pattern requires for each field of the message, or None."""
     if tree.arguments is not None and len(tree.arguments) != len(decl.fields):
         ex.unmatched(tree.arguments, scope)
         arity(ex, decl, len(tree.arguments), tree.span)
@@ -78,10 +125,7 @@ def sent(ex: Expressions, tree: s.Sent, scope: Scope) -> ir.Expr:
     given += [end_tree for end_tree, type_, _ in ends if type_ is not None]
     constrained = [(a, type_) for a, type_ in zip(given, wanted, strict=True) if _has_value(a)]
     values = iter(ex.checks([(a, type_) for a, type_ in constrained if a is not None], scope))
-    fields = tuple(next(values) if _has_value(a) else None for a in given)
-    if isinstance(messages, ir.BagItems):
-        return _some(ex, decl, messages, fields, tree.span)
-    return ir.SentMatch(type=t.Bool(), span=tree.span, messages=messages, fields=fields)
+    return tuple(next(values) if _has_value(a) else None for a in given)
 
 
 def queued(ex: Expressions, span: Span, node: ir.Expr, arguments: tuple[s.ExprTree, ...]) -> ir.Expr:

@@ -71,6 +71,12 @@ class Networking:
             return flying
         return ir.BagItems(type=t.Set(t.Message(decl.name)), span=span, bag=flying)
 
+    def in_transit(self, decl: ir.MessageDecl, fields: tuple[ir.Expr | None, ...], span: Span) -> ir.Expr:
+        """The bag of the messages in transit with these fields. In a proof, it reads a variable that does not exist."""
+        store = self._channels(decl, span) if self.network.kind == "fifo" else self.flying(decl, span)
+        self.symbols.reads_transit = True
+        return ir.InTransit(store, fields, type=t.Bag(t.Message(decl.name)), span=span)
+
     def _channels(self, decl: ir.MessageDecl, span: Span) -> ir.Read:
         """The queues between all senders and receivers of messages of this kind."""
         ends = (decl.sender, decl.receiver)
