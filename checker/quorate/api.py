@@ -9,7 +9,7 @@ import os
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
 from pathlib import Path
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.language import ir
 from quorate.language.load import Loaded, load_source
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from quorate.explore.search import Progress
     from quorate.steering.route import Route
 
-EngineName = Literal["auto", "interpreter", "native"]
+EngineName: TypeAlias = ir.EngineName
 
 
 def load(path: str | os.PathLike[str]) -> Spec:
@@ -93,10 +93,9 @@ class Spec:
 
         `start` and `via` steer the search, like `--from` and `--via`: it then covers only some of the states.
         """
+        from quorate.engines import advising, in_series
         from quorate.engines import engine as by_name
-        from quorate.engines import in_series
         from quorate.explore.check import check
-        from quorate.explore.forecast import forecasting, hunt_command
         from quorate.explore.problem import Options
 
         options = Options(
@@ -111,7 +110,7 @@ class Spec:
         )
         decl = self._instance(instance, sizes)
         sets = [word for name, size in (sizes or {}).items() for word in ("--set", f"{name}={_text(size)}")]
-        solver = forecasting(in_series(by_name(engine)), hunt_command(self.typed, decl.name, sets))
+        solver = advising(in_series(by_name(engine)), self.typed, decl.name, sets)
         if start is None and not via:
             if decl.is_hunted and engine == "auto" and depth is None:
                 from quorate.hunt.hunt import as_expected

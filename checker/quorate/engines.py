@@ -4,18 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
 from math import inf, prod
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING
 
 from quorate.explore.capabilities import Accepts, Preserves
 from quorate.explore.engine import Engine, Unavailable
+from quorate.explore.forecast import command_line, forecasting
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns, OutOfBudget, Undefined
 from quorate.explore.liveness.state_space import SearchBudget, state_space
 from quorate.explore.problem import Options, Problem
 from quorate.explore.reference import INTERPRETER, reference_runs, up_to
-from quorate.explore.search import Answer, End, OnProgress
+from quorate.explore.search import Answer, End, OnProgress, Progress
 from quorate.language import ir
 from quorate.language.fair_loss import needs_losses
 from quorate.language.traverse import binders, children
@@ -31,16 +32,54 @@ PATIENCE = 10_000_000
 """The number of operations, about one second of work, that the interpreter may spend on properties before the search
 starts again in compiled code."""
 
+MOMENT = 1_000_000
+"""The states, about one second of work, after which `auto` gives up a plain search in favour of the reduced one."""
+
+SLOW = 2.0
+"""The seconds of a plain search after which the reduced one is suggested, if only the deadlock check prevents it."""
+
 MANY = 100
 """The most choices that `work` counts for a bound name. Larger domains are those of messages, few of which are sent."""
 
 
-def engine(name: Literal["auto", "interpreter", "native"]) -> Engine:
-    """The engine of this name. If compiled code is not available, a search with `native` raises SpecError (Q0714), and
-    one with `auto` uses the interpreter and adds a note to its answer."""
-    if name == "interpreter":
-        return INTERPRETER
-    return first_of(name, {"auto": (_TRIAL, _NATIVE, INTERPRETER), "native": (_NATIVE,)}[name])
+def engine(name: ir.EngineName) -> Engine:
+    """The engine of this name. `auto` follows the `engine` line of an instance, if it has one.
+
+    If compiled code is not available, a search with `native` or `reduced` raises SpecError (Q0714), and one with `auto`
+    uses the interpreter and adds a note to its answer.
+    """
+    if name == "auto":
+        return replace(_NATIVE, name=name, explore=_auto)
+    if name == "reduced":
+        return replace(_REDUCED, explore=first_of(name, (_REDUCED,)).explore)
+    return {"interpreter": INTERPRETER, "native": first_of(name, (_NATIVE,))}[name]
+
+
+def advising(chosen: Engine, spec: ir.Spec, instance: str | None, arguments: Sequence[str] = ()) -> Engine:
+    """An engine that recommends a better command for a long search: the reduced search, or a hunt.
+
+    `arguments` are those of the command line that the better command must repeat.
+    """
+    command = command_line("check", spec, instance, [*arguments, "--engine", "reduced"])
+    advice = f"only the deadlock check prevents a reduced search. To check all else with fewer states, run: {command}"
+
+    def explore(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+        @cache
+        def applies() -> bool:
+            return problem.deadlock and _gains(replace(problem, deadlock=False), options)
+
+        def report(now: Progress) -> None:
+            if progress is not None:
+                plain = now.growth is not None and now.growth.seconds > SLOW
+                progress(replace(now, warning=advice) if plain and applies() else now)
+
+        answer = chosen.answer(problem, options, report)
+        if answer.end in (End.TIME, End.MEMORY) and answer.engine == _NATIVE.name and applies():
+            return replace(answer, notes=(*answer.notes, advice))
+        return answer
+
+    suggesting = replace(chosen, explore=explore) if chosen.name == "auto" else chosen
+    return forecasting(suggesting, command_line("hunt", spec, instance, arguments))
 
 
 def with_storage(chosen: Engine, storage: Storage) -> Engine:
@@ -90,10 +129,60 @@ def first_of(name: str, engines: Sequence[Engine]) -> Engine:
             if answer.end is not End.STATES or answer.states > (options.states or inf):
                 slow = f"explored by the interpreter, which is about 100 times slower than compiled code: {obstacle}"
                 return replace(answer, seconds=spent, notes=(slow, *answer.notes) if obstacle else answer.notes)
-        hint = "use `--engine auto`, which falls back to the interpreter"
+        decl = problem.interpreter.instance.decl
+        if decl.engine == name:
+            hint = "delete this line of the instance, or select another engine with `--engine`"
+            raise SpecError([Diagnostic("Q0714", f"`engine {name}`: {obstacle}", decl.span, hint)])
+        hint = "use `--engine auto`, which falls back to " + ("the plain search" if name == "reduced" else "the interpreter")
         raise SpecError([Diagnostic("Q0714", f"`--engine {name}`: {obstacle}", hint=hint)])
 
     return replace(_NATIVE, name=name, explore=explore)
+
+
+def _auto(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+    name = problem.interpreter.instance.decl.engine or "auto"
+    if name == "auto" or (name == "reduced" and not _is_whole(problem, options)):
+        return first_of("auto", (_TRIAL, _COMPILED, INTERPRETER)).answer(problem, options, progress)
+    return engine(name).answer(problem, options, progress)
+
+
+def _is_whole(problem: Problem, options: Options) -> bool:
+    """Whether the search is meant to cover all reachable states: it has no depth, and is not steered."""
+    return options.depth is None and not problem.starts and problem.target is None
+
+
+def _gains(problem: Problem, options: Options) -> bool:
+    """Whether the reduced search gives all that was asked for, and will probably be faster for a large instance.
+
+    A wider network or the loss of a limit could make it far slower, or leave a property undecided.
+    """
+    plain = options.symmetry is False or options.hash_compact or options.states is not None
+    if plain or not _is_whole(problem, options) or not _REDUCED.suits(problem, options):
+        return False
+    from quorate.reduction.split import is_promising
+    from quorate.reduction.widening import differences, with_repeated_lies
+
+    return not differences(problem) and is_promising(with_repeated_lies(problem))
+
+
+def _compiled(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+    """The answer of the plain search if it is over in a moment or nothing else will do, or else of the reduced one."""
+    if not _gains(problem, options):
+        return _native(problem, options, progress)
+    first = _native(problem, replace(options, states=MOMENT), progress)
+    if first.end is not End.STATES:
+        return first
+    try:
+        answer = _REDUCED.answer(problem, options.after(first.seconds), progress)
+    except Unavailable:
+        answer = _native(problem, options.after(first.seconds), progress)
+    return replace(answer, seconds=first.seconds + answer.seconds)
+
+
+def _reduced(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+    from quorate.reduction.engine import explore
+
+    return explore(problem, options, progress)
 
 
 def _trial(problem: Problem, options: Options, _: OnProgress) -> Answer:
@@ -147,6 +236,8 @@ def _has_few_states(steps: FairSteps) -> bool:
 
 _TRIAL = replace(INTERPRETER, explore=_trial)
 _NATIVE = Engine("native", _native, Preserves.EVERYTHING, Accepts.EVERYTHING, _fair_runs)
+_COMPILED = replace(_NATIVE, explore=_compiled)
+_REDUCED = Engine("reduced", _reduced, Preserves.NOTHING, Accepts.SYMMETRY)
 
 
 def work(problem: Problem) -> int:

@@ -39,9 +39,8 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
 
         jobs = threads or cores()
         return prove(spec, ProofOptions(explore=0.0, total=limits.timeout, jobs=jobs))
-    from quorate.engines import engine
+    from quorate.engines import advising, engine
     from quorate.explore.check import check
-    from quorate.explore.forecast import forecasting, hunt_command
     from quorate.explore.problem import Options
     from quorate.interpret.instance import find_instance
 
@@ -51,7 +50,7 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
         from quorate.hunt.hunt import as_expected
 
         return as_expected(spec, decl, options, progress)
-    return check(spec, decl, options, progress, engine=forecasting(engine("auto"), hunt_command(spec, decl.name)))
+    return check(spec, decl, options, progress, engine=advising(engine("auto"), spec, decl.name))
 
 
 def _known(spec: Spec, job: Job) -> frozenset[str]:

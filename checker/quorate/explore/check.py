@@ -9,7 +9,7 @@ import time
 from dataclasses import replace
 
 from quorate.explore.capabilities import Preserves
-from quorate.explore.engine import Engine
+from quorate.explore.engine import Engine, ReducedAnswer
 from quorate.explore.expectations import expectations, notes
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
 from quorate.explore.liveness.results import of_fault
@@ -114,7 +114,8 @@ def extent(answer: Answer, options: Options) -> Extent:
         case End.TIME:
             return Extent(Assurance.INCONCLUSIVE, f"out of time after {answer.seconds:.1f} s", cut="time")
         case End.STATES:
-            return Extent(Assurance.INCONCLUSIVE, f"stopped after {answer.states:,} states", cut="states")
+            states = "reduced states" if isinstance(answer, ReducedAnswer) else "states"
+            return Extent(Assurance.INCONCLUSIVE, f"stopped after {answer.states:,} {states}", cut="states")
         case End.MEMORY:
             limit = "" if options.memory is None else f" of {options.memory / (1 << 20):,.0f} MiB"
             return Extent(Assurance.INCONCLUSIVE, f"out of memory: the limit{limit} is reached", cut="memory")
@@ -134,7 +135,10 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
     if any(found.subject == FAULT for found in answer.found) and reach.assurance is not Assurance.SAMPLED:
         # The states after an undefined step are not explored.
         reach = replace(reach, assurance=Assurance.INCONCLUSIVE, reason="an operation is undefined")
-    results = (*_results(question, answer, reach), *liveness.properties)
+    unconfirmed = answer.unconfirmed if isinstance(answer, ReducedAnswer) else frozenset()
+    if unconfirmed and (FAULT in unconfirmed or answer.end is End.FOUND):
+        reach = replace(reach, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
+    results = (*_results(question, answer, reach, unconfirmed), *liveness.properties)
     census = _census(question, answer, reach.assurance is Assurance.EXHAUSTIVE)
     verdict = Verdict(
         spec=instance.spec.name,
@@ -164,9 +168,19 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
             dict.fromkeys(f"{result.name} is not decided: {result.message.partition('; ')[0]}" for result in open_)
         )
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
-    if verdict.failures or (verdict.violations and answer.end is End.FOUND):
+    if unconfirmed and verdict.assurance is Assurance.EXHAUSTIVE:
+        verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
+    if verdict.failures or (verdict.violations and answer.end is End.FOUND and not unconfirmed):
         verdict = replace(verdict, assurance=Assurance.VIOLATED, reason="")
     return verdict
+
+
+_UNCONFIRMED = "not decided: the run that was found does not fit the declared network and limits"
+
+
+def _doubt(question: Problem, subjects: frozenset[int]) -> str:
+    names = ("an undefined operation" if s == FAULT else question.goals[s].name for s in sorted(subjects))
+    return f"the run for {', '.join(names)} does not fit the declared network and limits (try `--engine native`)"
 
 
 def _census(question: Problem, answer: Answer, exhaustive: bool) -> Census:
@@ -186,13 +200,18 @@ def _census(question: Problem, answer: Answer, exhaustive: bool) -> Census:
             if goal.kind == "probe" and i not in found and exhaustive
         ),
         symmetry=answer.symmetry,
+        reduced=isinstance(answer, ReducedAnswer),
     )
 
 
-def _results(question: Problem, answer: Answer, reach: Extent) -> tuple[PropertyResult, ...]:
+def _results(
+    question: Problem, answer: Answer, reach: Extent, unconfirmed: frozenset[int]
+) -> tuple[PropertyResult, ...]:
     by_subject = {found.subject: found for found in answer.found}
     results = [
-        _result(question, goal, by_subject.get(i), reach)
+        PropertyResult(goal.name, goal.kind, Status.UNKNOWN, place(goal.span), message=_UNCONFIRMED)
+        if i in unconfirmed
+        else _result(question, goal, by_subject.get(i), reach)
         for i, goal in enumerate(question.goals)
         if goal.kind != "probe"
     ]

@@ -9,12 +9,27 @@ from quorate.explore.capabilities import Accepts, Preserves
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import Answer, OnProgress
+from quorate.explore.search import Answer, OnProgress, Progress
 from quorate.support.frozen import frozen
 
 
 class Unavailable(Exception):
     """An engine cannot solve a problem. The message gives the reason in one clause."""
+
+
+@frozen
+class ReducedAnswer(Answer):
+    """The result of a search in which one state stands for many. `taken` and `bounds` only tell some from none.
+
+    `unconfirmed` has the subjects that were found with more runs than the instance has, and could not be replayed.
+    """
+
+    unconfirmed: frozenset[int] = frozenset()
+
+
+@frozen
+class ReducedProgress(Progress):
+    """The progress of a search in which one state stands for many. It has no depth."""
 
 
 @frozen
@@ -46,7 +61,7 @@ class Engine:
 
     def _ignored(self, problem: Problem, options: Options) -> tuple[str, ...]:
         """The reason why symmetry reduction was asked for in vain."""
-        if options.symmetry and problem.exact:
+        if options.symmetry and problem.exact and Preserves.COUNTS in self.preserves:
             return ("symmetry reduction is not used: `expect states` is the number of states without it",)
         if options.symmetry and Accepts.SYMMETRY not in self.accepts:
             return (f"symmetry reduction is not used: the engine `{self.name}` does not support it",)

@@ -56,10 +56,10 @@ def shortage(now: Progress, growth: Growth, options: Options) -> str:
     return "within the time limit" if factor * growth.seconds > options.timeout else ""
 
 
-def hunt_command(spec: ir.Spec, instance: str | None, arguments: Sequence[str] = ()) -> str:
-    """The command that hunts in an instance, if the spec declares it, with more arguments."""
+def command_line(command: str, spec: ir.Spec, instance: str | None, arguments: Sequence[str] = ()) -> str:
+    """A command for an instance, if the spec declares it, with more arguments."""
     selected = ["-i", instance] if instance and instance in [decl.name for decl in spec.instances] else []
-    return shlex.join(["quorate", "hunt", spec.source.name, *selected, *arguments])
+    return shlex.join(["quorate", command, spec.source.name, *selected, *arguments])
 
 
 def forecasting(engine: Engine, command: str) -> Engine:
@@ -79,7 +79,7 @@ def forecasting(engine: Engine, command: str) -> Engine:
                 if not warning and (limit := shortage(now, now.growth, options)):
                     warning = advice(f"this search will probably not finish {limit}")
             if progress is not None:
-                progress(replace(now, warning=warning))
+                progress(replace(now, warning=warning or now.warning))
 
         answer = engine.answer(problem, options, report)
         stopped = answer.end in (End.TIME, End.MEMORY) or (answer.end is End.INTERRUPTED and warning)

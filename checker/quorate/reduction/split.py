@@ -64,7 +64,8 @@ def _exact(use: Use) -> str:
             pass
         case Goal(name=name):
             advice = _APART
-    place = f"`{' '.join(text(use.span).split())}` in `{name}` ({_at(use.span)})"
+    written = " ".join(text(use.span).split())
+    place = f"`{f'sent {written}' if written == use.kind else written}` in `{name}` ({_at(use.span)})"
     return f"`{use.kind}` messages are not reduced, because of {place}: {why}. To reduce them, {advice}"
 
 

@@ -127,6 +127,8 @@ def numbers(result: Result) -> Iterator[tuple[str, str]]:
     yield "engine", verdict.engine
     if verdict.obligations:
         yield "obligations", str(len(verdict.obligations))
+    elif verdict.census.reduced:
+        yield "reduced states", str(verdict.census.states)
     else:
         yield "states", str(verdict.census.states)
         yield "steps", str(verdict.census.transitions)

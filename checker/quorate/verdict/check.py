@@ -48,6 +48,9 @@ class Census:
     each limit of the instance, the number of states in which it disabled a step. `vacuous` has implications whose
     premise was never true. `symmetry` has the sorts for which symmetry reduction was used: states that differ only by a
     permutation of their elements count as one.
+
+    In a `reduced` search, each state stands for many. It knows no depth and no deadlocks, its runs may not be shortest,
+    and the counts of `actions` and `bounds` are 1 for some and 0 for none.
     """
 
     states: int = 0
@@ -58,6 +61,7 @@ class Census:
     bounds: tuple[tuple[str, int], ...] = ()
     vacuous: tuple[Clause, ...] = ()
     symmetry: tuple[str, ...] = ()
+    reduced: bool = False
 
 
 @frozen

@@ -24,9 +24,10 @@ if TYPE_CHECKING:
 @run_options("check")
 @click.option(
     "--engine",
-    type=click.Choice(["auto", "interpreter", "native", "bmc"]),
+    type=click.Choice(["auto", "interpreter", "native", "reduced", "bmc"]),
     default="auto",
-    help="auto: native code, except for small instances; bmc: bounded model checking of --depth steps with a solver.",
+    help="auto: as the instance says, or else the fastest that loses nothing; reduced: far fewer states, but no "
+    "deadlocks or liveness; bmc: bounded model checking of --depth steps with a solver.",
 )
 @click.option("--depth", type=click.IntRange(0), metavar="N", help="Explore only runs of at most N steps.")
 @click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G.")
@@ -50,7 +51,7 @@ if TYPE_CHECKING:
 @click.option("--by", metavar="VAR,VAR", help="In the graph, merge states with equal values of these variables.")
 def command(
     run: Exploration,
-    engine: Literal["auto", "interpreter", "native", "bmc"],
+    engine: Literal["auto", "interpreter", "native", "reduced", "bmc"],
     go_on: bool,
     storage: Storage | None,
     dot: str | None,
@@ -61,12 +62,12 @@ def command(
     """Explore every reachable state of the instances of each FILE, by default of the specs in this directory.
 
     Prints a verdict for each instance, with a shortest counterexample if a property is violated. A search that is
-    steered by --from, --via or --waypoints covers only some states, and its counterexample can be longer.
+    steered by --from, --via or --waypoints covers only some states, and its counterexample can be longer. So can that
+    of a reduced search.
     """
     from quorate.engines import engine as by_name
     from quorate.engines import in_series, with_storage
     from quorate.explore.check import check
-    from quorate.explore.forecast import forecasting
     from quorate.explore.problem import Options
 
     if by is not None and not (dot or graph):
@@ -84,7 +85,7 @@ def command(
     limits = Options(stop_at_first=not go_on, deadlock=run.deadlock, **options)
 
     def explore(spec: Spec, decl: InstanceDecl, progress: Any) -> Verdict:
-        solver = chosen if storage else forecasting(in_series(chosen), run.as_hunt(spec, decl))
+        solver = chosen if storage else run.advising(in_series(chosen), spec, decl)
         if run.route is not None:
             from quorate.steering.route import follow
 

@@ -23,8 +23,12 @@ class Board(ProgressLine):
 
     def advance(self, event: JobEvent) -> None:
         """Shows that a job has started or advanced."""
-        states = f" {event.progress.states:,} states" if isinstance(event, Advanced) else ""
-        self.running[event.job] = states
+        from quorate.explore.engine import ReducedProgress
+
+        self.running[event.job] = ""
+        if isinstance(event, Advanced):
+            states = "reduced states" if isinstance(event.progress, ReducedProgress) else "states"
+            self.running[event.job] = f" {event.progress.states:,} {states}"
         self._redraw()
 
     def done(self, job: Job, result: Result) -> None:

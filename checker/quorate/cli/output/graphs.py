@@ -71,6 +71,6 @@ class Graphs:
 
 def _counted(verdict: Verdict) -> int | None:
     """The number of states, if the verdict is exhaustive and without symmetry reduction."""
-    if verdict.assurance is Assurance.EXHAUSTIVE and not verdict.census.symmetry:
+    if verdict.assurance is Assurance.EXHAUSTIVE and not (verdict.census.symmetry or verdict.census.reduced):
         return verdict.census.states
     return None

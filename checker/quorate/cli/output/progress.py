@@ -24,20 +24,23 @@ FIRST_LIVE = 0.7
 
 def sentence(progress: Progress, memory: int) -> str:
     """The statistics of a running search on one line. `memory` is in bytes, or 0 if unknown."""
+    from quorate.explore.engine import ReducedProgress
     from quorate.explore.simulate import WalkProgress
 
+    reduced = isinstance(progress, ReducedProgress)
+    states = "reduced states" if reduced else "states"
     if isinstance(progress, WalkProgress):
         new, unit, work = progress.transitions, "steps", f"{progress.transitions:,} steps"
     else:
         new = progress.states - (progress.disk.inherited if progress.disk else 0)
-        unit, work = "states", f"{progress.frontier:,} in the frontier"
+        unit, work = states, f"{progress.frontier:,} in the frontier"
     rate = new / progress.seconds if progress.seconds > 0 else 0.0
     parts = [
         *filter(None, [progress.stage]),
         seconds(progress.seconds),
-        f"{progress.states:,} states",
+        f"{progress.states:,} {states}",
         work,
-        f"depth {progress.depth:,}",
+        *([] if reduced else [f"depth {progress.depth:,}"]),
         f"{rate:,.0f} {unit}/s",
     ]
     parts += [f"{memory / (1 << 20):,.0f} MiB"] if memory else []

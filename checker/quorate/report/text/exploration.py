@@ -28,7 +28,8 @@ def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, witness: fro
     blocks.append(sentence(answer(verdict), look))
     if any(p not in traced for p in verdict.properties):
         blocks.append(_properties(verdict, look))
-    if verdict.census.actions and verdict.census.states and (view.full or verdict.assurance is not Assurance.VIOLATED):
+    counted = verdict.census.actions and verdict.census.states and not verdict.census.reduced
+    if counted and (view.full or verdict.assurance is not Assurance.VIOLATED):
         blocks.append(_actions(verdict, look))
     blocks.append("\n".join(_remarks(verdict, look)))
     blocks.append(look.paint(_numbers(verdict), "soft"))
@@ -53,6 +54,7 @@ def instance(verdict: Verdict) -> str:
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
     how = "steered" if verdict.steered else "random" if verdict.seed is not None else ""
+    how = "reduced" if verdict.census.reduced else how
     longer = f"; the search is {how}, so a shorter run may exist" if how else ""
     if verdict.failures:
         return f"violated: {_listed(verdict.failures)}{longer}", "bad"
@@ -74,6 +76,9 @@ def answer(verdict: Verdict) -> Cell:
             return f"{expected}{no_other} in the sample: {states} seen on random walks", "warn"
         case Assurance.BOUNDED:
             return f"{expected}{no_other} to depth {verdict.depth_bound}: {_to_bound(verdict)}", "warn"
+        case Assurance.EXHAUSTIVE if verdict.census.reduced:
+            scope = f"every reachable state, covered by {_states(verdict)}; exhaustive for this instance"
+            return f"{expected or 'holds: '}{scope}, except for deadlocks", "good"
         case Assurance.EXHAUSTIVE:
             scope = f"all {_states(verdict)}, depth {verdict.census.depth:,}; exhaustive for this instance"
             return qualified(f"{expected or 'holds: '}{scope}", verdict)
@@ -108,6 +113,7 @@ def _states(verdict: Verdict, noun: str = "reachable state") -> str:
     """The number of states, and the sorts of the symmetry reduction."""
     *others, last = [printable(sort) for sort in verdict.census.symmetry] or [""]
     sorts = f"{', '.join(others)} and {last}" if others else last
+    noun = "reduced state" if verdict.census.reduced else noun
     return count(verdict.census.states, noun) + (f" up to symmetry of {sorts}" if sorts else "")
 
 
@@ -115,6 +121,8 @@ def _so_far(verdict: Verdict) -> str:
     census = verdict.census
     if verdict.seed is not None:
         return f"in {count(census.transitions, 'random step')}"
+    if census.reduced:
+        return f"among {_states(verdict)}, {census.frontier:,} of them not yet explored"
     waiting = f", {count(census.frontier, 'state')} not yet explored" if census.frontier else ""
     if not census.states:  # bounded model checking counts none
         return f"to depth {census.depth:,}"
@@ -176,6 +184,8 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
     match result.status, result.kind:
         case Status.REACHED, _:
             return f"{result.name} is reached {when}"
+        case Status.UNREACHED, _ if verdict.census.reduced:
+            return f"{result.name} is unreachable: no reachable state is a witness"
         case Status.UNREACHED, _:
             return f"{result.name} is unreachable: none of the {_states(verdict)} is a witness"
         case Status.UNKNOWN, _:
@@ -268,6 +278,8 @@ def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
     match result.status:
         case Status.VIOLATED:
             return f"violated {_when(result)}".rstrip() + tail, bad
+        case Status.UNREACHED if verdict.census.reduced:
+            return f"no witness in any reachable state{tail}", bad
         case Status.UNREACHED:
             return f"no witness in all {count(verdict.census.states, 'state')}{tail}", bad
         case Status.REACHED:
@@ -300,6 +312,8 @@ def _extent(result: PropertyResult, verdict: Verdict) -> str:
             return "not violated so far"
         case Assurance.VIOLATED if census.frontier:
             return "not violated so far"
+        case Assurance.VIOLATED | Assurance.EXHAUSTIVE if census.reduced:
+            return "holds on every step" if result.kind == "step" else "holds in every reachable state"
         case Assurance.VIOLATED | Assurance.EXHAUSTIVE if result.kind == "step":
             return f"holds on all {count(census.transitions, 'step')}"
         case Assurance.VIOLATED | Assurance.EXHAUSTIVE if result.kind == "deadlock":
@@ -323,6 +337,9 @@ def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
     for name, states in verdict.census.bounds:
         if states and not stopped:
             yield from _remark(_bound(stored_bound(name), states, verdict), look, "warn")
+    idle = [action.name for action in verdict.census.actions if not action.taken]
+    if idle and verdict.census.reduced and verdict.assurance is Assurance.EXHAUSTIVE:
+        yield from _remark(f"never taken: {', '.join(idle)}", look, "warn")
     for clause in verdict.census.vacuous:
         at = f" ({location(clause.place)})" if clause.place else ""
         yield from _remark(f"vacuous: the left side of `{clause.text}` was never true{at}", look, "warn")
@@ -342,7 +359,7 @@ def _remark(text: str, look: Look, tone: Tone) -> Iterator[str]:
 
 
 def _bound(bound: Bound, states: int, verdict: Verdict) -> str:
-    where = f"disabled steps in {count(states, 'state')}"
+    where = "disabled steps" if verdict.census.reduced else f"disabled steps in {count(states, 'state')}"
     if isinstance(bound, Constraint):
         return f"the constraint `{bound.text}` {where}; runs that leave it are not covered"
     if isinstance(bound, Limit):
@@ -360,7 +377,9 @@ def _expectation(expectation: Expectation) -> str:
 
 def _numbers(verdict: Verdict) -> str:
     census, parts = verdict.census, [f"engine {verdict.engine}"]
-    if census.states:
+    if census.reduced:
+        parts.append(count(census.states, "reduced state"))
+    elif census.states:
         parts.append("at least " * (verdict.engine == "hunt") + count(census.states, "state"))
         parts.append(count(census.transitions, "step"))
     if verdict.seed is not None:

@@ -1,0 +1,84 @@
+"""The reduced engine: widens a problem, searches it with the kernel, and replays the findings on the declared one."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from dataclasses import replace
+
+from quorate.explore.engine import ReducedAnswer, ReducedProgress, Unavailable
+from quorate.explore.problem import Options, Problem
+from quorate.explore.search import End, Found, OnProgress, Progress
+from quorate.reduction.native.engine import search
+from quorate.reduction.native.task import Reductions, Searched
+from quorate.reduction.runs import as_declared, run_of, sliced
+from quorate.reduction.split import obstacles, split
+from quorate.reduction.widening import differences, widened, with_repeated_lies
+
+
+def explore(
+    problem: Problem, options: Options, progress: OnProgress = None, reductions: Reductions = Reductions.ALL
+) -> ReducedAnswer:
+    """Solve a problem, except for deadlocks. Raises Unavailable."""
+    if options.depth is not None:
+        raise Unavailable("it does not know the depth of states, so `--depth` does not work")
+    if problem.starts or problem.target is not None:
+        raise Unavailable("it cannot be steered")
+    if options.symmetry is False:
+        reductions &= ~Reductions.SYMMETRY
+    start = time.monotonic()
+
+    def report(now: Progress) -> None:
+        if progress is not None:
+            progress(ReducedProgress(now.states, now.transitions, 0, now.frontier, now.seconds))
+
+    def attempt(wider: Problem) -> ReducedAnswer:
+        searched = search(wider, split(wider), options, report, reductions=reductions, start=start)
+        return _answer(problem, wider, searched)
+
+    wider = widened(problem)
+    answer = attempt(lenient := with_repeated_lies(wider))
+    if answer.unconfirmed and lenient is not wider:  # a repeated lie may violate a step property
+        answer = attempt(wider)
+    return replace(answer, seconds=time.monotonic() - start)
+
+
+def _answer(problem: Problem, wider: Problem, searched: Searched) -> ReducedAnswer:
+    found = {each.subject: _replayed(problem, wider, each) for each in searched.found}
+    taken = {a.qualified for a, has in zip(wider.interpreter.spec.actions, searched.taken, strict=True) if has}
+    actions = problem.interpreter.spec.actions
+    return ReducedAnswer(
+        end=searched.end,
+        states=searched.stored,
+        transitions=searched.transitions,
+        depth=0,
+        frontier=max(0, searched.stored - searched.expanded) if searched.end is not End.COMPLETE else 0,
+        taken=tuple(int(action.qualified in taken) for action in actions),
+        discovered=(0,) * len(actions),
+        bounds=dict.fromkeys(searched.bounds, 1),
+        found=tuple(sorted(filter(None, found.values()), key=lambda each: (len(each.run), each.subject))),
+        notes=(*_scope(problem), *obstacles(wider)),
+        symmetry=searched.symmetry,
+        unconfirmed=frozenset(subject for subject, each in found.items() if each is None),
+    )
+
+
+def _replayed(problem: Problem, wider: Problem, found: Found) -> Found | None:
+    """The finding with a sliced run of the declared problem, or None if no such run is found."""
+    if not found.run:
+        return found
+    run = sliced(wider, found.subject, run_of(wider.interpreter, found.run))
+    if wider is not problem:
+        declared = as_declared(problem, found.subject, wider.interpreter, run)
+        if declared is None:
+            return None
+        run = sliced(problem, found.subject, declared)
+    return Found(found.subject, run.states)
+
+
+def _scope(problem: Problem) -> Iterator[str]:
+    if changes := differences(problem):
+        yield (
+            f"the search was {' and '.join(changes)}, which allows more runs. Each run that is shown is one of the "
+            "instance as declared, but a vacuous implication or an action that is never taken can go unnoticed"
+        )
