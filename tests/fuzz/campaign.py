@@ -11,11 +11,12 @@ from quorate.language import ir
 from quorate.source import SpecError
 
 from tests.fuzz.case import CLAIMS, Case, Finding
-from tests.fuzz.checks import export, hunting, interruption, liveness, renaming, safety, steering, variants
+from tests.fuzz.checks import export, hunting, interruption, liveness, reduction, renaming, safety, steering, variants
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
+from tests.fuzz.protocol_specs import protocol_text
 
 Check = Callable[[Case], Finding | None]
 
@@ -31,6 +32,7 @@ SAFETY: Mapping[Check, int] = {
     safety.proofs_hold: 1,
     safety.compiled_code_agrees: 1,
     hunting.hunts_agree: 5,
+    reduction.reductions_agree: 17,
     steering.steering_agrees: 11,
     export.export_agrees: 5,
     renaming.names_for_tla: 13,
@@ -52,6 +54,7 @@ LIVENESS: Mapping[Check, int] = {
 LINKS: Mapping[Check, int] = {liveness.losses_agree: 1, export.export_agrees: 3, liveness.fair_runs_agree: 5}
 FORMULAS: Mapping[Check, int] = {export.export_agrees: 2, renaming.names_for_tla: 1}
 QUANTIFIERS: Mapping[Check, int] = {renaming.names_for_solvers: 1, interruption.cuts_prove_nothing: 5}
+PROTOCOLS: Mapping[Check, int] = {reduction.reductions_agree: 1}
 
 KINDS = {
     "safety": (spec_text, SAFETY),
@@ -60,6 +63,7 @@ KINDS = {
     "links": (links_text, LINKS),
     "formulas": (formulas_text, FORMULAS),
     "quantifiers": (quantifiers_text, QUANTIFIERS),
+    "protocols": (protocol_text, PROTOCOLS),
 }
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th
 spec."""

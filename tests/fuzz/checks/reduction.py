@@ -1,0 +1,170 @@
+"""Comparison of the reduced search with the plain one, with each reduction alone and with all."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
+
+from quorate.bounds import Bound
+from quorate.engines import engine
+from quorate.explore.check import check
+from quorate.explore.engine import Unavailable
+from quorate.explore.problem import Options, Problem, problem
+from quorate.explore.reference import up_to, watch
+from quorate.explore.search import FAULT, End
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.language import ir
+from quorate.language.liveness import without_liveness
+from quorate.language.specialise import for_instance
+from quorate.reduction.native.engine import search
+from quorate.reduction.native.task import Reductions, Searched
+from quorate.reduction.runs import run_of, sliced
+from quorate.reduction.split import split
+from quorate.reduction.widening import differences, widened
+from quorate.verdict import Status, Verdict
+
+from tests.fuzz.case import Case, Finding
+
+EACH = (Reductions.EAGER, Reductions.DEAD, Reductions.SUBSUMPTION, Reductions.LAZY, Reductions.SYMMETRY)
+MODES = (Reductions.NONE, *EACH, *(Reductions.ALL & ~each for each in EACH), Reductions.ALL)
+
+INTERPRETED, COMPILED = 1_000, 20_000
+"""The most states of a search by the interpreter, and by the kernel."""
+
+OPTIONS = Options(stop_at_first=False, deadlock=False, threads=1, states=COMPILED)
+
+
+@dataclass
+class Seen:
+    """What a search has seen. `combinations` are states without sent messages, and `found` has no `FAULT`.
+
+    `undefined` has the goals that are undefined somewhere, and `FAULT` if a step is. A search need not notice this for
+    a goal that it finds.
+    """
+
+    complete: bool = True
+    combinations: set[State] = field(default_factory=set)
+    found: set[int] = field(default_factory=set)
+    undefined: set[int] = field(default_factory=set)
+    taken: set[int] = field(default_factory=set)
+    bounds: set[Bound] = field(default_factory=set)
+
+
+def question(spec: ir.Spec, decl: ir.InstanceDecl) -> Problem:
+    return problem(Interpreter(instantiate(for_instance(without_liveness(spec), decl), decl)), OPTIONS)
+
+
+def interpreted(asked: Problem, most: int) -> Seen:
+    """What the interpreter sees in the first states. It shares no code with the reduced search."""
+    interpreter, seen = asked.interpreter, Seen()
+    sent = [v.kind == "sent" for v in interpreter.spec.variables] + [False]
+    watches = [watch(interpreter, goal) for goal in asked.goals]
+
+    def look(*states: State) -> None:
+        for i, each in enumerate(watches):
+            test = each.on_state if len(states) == 1 else each.on_step
+            try:
+                if test is not None and test(*states):
+                    seen.found.add(i)
+            except Fault:
+                seen.undefined.add(i)
+
+    todo = list(interpreter.initial())
+    known = set(todo)
+    for count, state in enumerate(todo):
+        if count == most:
+            return replace(seen, complete=False)
+        seen.combinations.add(tuple(frozenset() if drop else value for drop, value in zip(sent, state, strict=True)))
+        look(state)
+        expansion = interpreter.expand(state)
+        seen.bounds |= expansion.cut
+        seen.undefined |= {FAULT} if expansion.faulty else set()
+        for action, after in expansion.steps:
+            seen.taken.add(action)
+            look(state, after)
+            if after not in known:
+                known.add(after)
+                todo.append(after)
+    return seen
+
+
+def _seen(searched: Searched) -> Seen:
+    found = {each.subject for each in searched.found}
+    taken = {i for i, has in enumerate(searched.taken) if has}
+    complete = searched.end is End.COMPLETE
+    return Seen(complete, set(searched.combinations), found - {FAULT}, found & {FAULT}, taken, set(searched.bounds))
+
+
+def _lacks(whole: Seen, part: Seen) -> Iterator[tuple[str, object]]:
+    """What a search has seen, and another one has not, although it is complete and met no undefined operation."""
+    for name in ("combinations", "found", "taken", "bounds"):
+        if missing := getattr(part, name) - getattr(whole, name):
+            yield name, next(iter(missing))
+
+
+def _differences(reference: Seen, reduced: Seen, *, exact_faults: bool) -> Iterator[tuple[str, object]]:
+    if reference.complete and (exact_faults or not reference.undefined):
+        yield from ((f"invents {name}", what) for name, what in _lacks(reference, reduced))
+    if reduced.complete and not reduced.undefined:
+        yield from ((f"misses {name}", what) for name, what in _lacks(reduced, reference))
+        if reference.undefined - reduced.found and (exact_faults or not reduced.found):
+            yield "misses an undefined operation", reference.undefined
+
+
+def searches(asked: Problem, modes: tuple[Reductions, ...] = MODES, most: int = COMPILED) -> dict[Reductions, Searched]:
+    """The results of the kernel for a problem on the set network."""
+    parts, options = split(asked), replace(OPTIONS, states=most)
+    return {mode: search(asked, parts, options, reductions=mode, census=True) for mode in modes}
+
+
+def disagreement(asked: Problem, results: dict[Reductions, Searched], most: int = INTERPRETED) -> Finding | None:
+    """A difference between a result and the interpreter. Beyond its limit, the first complete result stands in.
+
+    Raises NotARun if a run cannot be replayed.
+    """
+    reference = interpreted(asked, most)
+    seen = {mode: _seen(result) for mode, result in results.items()}
+    second = next((each for each in seen.values() if each.complete), reference)
+    for mode, each in seen.items():
+        found = [*_differences(reference, each, exact_faults=True), *_differences(second, each, exact_faults=False)]
+        for what, example in found:
+            return Finding("reduction", what, f"with {mode}, the reduced search {what}: {example}")
+    for finding in {finding for result in results.values() for finding in result.found if finding.run}:
+        assert asked.interpreter.is_initial(finding.run[0])
+        sliced(asked, finding.subject, run_of(asked.interpreter, finding.run))
+    return None
+
+
+def reductions_agree(case: Case) -> Finding | None:
+    """Each combination of reductions reaches the same states of nodes as the plain search, and has the same findings.
+
+    The verdicts are equal too, except that one may be undecided if the search has more runs than the instance.
+    """
+    declared = question(case.spec, case.decl)
+    try:
+        wider = widened(declared)
+        results = searches(wider)
+    except Unavailable:
+        return None
+    if (found := disagreement(wider, results)) or results[Reductions.ALL].end is not End.COMPLETE:
+        return found
+    spec = without_liveness(case.spec)
+    plain = check(spec, case.decl, OPTIONS, engine=up_to(INTERPRETED))
+    reduced = check(spec, case.decl, replace(OPTIONS, threads=2), engine=engine("reduced"))
+    return contradiction(plain, reduced, may_doubt=bool(differences(declared)))
+
+
+def contradiction(plain: Verdict, reduced: Verdict, *, may_doubt: bool) -> Finding | None:
+    """A property with different results in two verdicts."""
+    faulty = any(p.kind in ("undefined", "range") for verdict in (plain, reduced) for p in verdict.properties)
+    results = {p.name: p.status for p in reduced.properties}
+    for p in plain.properties:
+        status = results.get(p.name, Status.UNKNOWN)
+        excused = status is Status.UNKNOWN and (may_doubt or faulty or reduced.cut)
+        if p.status not in (status, Status.UNKNOWN) and not excused:
+            return Finding("reduction", "verdict", f"{p.name}: plain {p.status.name}, reduced {status.name}")
+    if not (faulty or may_doubt or plain.cut or reduced.cut) and plain.census.vacuous != reduced.census.vacuous:
+        return Finding("reduction", "vacuity", f"plain {plain.census.vacuous}, reduced {reduced.census.vacuous}")
+    return None

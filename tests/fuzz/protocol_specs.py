@@ -1,0 +1,205 @@
+"""Random protocols, in which each reduction has something to reduce.
+
+Nodes move through rounds, repeat messages, refuse old ones, and count answers. Some specs also have what defeats a
+reduction: `sent` in each polarity, shared state, steps on two nodes, and operations that may be undefined.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from random import Random
+from typing import TypeVar
+
+from tests.fuzz.generate import indented
+
+T = TypeVar("T")
+
+MODES = ("idle", "busy", "done")
+KINDS = ("Ask", "Tell", "Note")
+SET = "lossy, duplicating, reordering"
+NETWORKS = (*[SET] * 12, "lossy, reordering", "reordering", "fifo", "fifo, breaking")
+
+
+def protocol_text(seed: int, number: int) -> str:
+    """The text of a spec with one instance."""
+    return _Writer(Random(f"protocol {seed} {number}")).spec()
+
+
+class _Writer:
+    """Writes one spec. `reads`, `shares` and `risks` are its chances of `sent`, shared state and partial operations."""
+
+    def __init__(self, random: Random) -> None:
+        self.random = random
+        self.network = self.pick(NETWORKS)
+        self.nodes = self.pick([2, 2, 3])
+        self.kinds = KINDS[: self.pick([2, 3] if self.nodes == 2 else [1, 2, 2])]
+        self.addressed = {kind for kind in self.kinds if self.network != SET or self.chance(0.6)}
+        self.handled = [kind for kind in self.kinds if kind == "Ask" or self.chance(0.85)]
+        self.reads = self.pick([0, 0, 0.2, 0.4])
+        self.shares = self.pick([0, 0, 0, 0.2])
+        self.risks = self.pick([0, 0, 0, 0.2])
+        self.monotone = self.network != SET or self.chance(0.4)
+
+    def pick(self, choices: Sequence[T]) -> T:
+        return self.random.choice(choices)
+
+    def chance(self, probability: float = 0.5) -> bool:
+        return self.random.random() < probability
+
+    def spec(self) -> str:
+        lines = ["spec Random", "sort Node", "order Round from zero", "quorum Majority of Node"]
+        lines += [f"enum Mode = {', '.join(MODES)}", "constant special: Node"][: 1 + (special := self.chance(0.15))]
+        lines += [f"message {k}(round: Round) from Node{' to Node' * (k in self.addressed)}" for k in self.kinds]
+        lines += [f"network {self.network}", "state flag: Bool = false", "ghost seen: Set[Round] = {}"]
+        lines += ["ghost best: Map[Node, Round] = [n in Node -> zero]", "role Node", *indented(self.role(special))]
+        for name in ("meet", "mend")[: self.pick([1, 2]) if self.reads or self.shares else 0]:
+            lines += self.outside(name)
+        lines += self.ghosts() + self.properties() + self.instance()
+        return "\n".join(lines) + "\n"
+
+    def instance(self) -> list[str]:
+        lines = [f"Node = {self.nodes}", f"Round = {self.pick([2, 3] if self.nodes == 2 else [2])}"]
+        lines += [f"{limit} <= {self.pick([1, 2])}" for limit in ("timeouts", "crashes") if self.chance(0.3)]
+        if self.network != SET or self.chance(0.05):
+            lines.append(f"messages <= {self.pick([2, 3])}")
+        return ["instance small", *indented([*lines, "allow deadlock"])]
+
+    # --- conditions
+
+    def about(self, node: str, rounds: Sequence[str], nodes: Sequence[str]) -> str:
+        """A condition on the fields of a node. `node` is its name and a dot, or empty in its role."""
+        if self.chance(self.risks):
+            return f"{node}round.{self.pick(['prev', 'next'])} == {self.pick(rounds)}"
+        if node and self.chance(self.shares):
+            return self.pick(["flag", "not flag"])
+        choices = [
+            f"{node}mode {self.pick(['==', '!='])} {self.pick(MODES)}",
+            f"{node}round {self.pick(['==', '<=', '>=', '<', '>'])} {self.pick(rounds)}",
+            f"{self.pick(nodes)} {self.pick(['in', 'not in'])} {node}heard",
+        ]
+        return self.pick(choices)
+
+    def sent(self, rounds: Sequence[str], nodes: Sequence[str]) -> str:
+        """A condition that more messages can only make true."""
+        kind, round_, node = self.pick(self.kinds), self.pick(rounds), self.pick(nodes)
+        choices = [
+            f"sent {kind}({round_})",
+            f"sent {kind}({self.pick([round_, '_'])}) from {node}",
+            f"(exists x in sent {kind}: x.round >= {round_} and x.from != {node})",
+            f"(exists y in Majority: forall x in y: sent {kind}(_) from x)",
+            f"size({{x in Node | sent {kind}({round_}) from x}}) > {self.pick([0, 1])}",
+        ]
+        return self.pick(choices)
+
+    def condition(self, node: str, rounds: Sequence[str], nodes: Sequence[str], *, guard: bool = True) -> str:
+        def atom() -> str:
+            if node and (guard or not self.monotone) and self.chance(2 * self.reads):
+                return "not " * (not self.monotone and self.chance(0.3)) + f"({self.sent(rounds, nodes)})"
+            return self.about(node, rounds, nodes)
+
+        if self.chance(0.4 if node else 0.7):
+            return atom()
+        return f"({atom()} {self.pick(['and', 'or', 'or', 'or' if self.monotone else '=>'])} {atom()})"
+
+    # --- steps
+
+    def send(self, rounds: Sequence[str], nodes: Sequence[str], kinds: Sequence[str] = ()) -> str:
+        kind = self.pick(kinds or self.kinds)
+        receivers = ["each o in Node where o != self", *nodes[1:] * 3]
+        return f"send {kind}({self.pick(rounds[1:])})" + f" to {self.pick(receivers)}" * (kind in self.addressed)
+
+    def change(self, rounds: Sequence[str], nodes: Sequence[str]) -> str:
+        choices = [f"mode := {self.pick(MODES)}", f"mode := {self.pick(MODES[1:])}"]
+        choices += [f"heard := heard union {{{nodes[-1]}}}", f"round := max(round, {rounds[-1]})"]
+        return self.pick(choices if len(nodes) > 1 else [*choices[:2], "heard := {}"])
+
+    def effects(self, rounds: Sequence[str], nodes: Sequence[str]) -> list[str]:
+        change, send = self.change(rounds, nodes), self.send(rounds, nodes)
+        again = self.change(rounds, nodes)
+        return self.pick([[change], [change, again], [send], [change, send], [send, change, again]])
+
+    def handler(self, kind: str) -> list[str]:
+        rounds, nodes = ["zero", "round", "m.round"], ["self", "m.from"]
+        lines = ["require m.round >= round"] * self.chance(0.4) + ["round := max(round, m.round)"] * self.chance()
+        if self.chance(0.4):
+            lines.insert(0, f"require {self.condition('', rounds[::2], nodes)}")
+        if self.chance():
+            test = self.pick(["m.round == round", self.condition("", rounds[::2], nodes)])
+            lines += [f"if {test}", *indented(self.effects(rounds, nodes))]
+            lines += ["else", "    " + self.send(rounds[:2], nodes)] * self.chance()
+        else:
+            lines += self.effects(rounds, nodes)
+        return [f"on {kind}(m)", *indented(lines)]
+
+    def role(self, special: bool) -> list[str]:
+        rounds, nodes = ["zero", "round"], ["self"]
+        kept = [self.pick(["durable", "durable", "volatile"]) for _ in range(2)]
+        lines = ["durable round: Round = zero", f"{kept[0]} mode: Mode = {'any' if self.chance(0.05) else 'idle'}"]
+        lines.append(f"{kept[1]} heard: Set[Node] = {{}}")
+        faults = ["fault stop", "fault partition", *["fault byzantine where self == special"] * 6 * special]
+        lines += [self.pick(faults)] * self.chance(0.5 if special else 0.06)
+        start = ["require self == special"] * (special and self.chance(0.3))
+        start += ["round := round.next", f"mode := {self.pick(MODES)}", self.send(rounds, nodes, ["Ask"])]
+        lines += ["timeout start", *indented(start)]
+        if self.chance(0.7):
+            repeat = [f"require {self.condition('', rounds[:1], nodes)}", self.send(rounds, nodes)]
+            lines += ["action repeat", *indented(repeat)]
+        if self.chance(0.6):
+            enough = self.pick(["require q subset heard union {self}", f"require {self.condition('', rounds[:1], nodes)}"])
+            lines += ["action decide(q in Majority)", *indented([enough, *self.effects(rounds, nodes)])]
+        if self.chance(0.15):
+            lines += ["action choose", *indented(["pick k in Node", *self.effects(rounds, ["self", "k"])])]
+        return lines + [line for kind in self.handled for line in self.handler(kind)]
+
+    def outside(self, name: str) -> list[str]:
+        """An action outside of the role, which alone can read `sent` and shared state, and use two nodes."""
+        rounds, nodes, lines = ["zero", "a.round"], ["a", "b"], []
+        if self.reads and self.chance(0.3):
+            lines.append(f"pick k in sent {self.pick(self.kinds)}")
+            rounds, nodes = [*rounds, "k.round"], [*nodes, "k.from"]
+        lines.append(f"require {self.condition(self.pick(['a.', 'a.', 'b.']), rounds, nodes)}")
+        kind = self.pick(self.kinds)
+        send = f"send {kind}({rounds[-1]}) from a" + " to b" * (kind in self.addressed)
+        effects = [send, send, "a.mode := done", f"a.round := max(a.round, {rounds[-1]})", "a.heard := {b}"]
+        effects += ["flag := true", "flag := not flag", "a.round := b.round"] * bool(self.shares)
+        if self.chance(0.2):
+            lines += [f"if {self.condition('a.', rounds, nodes, guard=False)}", "    " + self.pick(effects)]
+        else:
+            lines += self.random.sample(effects, self.pick([1, 1, 2]))
+        return [f"action {name}(a, b in Node)", *indented(lines)]
+
+    def ghosts(self) -> list[str]:
+        step = self.pick(["start", *(f"on {kind}" for kind in self.handled)])
+        update = self.pick(["seen := seen union {n.round}", "best[n] := old(n.round)"])
+        return [f"after Node.{step}(n{', m' * (step != 'start')})", "    " + update]
+
+    # --- properties
+
+    def situation(self, nodes: Sequence[str], *, ghosts: bool) -> str:
+        """A conjunction about some nodes and the round `r`."""
+
+        def atom() -> str:
+            if self.chance(max(self.reads, 0.05)):
+                return "not " * (not self.monotone and self.chance(0.3)) + f"({self.sent(['r', 'zero'], nodes)})"
+            if ghosts and self.chance(0.1):
+                return self.pick(["r in seen", f"best[{nodes[0]}] == r"])
+            return self.about(f"{self.pick(nodes)}.", ["r", *(f"{node}.round" for node in nodes)], nodes)
+
+        parts = [atom() if self.chance(0.85) else f"({atom()} or {atom()})" for _ in range(self.pick([1, 2, 2, 3]))]
+        return " and ".join([f"{nodes[0]} != {other}" for other in nodes[1:]] + parts)
+
+    def properties(self) -> list[str]:
+        lines = []
+        for i in range(2):
+            nodes = ["a", "b", "c"][: self.pick([1, 2, 2, self.nodes])]
+            bound = f"{', '.join(nodes)} in Node, r in Round"
+            claim = self.about("a.", ["r"], nodes)
+            lines += [f"invariant I{i}", f"    forall {bound}: {self.situation(nodes, ghosts=True)} => {claim}"]
+            lines += [f"reachable R{i}", f"    exists {bound}: {self.situation(nodes, ghosts=False)}"]
+        lines += ["reachable All", f"    forall a in Node: exists r in Round: {self.situation(['a'], ghosts=False)}"]
+        if self.chance(0.7):
+            nodes = ["a", "b"][: self.pick([1, 1, 2])]
+            before = f"old({self.situation(nodes, ghosts=True)})"
+            after = self.pick(["a.mode == old(a.mode)", "old(a.heard) subset a.heard", self.about("a.", ["r"], nodes)])
+            lines += ["step S", f"    forall {', '.join(nodes)} in Node, r in Round: {before} => {after}"]
+        return lines
