@@ -1,0 +1,207 @@
+"""The reduced engine as users see it: its verdicts, its counterexamples, and when it is chosen."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+import quorate
+from quorate import engines
+from quorate.cli import run
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.native.build import find_compiler
+from quorate.report.formats.json import read_document
+from quorate.verdict import Assurance, Outcome, Status
+
+from tests.explore.exploring import result
+
+pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+
+SET = "lossy, duplicating, reordering"
+VOTING = f"""spec Voting
+sort Node
+order Term from zero
+message Ask(term: Term) from Node to Node
+message Vote(term: Term) from Node to Node
+network {SET}
+role Node
+    durable term: Term = zero
+    volatile votes: Set[Node] = {{}}
+    timeout start
+        term := term.next
+        votes := {{}}
+    action ask(n in Node)
+        require term != zero and n != self
+        send Ask(term) to n
+    on Ask(m)
+        require m.term >= term
+        term := m.term
+        send Vote(term) to m.from
+    on Vote(m)
+        require m.term == term
+        votes := votes union {{m.from}}
+    action resign
+        require self in votes
+        votes := {{}}
+invariant VotersFollow
+    forall a, b in Node: b in a.votes => zero < b.term
+    forall a in Node: a in a.votes => a.term == zero
+step TermsGrow
+    forall a in Node: old(a.term) <= a.term
+reachable TwoVotes
+    exists a in Node: size(a.votes) == 2
+instance three
+    Node = 3
+    Term = 2
+"""
+WRONG = VOTING.replace("instance three", "invariant OneVote\n    forall a in Node: size(a.votes) < 2\ninstance three")
+
+
+def printed(text: str, tmp_path: Path, capsys: pytest.CaptureFixture[str], *arguments: str) -> tuple[int, str]:
+    (tmp_path / "voting.spec").write_text(text)
+    code = run([*arguments, str(tmp_path / "voting.spec")])
+    captured = capsys.readouterr()
+    return code, " ".join((captured.out + captured.err).split())
+
+
+def test_the_report_says_what_is_covered_and_what_is_not(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    files = {option: tmp_path / f"report.{option}" for option in ("json", "html", "junit")}
+    outputs = [word for option, path in files.items() for word in (f"--{option}", str(path))]
+    code, text = printed(VOTING, tmp_path, capsys, "check", "--engine", "reduced", *outputs)
+    assert code == 0
+    assert "holds: every reachable state, covered by" in text and "except for deadlocks" in text
+    assert "deadlocks are not checked" in text and "never taken: Node.resign" in text
+    assert "the bound of Term disabled steps; runs that need more than 2 are not covered" in text
+    assert "vacuous: the left side of `a in a.votes => a.term == zero`" in text
+    for output in (text, files["html"].read_text(), files["junit"].read_text()):
+        assert "reduced state" in output and output.count("states") == output.count("reduced states")
+    (verdict,) = read_document(json.loads(files["json"].read_text()))
+    assert verdict.census.reduced and "Deadlock" not in [p.name for p in verdict.properties]
+
+
+def test_a_counterexample_has_only_the_steps_that_matter() -> None:
+    verdict = quorate.loads(WRONG).check(engine="reduced")
+    actions = sorted(step.action for step in result(verdict, "OneVote").trace.steps)
+    assert actions == sorted(["Node.start", *["Node.ask", "Node.on Ask", "Node.on Vote"] * 2])
+    assert "the search is reduced, so a shorter run may exist" in quorate.as_text(verdict)
+
+
+@pytest.mark.parametrize("line", ["expect states 5", "allow deadlock"])
+def test_a_count_and_liveness_stay_undecided(line: str) -> None:
+    live = "liveness Starts\n    eventually exists a in Node: a.term != zero\n" * (line == "allow deadlock")
+    verdict = quorate.loads(VOTING.replace("instance", f"{live}instance") + f"    {line}\n").check(engine="reduced")
+    assert verdict.outcome is Outcome.UNKNOWN and result(verdict, "VotersFollow").status is Status.HOLDS
+
+
+@pytest.mark.parametrize("limit", [{"timeout": 1e-6}, {"memory": 1}])
+def test_a_search_that_is_cut_short_says_so(limit: dict[str, float]) -> None:
+    verdict = quorate.loads(VOTING).check(engine="reduced", sizes={"Node": 3}, **limit)
+    assert verdict.outcome is Outcome.BUDGET and result(verdict, "VotersFollow").status is Status.UNKNOWN
+
+
+@pytest.mark.parametrize(("option", "reason"), [("--depth=3", "`--depth` does not work"), ("--disk=d", "`--disk`")])
+def test_an_option_that_cannot_work_is_refused(option: str, reason: str, tmp_path: Path, capsys, monkeypatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    code, text = printed(VOTING, tmp_path, capsys, "check", "--engine", "reduced", option)
+    assert code == 2 and reason in text
+
+
+# --- wider networks
+
+
+def test_a_violation_counts_only_within_the_limit_on_messages() -> None:
+    spec = quorate.loads(WRONG)
+    within, beyond = (spec.check(engine="reduced", sizes={"messages": most}) for most in (4, 3))
+    assert within.outcome is Outcome.VIOLATED and "without the limit messages <= 4" in " ".join(within.notes)
+    assert (beyond.outcome, beyond.violations) == (Outcome.UNKNOWN, ())
+    assert "OneVote does not fit the declared network and limits" in beyond.reason
+
+
+QUEUE = """spec Queue
+sort Node
+message Number(value: 0..3) from Node to Node
+network fifo
+role Node
+    durable count: 0..3 = 0
+    durable last: 0..3 = 0
+    durable sorted: Bool = true
+    action emit(n in Node)
+        require count < 3
+        count := count + 1
+        send Number(count) to n
+    on Number(m)
+        sorted := sorted and last < m.value
+        last := m.value
+invariant Sorted
+    forall n in Node: n.sorted
+invariant Sent
+    forall n in Node: n.last <= n.count
+invariant Low
+    forall n in Node: n.last < 3
+instance one
+    Node = 1
+"""
+
+
+def test_a_violation_counts_only_if_it_is_possible_with_queues() -> None:
+    verdict = quorate.loads(QUEUE).check(engine="reduced", stop_at_first=False)
+    statuses = {p.name: p.status for p in verdict.properties}
+    assert statuses == {"Sorted": Status.UNKNOWN, "Sent": Status.HOLDS, "Low": Status.VIOLATED}
+    received = [step.received for step in result(verdict, "Low").trace.steps if step.received]
+    assert [dict(message.fields)["value"] for message in received] == [1, 2, 3]
+
+
+def test_rounds_are_refused() -> None:
+    with pytest.raises(quorate.SpecError, match="does not support a `synchronous` network"):
+        quorate.load(Path(__file__).parents[2] / "specs" / "byzantine_generals.spec").check("three", engine="reduced")
+
+
+# --- the choice of the engine
+
+
+def test_an_instance_selects_its_engine(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    text = VOTING + "    engine reduced\n"
+    spec = quorate.loads(text)
+    assert spec.check().engine == "reduced"
+    assert spec.check(engine="interpreter", depth=2).engine == spec.check(depth=2).engine == "interpreter"
+    code, output = printed(text, tmp_path, capsys, "ci", "--no-cache")
+    assert code == 0 and "reduced states" in output
+
+
+@pytest.fixture
+def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(engines, "SMALL", 10)
+    monkeypatch.setattr(engines, "MOMENT", 20)
+
+
+@pytest.mark.usefixtures("impatient")
+@pytest.mark.parametrize(
+    ("line", "options", "chosen"),
+    [
+        ("allow deadlock", {}, "reduced"),
+        ("", {"deadlock": False}, "reduced"),
+        ("", {}, "native"),
+        ("allow deadlock", {"depth": 5}, "native"),
+        ("allow deadlock\n    expect violated VotersFollow after 3 steps", {}, "native"),
+    ],
+)
+def test_auto_reduces_a_large_search_only_if_nothing_is_lost(line: str, options: dict, chosen: str) -> None:
+    assert quorate.loads(f"{VOTING}    {line}\n").check(**options).engine == chosen
+
+
+@pytest.mark.parametrize(("line", "advised"), [("", True), ("messages <= 9", False), ("expect states 5", False)])
+def test_the_command_is_suggested_if_only_the_deadlock_check_is_in_the_way(line: str, advised: bool) -> None:
+    from quorate.explore.search import Growth, Progress
+
+    def slow(problem, options, progress):
+        progress(Progress(10, 10, 1, 1, 3.0, growth=Growth((1, 9), 3.0, 0)))
+        return engines.INTERPRETER.answer(problem, replace(options, states=5))
+
+    spec, reports = quorate.loads(f"{VOTING}    {line}\n", "voting.spec").typed, []
+    engine = engines.advising(replace(engines.engine("auto"), explore=slow), spec, "three", ["--set", "Term=2"])
+    assert check(spec, spec.instances[0], Options(), reports.append, engine=engine).assurance is not Assurance.EXHAUSTIVE
+    command = "run: quorate check voting.spec -i three --set Term=2 --engine reduced"
+    assert reports[0].warning.endswith(command) is advised
