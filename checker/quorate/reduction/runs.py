@@ -136,12 +136,13 @@ def _after(interpreter: Interpreter, state: State, step: Taken) -> State | None:
 def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) -> Run | None:
     """A run of the declared problem that shows the finding of a run of the widened one, or None if none is found.
 
-    The search follows the steps of the guide. It may leave one out, or first let its node receive or lose other
-    messages, as a queue requires. It prefers the runs that have come furthest with the fewest such changes.
+    The search follows the steps of the guide. It may leave one out, or take others first: above all those that
+    clear a queue to its node. It prefers the runs that have come furthest with the fewest such changes.
     """
     interpreter, shows = problem.interpreter, _shows(problem, subject)
     wanted = [_label(wider, step) for step in guide.steps]
-    start = _start(interpreter, wider, guide.start)
+    if (start := next(_starts(problem, wider, guide.start), None)) is None:
+        return None
     order = count()
     todo: list[tuple[int, int, int, Run]] = [(0, 0, 0, Run(start, ()))]
     seen: set[tuple[int, tuple[State, ...]]] = set()
@@ -158,11 +159,10 @@ def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) 
         heapq.heappush(todo, (cost + 1, -next(order), done + 1, run))
         for step in _steps(interpreter, end[-1]):
             label, action = _label(interpreter, step), interpreter.spec.actions[step.action]
-            longer = Run(start, (*run.steps, step))
-            if label == wanted[done]:
-                heapq.heappush(todo, (cost - 2, -next(order), done + 1, longer))
-            elif action.kind == "lose" or (action.receives and label[1][:1] == wanted[done][1][:1]):
-                heapq.heappush(todo, (cost + 1, -next(order), done, longer))
+            follows = label == wanted[done]
+            clears = action.kind == "lose" or (action.receives and label[1][:1] == wanted[done][1][:1])
+            price = -2 if follows else 1 if clears else 3
+            heapq.heappush(todo, (cost + price, -next(order), done + follows, Run(start, (*run.steps, step))))
     return None
 
 
@@ -172,12 +172,10 @@ def _label(interpreter: Interpreter, step: Taken) -> tuple[str, tuple[object, ..
     return action.qualified, tuple(value for _, value in step.choices[: len(action.parameters)])
 
 
-def _start(interpreter: Interpreter, wider: Interpreter, start: State) -> State:
-    """The initial state that corresponds to one of the widened problem. Networks and outboxes start empty."""
+def _starts(problem: Problem, wider: Interpreter, start: State) -> Iterator[State]:
+    """The initial states that correspond to one of the widened problem. Only networks and outboxes differ."""
     known = {variable.name: value for variable, value in zip(wider.spec.variables, start, strict=False)}
-    empty = (*[None] * len(interpreter.spec.variables), start[-1])
-    values = (
-        known[v.name] if v.initial is None and v.name in known else interpreter.initial_value(v, empty)
-        for v in interpreter.spec.variables
-    )
-    return (*values, start[-1])
+    variables = enumerate(problem.interpreter.spec.variables)
+    chosen = {i: known[v.name] for i, v in variables if v.name in known and not v.of_network and v.kind != "queued"}
+    wanted = {**chosen, -1: start[-1]}
+    return (state for state in problem.initial() if all(state[i] == value for i, value in wanted.items()))

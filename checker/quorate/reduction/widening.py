@@ -46,6 +46,9 @@ def widened(problem: Problem) -> Problem:
     for goal in problem.goals:
         if any(analysis.reads(clause) & in_transit for clause in goal.clauses):
             raise Unavailable(f"`{goal.name}` reads the messages in transit")
+    in_transit |= {v.name for v in spec.variables if v.kind == "queued"}
+    if any(analysis.reads(constraint) & in_transit for constraint in decl.constraints):
+        raise Unavailable("a constraint reads the messages in transit")
     decl = replace(decl, limits=tuple(limit for limit in decl.limits if limit[0] != "messages"))
     try:
         spec = for_instance(without_liveness(reload(spec, "set")), decl)
