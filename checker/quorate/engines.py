@@ -133,7 +133,9 @@ def first_of(name: str, engines: Sequence[Engine]) -> Engine:
         if decl.engine == name:
             hint = "delete this line of the instance, or select another engine with `--engine`"
             raise SpecError([Diagnostic("Q0714", f"`engine {name}`: {obstacle}", decl.span, hint)])
-        hint = "use `--engine auto`, which falls back to " + ("the plain search" if name == "reduced" else "the interpreter")
+        hint = "use `--engine auto`, which falls back to " + (
+            "the plain search" if name == "reduced" else "the interpreter"
+        )
         raise SpecError([Diagnostic("Q0714", f"`--engine {name}`: {obstacle}", hint=hint)])
 
     return replace(_NATIVE, name=name, explore=explore)

@@ -145,7 +145,9 @@ class _Writer:
             repeat = [f"require {self.condition('', rounds[:1], nodes)}", self.send(rounds, nodes)]
             lines += ["action repeat", *indented(repeat)]
         if self.chance(0.6):
-            enough = self.pick(["require q subset heard union {self}", f"require {self.condition('', rounds[:1], nodes)}"])
+            enough = self.pick(
+                ["require q subset heard union {self}", f"require {self.condition('', rounds[:1], nodes)}"]
+            )
             lines += ["action decide(q in Majority)", *indented([enough, *self.effects(rounds, nodes)])]
         if self.chance(0.15):
             lines += ["action choose", *indented(["pick k in Node", *self.effects(rounds, ["self", "k"])])]

@@ -54,8 +54,14 @@ def _explore(path: Path, name: str) -> Verdict:
 
 @pytest.mark.parametrize(("path", "name"), INSTANCES, ids=[f"{_name(p)}-{n}" for p, n in INSTANCES])
 def test_every_instance_expects_a_count_or_a_violation(path: Path, name: str) -> None:
-    kinds = {type(expected) for expected in instance(loaded(path).spec, name).expected}
-    assert kinds & {ir.ExpectStates, ir.ExpectViolated} or (_name(path), name) in UNCOUNTED
+    """The reduced search has no count. Its instances show by a `reachable` property that their steps are enabled."""
+    spec = loaded(path).spec
+    decl = instance(spec, name)
+    if decl.engine == "reduced":
+        assert any(p.kind == "reachable" and p.name in (decl.only or [p.name]) for p in spec.properties)
+    else:
+        kinds = {type(expected) for expected in decl.expected}
+        assert kinds & {ir.ExpectStates, ir.ExpectViolated} or (_name(path), name) in UNCOUNTED
 
 
 @pytest.mark.parametrize("path", FILES, ids=_name)

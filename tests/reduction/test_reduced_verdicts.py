@@ -12,6 +12,7 @@ from quorate import engines
 from quorate.cli import run
 from quorate.explore.check import check
 from quorate.explore.problem import Options
+from quorate.explore.search import Growth, Progress
 from quorate.native.build import find_compiler
 from quorate.report.formats.json import read_document
 from quorate.verdict import Assurance, Outcome, Status
@@ -98,7 +99,7 @@ def test_a_count_and_liveness_stay_undecided(line: str) -> None:
 
 @pytest.mark.parametrize("limit", [{"timeout": 1e-6}, {"memory": 1}])
 def test_a_search_that_is_cut_short_says_so(limit: dict[str, float]) -> None:
-    verdict = quorate.loads(VOTING).check(engine="reduced", sizes={"Node": 3}, **limit)
+    verdict = quorate.loads(VOTING).check(engine="reduced", sizes={"Node": 4, "Term": 8}, **limit)
     assert verdict.outcome is Outcome.BUDGET and result(verdict, "VotersFollow").status is Status.UNKNOWN
 
 
@@ -162,7 +163,8 @@ def test_rounds_are_refused() -> None:
 # --- the choice of the engine
 
 
-def test_an_instance_selects_its_engine(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_instance_selects_its_engine(tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch) -> None:
+    monkeypatch.chdir(tmp_path)
     text = VOTING + "    engine reduced\n"
     spec = quorate.loads(text)
     assert spec.check().engine == "reduced"
@@ -194,14 +196,14 @@ def test_auto_reduces_a_large_search_only_if_nothing_is_lost(line: str, options:
 
 @pytest.mark.parametrize(("line", "advised"), [("", True), ("messages <= 9", False), ("expect states 5", False)])
 def test_the_command_is_suggested_if_only_the_deadlock_check_is_in_the_way(line: str, advised: bool) -> None:
-    from quorate.explore.search import Growth, Progress
-
     def slow(problem, options, progress):
         progress(Progress(10, 10, 1, 1, 3.0, growth=Growth((1, 9), 3.0, 0)))
         return engines.INTERPRETER.answer(problem, replace(options, states=5))
 
     spec, reports = quorate.loads(f"{VOTING}    {line}\n", "voting.spec").typed, []
     engine = engines.advising(replace(engines.engine("auto"), explore=slow), spec, "three", ["--set", "Term=2"])
-    assert check(spec, spec.instances[0], Options(), reports.append, engine=engine).assurance is not Assurance.EXHAUSTIVE
+    assert (
+        check(spec, spec.instances[0], Options(), reports.append, engine=engine).assurance is not Assurance.EXHAUSTIVE
+    )
     command = "run: quorate check voting.spec -i three --set Term=2 --engine reduced"
     assert reports[0].warning.endswith(command) is advised
