@@ -16,9 +16,9 @@ from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.state_packing import Field
 from quorate.reduction.native import library, renamings
-from quorate.reduction.native.library import MOST_NODES, NO_KIND, Finding, Task
-from quorate.reduction.native.parts import Part, parts_of
-from quorate.reduction.native.program import Program, node_types, sent_variables
+from quorate.reduction.native.library import MOST_NODES, NO_KIND, Task, Treatment
+from quorate.reduction.native.parts import GoalPart, parts_of
+from quorate.reduction.native.program import ReducedProgram, node_types, sent_variables
 from quorate.reduction.native.task import Split
 from quorate.support.frozen import frozen
 
@@ -34,7 +34,7 @@ def subjects(problem: Problem) -> tuple[int, ...]:
 class Description:
     problem: Problem
     split: Split
-    program: Program
+    program: ReducedProgram
 
     @property
     def spec(self) -> ir.Spec:
@@ -66,9 +66,9 @@ class Description:
             renaming_bytes=renamings.RENAMING_BYTES,
             masks=_words(self._masks(), regions.variables.state_words),
             elements=_words([*(element for _, element in self.nodes), 0], 1),
-            kinds=_array(library.Kind, [*map(_kind, regions.sent)]),
-            actions=_array(library.Action, [*map(self._action, range(len(self.spec.actions)))]),
-            parts=_array(library.Part, parts),
+            kinds=_array(library.KindRow, [*map(_kind, regions.sent)]),
+            actions=_array(library.ActionRow, [*map(self._action, range(len(self.spec.actions)))]),
+            parts=_array(library.PartRow, parts),
             renamings=b"".join(map(renamings.packed, group)),
             sources=b"".join(map(self._sources, group)),
             findings=bytes(map(self.finding, subjects(self.problem))),
@@ -93,18 +93,18 @@ class Description:
             yield world + sum(_mask(_entry(field, element)) for key, field in local if key == type_)
         yield sum(_mask(field) for field in fields if field.name not in self.split.local)
 
-    def _action(self, number: int) -> library.Action:
+    def _action(self, number: int) -> library.ActionRow:
         action, owner = self.spec.actions[number], self.split.owners[number]
         nodes = 1 << len(self.nodes) if owner is None else self._nodes_of([action.parameters[owner].type])
         kinds = [variable.message for variable in sent_variables(self.spec)]
         kind = kinds.index(action.message) if action.handles else NO_KIND
-        return library.Action(nodes, kind, self.program.shared[number])
+        return library.ActionRow(nodes, kind, self.program.shared[number])
 
-    def _part(self, part: Part) -> library.Part:
+    def _part(self, part: GoalPart) -> library.PartRow:
         regions = self.program.regions
         nodes = self._nodes_of(map(self._key, part.reads & self.split.local))
         mask = sum(_mask(field) for field in regions.state.fields if field.name in {*part.reads, WORLD})
-        return library.Part(
+        return library.PartRow(
             goal=part.goal,
             is_step=self.problem.goals[part.goal].kind == "step",
             nodes=nodes,
@@ -122,13 +122,13 @@ class Description:
         )
         return bytes((*sources, len(self.nodes)))
 
-    def finding(self, subject: int) -> Finding:
+    def finding(self, subject: int) -> Treatment:
         """How the search treats a subject."""
         is_probe = subject >= 0 and self.problem.goals[subject].kind == "probe"
-        return Finding(
-            Finding.STOP_ALONE * (subject in self.problem.stop_on)
-            | Finding.STOP_TOGETHER * (subject in self.problem.enough)
-            | Finding.WITH_RUN * (not is_probe)
+        return Treatment(
+            Treatment.STOP_ALONE * (subject in self.problem.stop_on)
+            | Treatment.STOP_TOGETHER * (subject in self.problem.enough)
+            | Treatment.WITH_RUN * (not is_probe)
         )
 
 
@@ -142,11 +142,11 @@ def _entry(field: Field, key: int) -> Field:
     return Field(field.name, field.shape.value, field.at + key * sh.bits(field.shape.value))
 
 
-def _kind(field: Field) -> library.Kind:
+def _kind(field: Field) -> library.KindRow:
     shape = field.shape
     assert isinstance(shape, sh.Collection)
     head = 0 if shape.room is None else sh.length_bits(shape)
-    return library.Kind(field.at // 64, sh.words(shape), sh.bits(shape.item), head, shape.room or sh.bits(shape))
+    return library.KindRow(field.at // 64, sh.words(shape), sh.bits(shape.item), head, shape.room or sh.bits(shape))
 
 
 def _words(numbers: Iterable[int], each: int) -> Array[c_uint64]:

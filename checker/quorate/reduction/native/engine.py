@@ -18,7 +18,7 @@ from quorate.native.compiler.shapes import Unsupported
 from quorate.native.engine import FIRST_ROOM, MOST_ROOM
 from quorate.native.library import OutOfMemory
 from quorate.reduction.native.description import Description, subjects
-from quorate.reduction.native.library import Ending, Finding, Search, compiled
+from quorate.reduction.native.library import ReducedEnd, ReducedSearch, Treatment, compiled
 from quorate.reduction.native.program import generate
 from quorate.reduction.native.task import Reductions, Searched, Split
 from quorate.support import machine
@@ -51,7 +51,7 @@ def search(
             task.reductions, task.census, task.threads = reductions.value, census, options.threads or machine.cores()
             task.most_bytes = max(0, (options.memory or machine.memory() // 10 * 8) - memory_used())
             task.most_states = min(options.states or 1 << 63, 1 << 63)
-            running = Search(*libraries, task)
+            running = ReducedSearch(*libraries, task)
         except (Unsupported, BuildError) as reason:
             raise Unavailable(str(reason)) from None
         except RecursionError:
@@ -62,25 +62,25 @@ def search(
             return nothing
         with closing(running):
             ending = _run(running, options.timeout, began, progress)
-            if ending not in (Ending.FULL, Ending.CAREFUL):
+            if ending not in (ReducedEnd.FULL, ReducedEnd.CAREFUL):
                 return _results(description, running, End[ending.name])
-        room *= 2 if ending is Ending.FULL else 1
-        careful |= ending is Ending.CAREFUL
+        room *= 2 if ending is ReducedEnd.FULL else 1
+        careful |= ending is ReducedEnd.CAREFUL
     raise Unavailable(f"a collection may have more than {MOST_ROOM} items")
 
 
-def _run(running: Search, timeout: float | None, began: float, progress: OnProgress) -> Ending:
+def _run(running: ReducedSearch, timeout: float | None, began: float, progress: OnProgress) -> ReducedEnd:
     def watch() -> None:
         counts, seconds = running.counts(), time.monotonic() - began
         if timeout is not None and seconds > timeout:
-            running.stop(Ending.TIME)
+            running.stop(ReducedEnd.TIME)
         if progress is not None:
             progress(Progress(counts.stored, counts.transitions, 0, counts.waiting, seconds))
 
     return running.run(watch)
 
 
-def _results(description: Description, running: Search, end: End) -> Searched:
+def _results(description: Description, running: ReducedSearch, end: End) -> Searched:
     counts, program, actions = running.counts(), description.program, len(description.spec.actions)
     return Searched(
         end=end,
@@ -95,10 +95,10 @@ def _results(description: Description, running: Search, end: End) -> Searched:
     )
 
 
-def _found(description: Description, running: Search) -> Iterator[Found]:
+def _found(description: Description, running: ReducedSearch) -> Iterator[Found]:
     for number, subject in enumerate(subjects(description.problem)):
         run = running.run_to(number)
-        if run == [] and Finding.WITH_RUN in description.finding(subject):
+        if run == [] and Treatment.WITH_RUN in description.finding(subject):
             raise NotARun("a step of the reduced search has no real message")
         if run is not None:
             yield Found(subject, tuple(_with_all_messages(description, run)))

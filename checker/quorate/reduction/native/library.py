@@ -8,6 +8,7 @@ from collections.abc import Callable
 from contextlib import ExitStack, closing
 from ctypes import POINTER, c_char_p, c_uint64, c_void_p
 from enum import IntEnum, IntFlag
+from functools import partial
 from pathlib import Path
 
 from quorate.native import build
@@ -20,7 +21,7 @@ SOURCES = Path(__file__).parent / "runtime"
 MOST_NODES, NO_KIND = 63, (1 << 32) - 1
 
 
-class Ending(IntEnum):
+class ReducedEnd(IntEnum):
     COMPLETE = 1
     FOUND = 2
     STATES = 3
@@ -31,7 +32,7 @@ class Ending(IntEnum):
     CAREFUL = 8
 
 
-class Finding(IntFlag):
+class Treatment(IntFlag):
     STOP_ALONE = 1
     STOP_TOGETHER = 2
     WITH_RUN = 4
@@ -41,15 +42,15 @@ def _words(names: str) -> list[tuple[str, type[c_uint64]]]:
     return [(name, c_uint64) for name in names.split()]
 
 
-class Kind(ctypes.Structure):
+class KindRow(ctypes.Structure):
     _fields_ = _words("word words width head room")
 
 
-class Action(ctypes.Structure):
+class ActionRow(ctypes.Structure):
     _fields_ = _words("nodes kind shared")
 
 
-class Part(ctypes.Structure):
+class PartRow(ctypes.Structure):
     _fields_ = (*_words("goal is_step nodes arity centre"), ("mask", POINTER(c_uint64)))
 
 
@@ -60,9 +61,9 @@ class Task(ctypes.Structure):
         *_words("node_count kind_count action_count goal_count part_count renaming_count renaming_bytes"),
         ("masks", POINTER(c_uint64)),
         ("elements", POINTER(c_uint64)),
-        ("kinds", POINTER(Kind)),
-        ("actions", POINTER(Action)),
-        ("parts", POINTER(Part)),
+        ("kinds", POINTER(KindRow)),
+        ("actions", POINTER(ActionRow)),
+        ("parts", POINTER(PartRow)),
         ("renamings", c_char_p),
         ("sources", c_char_p),
         ("findings", c_char_p),
@@ -70,7 +71,7 @@ class Task(ctypes.Structure):
     )
 
 
-class Counts(ctypes.Structure):
+class ReducedCounts(ctypes.Structure):
     _fields_ = _words("stored expanded waiting transitions rounds locals messages bytes")
 
 
@@ -97,7 +98,7 @@ def compiled(text: str) -> tuple[ctypes.CDLL, ctypes.CDLL]:
         return search.result() if isinstance(search, Compilation) else search, made
 
 
-class Search:
+class ReducedSearch:
     """One search; call `close` when its results have been read. Raises OutOfMemory."""
 
     def __init__(self, library: ctypes.CDLL, model: ctypes.CDLL, task: Task) -> None:
@@ -109,18 +110,17 @@ class Search:
         if not self._search:
             raise OutOfMemory
 
-    def run(self, watch: Callable[[], None]) -> Ending:
+    def run(self, watch: Callable[[], None]) -> ReducedEnd:
         """Run the search until it ends, and call `watch` from time to time. Ctrl-C stops the search."""
-        return Ending(
-            in_thread(lambda: self._c.reduced_run(self._search), watch, EVERY, lambda: self.stop(Ending.INTERRUPTED))
-        )
+        interrupt = partial(self.stop, ReducedEnd.INTERRUPTED)
+        return ReducedEnd(in_thread(lambda: self._c.reduced_run(self._search), watch, EVERY, interrupt))
 
-    def stop(self, why: Ending) -> None:
+    def stop(self, why: ReducedEnd) -> None:
         self._c.reduced_stop(self._search, why)
 
-    def counts(self) -> Counts:
+    def counts(self) -> ReducedCounts:
         """The current counts. Can be called at any time."""
-        counts = Counts()
+        counts = ReducedCounts()
         self._c.reduced_counts(self._search, ctypes.byref(counts))
         return counts
 

@@ -15,7 +15,7 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Part:
+class GoalPart:
     """A reason for a goal to be hit or undefined. If it holds in a state, it also holds in each state that agrees on
     what it `reads` of the centre and of some `arity` nodes. None stands for all nodes."""
 
@@ -24,13 +24,13 @@ class Part:
     arity: int | None
 
 
-def parts_of(analysis: Analysis, local: frozenset[str], goals: Sequence[Goal], *, whole: bool) -> Iterator[Part]:
+def parts_of(analysis: Analysis, local: frozenset[str], goals: Sequence[Goal], *, whole: bool) -> Iterator[GoalPart]:
     """A part for each clause of a property, and one for each other goal. With `whole`, one over all nodes for each."""
     for number, goal in enumerate(goals):
         for clause in goal.clauses if goal.is_violation and not whole else (build.all_of(goal.clauses),):
             keys = _Keys(analysis, local)
             keys.of_decisive(clause, not goal.is_violation, frozenset())
-            yield Part(number, analysis.reads(clause), None if whole or keys.is_open else len(keys.found))
+            yield GoalPart(number, analysis.reads(clause), None if whole or keys.is_open else len(keys.found))
 
 
 @dataclass

@@ -56,7 +56,7 @@ class Regions:
 
 
 @frozen
-class Program:
+class ReducedProgram:
     """C text with the layout of its states. `shared`: for each action, whether it may use the centre."""
 
     text: str
@@ -79,7 +79,7 @@ def node_types(spec: ir.Spec, split: Split) -> tuple[ty.Type, ...]:
     return tuple(dict.fromkeys((*keys, *owners)))
 
 
-def generate(problem: Problem, split: Split, room: int, *, symmetric: bool) -> Program:
+def generate(problem: Problem, split: Split, room: int, *, symmetric: bool) -> ReducedProgram:
     """The program for a problem. `room`: the capacity of lists. Raises Unsupported and SpecError."""
     plain = encoding_of(problem.interpreter.instance, room)
     spec, regions = plain.analysis.spec, _regions(plain, split)
@@ -110,7 +110,7 @@ def generate(problem: Problem, split: Split, room: int, *, symmetric: bool) -> P
     text, bounds = program_text([f"{spec.name}: generated, do not edit."], macros, [*map(optimised, functions)], ())
     if len(bounds) > MOST_BOUNDS:
         raise sh.Unsupported(f"there are more than {MOST_BOUNDS} bounds")
-    return Program(text, regions, plain.shapes, bounds, sorts, shared)
+    return ReducedProgram(text, regions, plain.shapes, bounds, sorts, shared)
 
 
 def _regions(plain: Encoding, split: Split) -> Regions:
