@@ -80,6 +80,8 @@ def test_temporal_forms() -> None:
     line = clause("forall n in N: initially forall m in N: p: eventually always (q or r)")
     assert (line.operator, line.goal) == ("eventually always", expression("q or r"))
     assert line.initially == (expression("forall m in N: p"),)
+    assert clause("initially p: always not q").operator == "always"
+    assert clause("initially p: always eventually q").operator == "always eventually"
     steps = clause("always eventually taken put(p, _) or Node.on Ack").goal.steps
     assert [(texts(step.target), step.arguments and len(step.arguments)) for step in steps] == [
         (["put"], 2),

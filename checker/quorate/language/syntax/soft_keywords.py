@@ -21,7 +21,7 @@ def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
     match word.text:
         case "assuming" | "eventually":
             return not _operand_follows(symbols) and following.type != "number" and texts[0] not in ("not", "(", "{")
-        case "initially" | "always" if word.text == "initially" or before == "eventually":
+        case "initially" | "always" if word.text == "initially" or before in ("eventually", ":"):
             return not _formula_follows(symbols)
         case text if text in _BEFORE_NAME or (text == "any" and before == "fair"):
             return not _operand_follows(symbols)

@@ -670,7 +670,7 @@ class Taken(Tree):
 class TemporalClause(Tree):
     """`forall bindings where conditions: initially P: premise leads to goal`. Other operators have no premise."""
 
-    operator: Literal["leads to", "eventually", "always eventually", "eventually always"]
+    operator: Literal["leads to", "eventually", "always eventually", "eventually always", "always"]
     premise: ExprTree | None
     goal: ExprTree | Taken
     bindings: tuple[Binding, ...] = ()

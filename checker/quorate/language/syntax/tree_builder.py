@@ -252,6 +252,9 @@ class Builder(Transformer[Any, Any]):
     def if_initially(self, span: Span, condition: s.ExprTree, inner: s.TemporalClause) -> s.TemporalClause:
         return replace(inner, span=span, initially=(condition, *inner.initially))
 
+    def initially_always(self, span: Span, condition: s.ExprTree, goal: s.ExprTree) -> s.TemporalClause:
+        return s.TemporalClause(span, "always", None, goal, initially=(condition,))
+
     def for_each(
         self, span: Span, bindings: Trees, where: s.ExprTree | None, inner: s.TemporalClause
     ) -> s.TemporalClause:
