@@ -83,7 +83,7 @@ def test_the_hint_says_what_to_write(text: str) -> None:
         "invariant I\n    forall i in 1..length(s): s[i] > 0",
         "state y: Map[Node, Bool] = [n in Node -> any]",
         "order Place from zero\nrole Place\n    durable on: Bool = false\naction start\n    zero.on := true",
-        "message Work from Node to Node\nnetwork fifo\nrole Node\n    on Work\n        skip\ninvariant I\n    not flying Work",
+        "message Work to Node\nnetwork reordering\nrole Node\n    on Work\n        skip\nterminal\n    flying Work",
     ],
 )
 def test_the_natural_text_is_valid(text: str) -> None:
