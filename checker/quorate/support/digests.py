@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+from collections.abc import Iterator
 from functools import cache
 from hashlib import blake2b
 from pathlib import Path
@@ -21,8 +23,17 @@ def digest(*parts: str | bytes) -> str:
 @cache
 def source_digest(folder: Path) -> str:
     """The digest of the source files in a folder of this program and below it."""
-    sources = sorted(str(path) for path in folder.rglob("*.*") if path.suffix in (".py", ".lark", ".c", ".h"))
-    return digest(*(Path(name).read_bytes() for name in sources))
+    return digest(*_sources(str(folder)))
+
+
+def _sources(folder: str) -> Iterator[bytes]:
+    """The contents of source files in the order of their names. Most commands read them all, and `pathlib` is slow."""
+    for entry in sorted(os.scandir(folder), key=lambda entry: entry.name):
+        if entry.name.endswith((".py", ".lark", ".c", ".h")):
+            with open(entry, "rb", buffering=0) as file:
+                yield file.read()
+        elif entry.name != "__pycache__" and entry.is_dir():
+            yield from _sources(entry.path)
 
 
 @cache
