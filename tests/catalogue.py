@@ -6,6 +6,7 @@ use only the names of instances.
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterable, Set
 from functools import cache
@@ -36,6 +37,14 @@ QUICK = frozenset(
     }
 )
 """Small specs that together use most of the language. Long tests run for these by default, and for all specs in CI."""
+
+THOROUGH = bool(os.environ.get("QUORATE_THOROUGH"))
+"""Whether random tests take all their seeds, which takes too long for each change."""
+
+
+def seeds(every: range, usual: int) -> range:
+    """Return the first seeds, or all of them for a thorough run."""
+    return every if THOROUGH else every[:usual]
 
 
 def one_in(number: int, values: Iterable[object]) -> list[object]:

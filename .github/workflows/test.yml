@@ -48,6 +48,8 @@ jobs:
       - name: Require the tools without which the tests of web pages are skipped
         run: npm --version && chromedriver --version
       - run: .ci/run
+        env:
+          QUORATE_THOROUGH: ${{ github.ref_type == 'tag' && '1' || '' }}
 
   site:
     name: The documentation site with the playground

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import by_spec
+from catalogue import by_spec, seeds
 from oracle import Oracle
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.conform.resolve.map_file import Renaming
@@ -262,11 +262,11 @@ def test_logs_without_a_known_order_never_get_a_wrong_answer(path: Path, follow:
 # --- gaps, hidden steps, several files and partial headers -------------------------------------------
 
 
-def compared(seeds: Iterable[int], directory: Path) -> int:
+def compared(chosen: Iterable[int], directory: Path) -> int:
     """Compare many random traces with all behaviours of their specs, and return the number of traces. There must be no
     difference."""
     count = 0
-    for seed in seeds:
+    for seed in chosen:
         wrong = differs(random_trace(random.Random(seed)), directory)
         assert not wrong, f"python tests/conform/random_traces.py --seed {seed}: {wrong}"
         count += wrong is not None
@@ -279,6 +279,6 @@ def test_random_traces_of_small_specs(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", range(1000, 6000, 500))
+@pytest.mark.parametrize("first", seeds(range(1000, 6000, 500), 3))
 def test_many_random_traces_of_small_specs(first: int, tmp_path: Path) -> None:
     assert compared(range(first, first + 500), tmp_path) >= 450

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from catalogue import seeds
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError
 
@@ -39,7 +40,7 @@ def test_engines_agree() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(1, 9))
+@pytest.mark.parametrize("seed", seeds(range(1, 9), 3))
 def test_engines_agree_on_many_specs(seed: int) -> None:
     compare(seed, specs=30)
 

@@ -1,21 +1,20 @@
 """The explorer finds the expected violation of every mutant, after exactly the expected number of steps.
 
 A hunt finds each violation too. It must compile a model for each mutant, which takes five minutes for all of them. So
-that test takes only the deepest mutant of each spec, unless the variable `QUORATE_ALL_MUTANTS` is set.
+that test takes only the deepest mutant of each spec, unless the variable `QUORATE_THOROUGH` is set.
 
 Mutants of fairness need no files: each `fair` is removed in turn.
 """
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from catalogue import PROTOCOLS, by_spec, loaded
+from catalogue import PROTOCOLS, THOROUGH, by_spec, loaded
 from mutants import MUTANTS, load_mutant
 from quorate.engines import engine
 from quorate.explore.check import check
@@ -44,7 +43,7 @@ def depth(path: Path) -> int:
 
 
 DEEPEST = {load_mutant(path).base: path for path in sorted(MUTANTS, key=depth)}
-HUNTED = MUTANTS if os.environ.get("QUORATE_ALL_MUTANTS") else sorted(DEEPEST.values())
+HUNTED = MUTANTS if THOROUGH else sorted(DEEPEST.values())
 
 
 @pytest.mark.slow

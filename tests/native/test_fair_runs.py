@@ -12,7 +12,7 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from catalogue import one_in
+from catalogue import one_in, seeds
 from quorate.explore.liveness.fair_graph import FairGraph, GraphStep
 from quorate.explore.liveness.fair_runs import Run, Wanted, fair_run
 from quorate.native import library as native
@@ -240,7 +240,7 @@ def symmetric_wanted(random: Random, graph: FairGraph, states: Images) -> tuple[
     return first, Wanted(begin.__contains__, during.__contains__, finally_.__contains__, wanted.excluded)
 
 
-@pytest.mark.parametrize("seed", one_in(25, range(50)))
+@pytest.mark.parametrize("seed", one_in(25, seeds(range(50), 12)))
 def test_symmetry_reduction_changes_no_answer(seed: int, compiled: CompiledRuns | None) -> None:
     if compiled is None:
         pytest.skip("there is no C compiler")

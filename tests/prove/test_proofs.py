@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 
 import pytest
-from catalogue import one_in
+from catalogue import one_in, seeds
 from proving import SPECS, until_refuted, verdict, without_lemma
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.verdict import Assurance
@@ -45,7 +45,7 @@ QUESTIONS = 500
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "seed"),
-    [(n, s) for n in PROVED for s in range(1, 2 if n in ONE_SEED or n.endswith("_liveness") else 11)],
+    [(n, s) for n in PROVED for s in seeds(range(1, 2 if n in ONE_SEED or n.endswith("_liveness") else 11), 3)],
 )
 def test_proof_succeeds_with_every_seed(name: str, seed: int) -> None:
     assert verdict(TEXTS[name], seed=seed).assurance is Assurance.PROVED
