@@ -19,7 +19,7 @@ typedef struct Alone {
     VECTOR(Local *) edges;        /* pairs */
     Stamps has_local, has_message, has_edge;
     Local *centre;
-    uint64_t work;
+    uint64_t work, size; /* evaluations; local states with their images */
     bool is_complete;
 } Alone;
 
@@ -39,8 +39,7 @@ static void guess_local(Worker *w, Alone *alone, Local *local)
     if (is_stamped(&alone->has_local, local->entry.number)) return;
     PUSH(w, alone->locals, (Explored){local, 0});
     for (uint32_t r = 0; r < w->task->renaming_count; r++)
-        stamp(w, &alone->has_local, local_image(w, local, r)->entry.number);
-    alone->work += w->task->renaming_count;
+        alone->size += stamp(w, &alone->has_local, local_image(w, local, r)->entry.number);
 }
 
 static void guess_steps(Worker *w, Alone *alone, Local *from, const Message *message, const Component *centre)
@@ -81,8 +80,8 @@ static Alone *begin_guess(Worker *w)
     return alone;
 }
 
-/* Go on until the guess has taken this much work in all. If it is complete, add it to the graphs. */
-static void continue_guess(Worker *w, uint64_t most_work)
+/* Go on until the guess has taken this much work in all, or is too large. If it is complete, add it to the graphs. */
+static void continue_guess(Worker *w, uint64_t most_work, uint64_t most_size)
 {
     if (w->search->alone && w->search->alone->is_complete) return;
     Alone *alone = begin_guess(w);
@@ -90,7 +89,7 @@ static void continue_guess(Worker *w, uint64_t most_work)
     for (uint64_t before = UINT64_MAX; before != alone->work;) {
         before = alone->work;
         for (size_t i = 0; i < alone->locals.count; i++) {
-            if (alone->work > most_work) return;
+            if (alone->work > most_work || alone->size > most_size) return;
             leave_if_ended(w);
             Local *local = alone->locals.items[i].local;
             const Messages *inbox = &alone->inboxes[local->node];

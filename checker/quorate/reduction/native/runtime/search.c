@@ -12,6 +12,7 @@
 #define STACK_BYTES ((size_t)64 << 20) /* generated code has whole states on its stack */
 #define FIRST_PAUSE 4                  /* expanded states */
 #define GUESS_WORK 512                 /* for each expanded state */
+#define GUESS_SIZE 32768               /* local states, in addition to twice the known ones */
 
 /* --- jobs ----------------------------------------------------------------------------------------------------------- */
 
@@ -87,7 +88,7 @@ static void explore(Worker *w)
 
 static void guess(Worker *w)
 {
-    continue_guess(w, GUESS_WORK * w->search->pause_at);
+    continue_guess(w, GUESS_WORK * w->search->pause_at, GUESS_SIZE + 2 * (uint64_t)w->search->analysis->reached);
 }
 
 /* Accept what the round has found so far. */
