@@ -6,8 +6,10 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from pathlib import PurePath
 from typing import Any
 
+from quorate.interpret.abstract_steps import Attempt, closest
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import Fault
@@ -16,7 +18,7 @@ from quorate.interpret.replay import place, text
 from quorate.language import ir
 from quorate.language.traverse import free, subterms
 from quorate.support.frozen import frozen
-from quorate.verdict import Clause, ShownValue, show
+from quorate.verdict import Clause, MapValue, ShownValue, show
 
 _LONGEST = 40  # the most characters of a value that replaces a name in the text
 
@@ -29,8 +31,60 @@ def why_false(
     """The first clause that is false in the state, or for the step from `old`, with an explanation."""
     for clause in clauses:
         if not interpreter.holds([clause], state, old):
+            if old is not None and (refinement := _stated_by(clause, interpreter.spec)) is not None:
+                return _why_no_abstract_step(_Reasons(interpreter, state, old, flags=True), refinement)
             return (_explained(interpreter, clause, state, old, False),)
     return ()
+
+
+def _stated_by(clause: ir.Expr, spec: ir.Spec) -> ir.Refinement | None:
+    """The refinement of which this is the clause about steps."""
+    first = {p.name: p.clauses[:1] for p in spec.properties}
+    return next((r for r in spec.refinements if first.get(r.name) == (clause,)), None)
+
+
+def _why_no_abstract_step(reasons: _Reasons, refinement: ir.Refinement) -> tuple[Clause, ...]:
+    """The image of the step, followed by what goes wrong in the abstract steps that come closest."""
+    assert reasons.old is not None
+    changes: list[Clause] = []
+    for name, image in refinement.images:
+        before, after = reasons.shown(ir.Old(image, type=image.type, span=image.span), {}), reasons.shown(image, {})
+        changes += _changes(name, before, after)
+    headline = f"no step of `{PurePath(refinement.abstract.name).stem}` changes the image like this"
+    attempts = closest(reasons.interpreter, refinement, reasons.old, reasons.state)
+    return Clause(headline, (), place(refinement.span), tuple(changes)), *(
+        _why_not(reasons, refinement, attempt) for attempt in attempts
+    )
+
+
+def _changes(name: str, before: ShownValue, after: ShownValue) -> Iterator[Clause]:
+    """The change of a variable, or of each entry of a map."""
+    if isinstance(before, MapValue) and isinstance(after, MapValue):
+        for (key, old), (_, new) in zip(before.entries, after.entries, strict=True):
+            yield from _changes(f"{name}[{show(key)}]", old, new)
+    elif before != after:
+        yield Clause(name, (("before", before), ("after", after)))
+
+
+def _why_not(reasons: _Reasons, refinement: ir.Refinement, attempt: Attempt) -> Clause:
+    """The first guard of an abstract step that is false, or else a variable that gets another value."""
+    step, names = attempt.step, attempt.names
+    binders = (line.binder for line in step.body if not isinstance(line, ir.Require))
+    chosen = tuple((b.name, reasons.shown(ir.Local(b.name, b.uid, type=b.type, span=b.span), names)) for b in binders)
+    found = _Found()
+    if attempt.blocked:
+        guard = attempt.blocked[0]
+        with suppress(Fault):
+            reasons.explain(guard, dict(names), False, found)
+        witnesses = (*chosen, *found.witnesses.items())
+        return Clause(f"`{step.name}` requires {text(guard.span)}", witnesses, place(guard.span), found.because)
+    effect = attempt.missed[0]
+    assert isinstance(effect, ir.Binary)
+    variable, _ = refinement.images[step.effects.index(effect)]
+    if isinstance(effect.right, ir.Old) and effect.right.operand == effect.left:
+        return Clause(f"`{step.name}` does not change {variable}", chosen, place(step.span))
+    result = (f"{variable} afterwards", reasons.shown(effect.right, names))
+    return Clause(f"`{step.name}` gives {variable} another value", (*chosen, result), place(effect.span))
 
 
 def bindings(

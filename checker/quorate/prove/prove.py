@@ -22,7 +22,7 @@ from quorate.prove.liveness.results import liveness_notes, liveness_results
 from quorate.prove.logic import terms as t
 from quorate.prove.obligations import ProofPlan, numbered, plan, stated
 from quorate.prove.proof_graph import proof_graph, proved
-from quorate.prove.refusals import Refusal, Refused
+from quorate.prove.refusals import Refusal, UnsupportedPart
 from quorate.prove.solver.cache import Hint, HintCache, seal
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
 from quorate.prove.solver.second_solver import files, opinions
@@ -117,7 +117,7 @@ def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset()) -> ProofPl
         try:
             found = with_liveness(plan(spec, inherited, refusals))
             break
-        except Refused as error:
+        except UnsupportedPart as error:
             if error.refusal in refusals:
                 raise
             refusals.append(error.refusal)

@@ -27,7 +27,7 @@ class Refusal:
     why: Diagnostic
 
 
-class Refused(Unsupported):
+class UnsupportedPart(Unsupported):
     """An unsupported construct in a part that a proof can leave out."""
 
     def __init__(self, refusal: Refusal) -> None:
@@ -42,7 +42,7 @@ def translating(part: Part) -> Iterator[None]:
         with placed(part.span):
             yield
     except Unsupported as error:
-        raise Refused(Refusal(part, error.diagnostics[0])) from None
+        raise UnsupportedPart(Refusal(part, error.diagnostics[0])) from None
 
 
 def unprovable(analysis: Analysis, refusals: Sequence[Refusal]) -> dict[str, Refusal]:

@@ -1,0 +1,62 @@
+"""Finds and loads the abstract specs that the refinements of a file name."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from os.path import abspath
+from pathlib import Path
+
+from quorate.language import ir
+from quorate.language.syntax import tree as s
+from quorate.language.syntax.compose import Reader, base_file
+from quorate.source import Diagnostic, Severity, Source, SpecError
+
+
+def abstract_specs(
+    file: s.File, refining: Sequence[Source], read: Reader, load: Callable[[Source], ir.Spec]
+) -> tuple[dict[str, ir.Spec], tuple[Diagnostic, ...]]:
+    """The abstract spec of each refinement by its name, and the errors of those that cannot be loaded.
+
+    `refining` has the source of the file, after those whose refinements have led to it.
+    """
+    found: dict[str, ir.Spec] = {}
+    errors: list[Diagnostic] = []
+    for item in file.items:
+        if isinstance(item, s.RefinementItem):
+            try:
+                found.setdefault(item.name.text, _loaded(item.abstract, refining, read, load))
+            except SpecError as error:
+                errors += error.diagnostics
+    return found, tuple(errors)
+
+
+def _loaded(word: s.Word, refining: Sequence[Source], read: Reader, load: Callable[[Source], ir.Spec]) -> ir.Spec:
+    name = base_file(word, word.span.source)
+    if abspath(name) in (abspath(source.name) for source in refining):
+        around = " refines ".join(f"`{Path(source.name).stem}`" for source in refining)
+        hint = f"{around} refines `{word.text}`: remove one of these refinements"
+        raise SpecError([Diagnostic("Q0460", f"`{word.text}` refines itself", word.span, hint)])
+    try:
+        source = read(name)
+    except SpecError as error:
+        directory = "parent" if word.text.startswith("../") else "same"
+        hint = f"the abstract spec must be a file `{Path(name).name}` in the {directory} directory"
+        messages = (f"`{word.text}` cannot be refined: {each.message}" for each in error.diagnostics)
+        raise SpecError([Diagnostic("Q0460", message, word.span, hint) for message in messages]) from None
+    try:
+        return load(source)
+    except SpecError as error:
+        note = ("the file is refined here", word.span)
+        raise SpecError([replace(each, notes=(*each.notes, note)) for each in error.diagnostics]) from None
+
+
+def not_inherited(spec: ir.Spec, abstracts: Mapping[str, ir.Spec]) -> Iterator[Diagnostic]:
+    """A warning for each liveness property of an abstract spec that cannot be checked through the mapping."""
+    for refinement in spec.refinements:
+        for p in abstracts[refinement.name].liveness:
+            if p.name not in refinement.inherited:
+                message = f"`{p.name}` of the abstract spec is not checked: it names steps, or needs ghost state here"
+                hint = "state it as a liveness property of this spec"
+                notes = (("it is declared here", p.span),)
+                yield Diagnostic("Q0815", message, refinement.span, hint, notes, severity=Severity.WARNING)

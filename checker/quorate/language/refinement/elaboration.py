@@ -1,0 +1,233 @@
+"""Elaboration of refinements into ordinary properties, so that no engine has to know about them.
+
+A refinement `R` becomes the step property `R`, the invariant `R.initially`, and a property `R.P` for each invariant,
+lemma and liveness property `P` of the abstract spec. They read the *image* of each abstract variable, a definition.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analysis import Analysis
+from quorate.language.elaborate import build
+from quorate.language.elaborate.context import Failed, Scope, Symbols
+from quorate.language.elaborate.liveness import LivenessProperties
+from quorate.language.elaborate.properties import Properties
+from quorate.language.refinement.mapping import RefinementMapping, target
+from quorate.language.refinement.names import start_of, within_refinement
+from quorate.language.refinement.ranges import within
+from quorate.language.refinement.steps import abstract_steps, afterwards, formula
+from quorate.language.refinement.translation import Part
+from quorate.language.specialise import without_history
+from quorate.language.syntax import tree as s
+from quorate.language.traverse import everything
+from quorate.source import Span
+
+
+@dataclass
+class Refinements:
+    """The refinements of one file. `abstracts` has the abstract spec of each, by its name, unless it has errors."""
+
+    items: tuple[s.Declaration, ...]
+    abstracts: Mapping[str, ir.Spec]
+    symbols: Symbols
+    found: list[_Refinement] = field(default_factory=list)
+
+    def enter(self, properties: Properties, liveness: LivenessProperties) -> None:
+        """Add the generated properties, so that proofs and instances can name them. Definitions must be complete."""
+        self._mappings()
+        for each in self.found:
+            properties.declared += each.properties
+            liveness.declared += each.liveness
+            liveness.scopes |= {p.name: _scope(p.clauses[0].binders) for p in each.liveness}
+
+    def _mappings(self) -> None:
+        """If a refinement has an error, the names of its properties are broken: their uses are not reported."""
+        named = (item.name for item in self.items if isinstance(item, s.PropertyItem | s.LivenessItem))
+        taken = {name: symbol.span for name, symbol in self.symbols.names.items()}
+        taken |= {word.text: word.span for word in named if word is not None}
+        for item in self.items:
+            if not isinstance(item, s.RefinementItem):
+                continue
+            name, abstract, before = item.name.text, self.abstracts.get(item.name.text), len(self.found)
+            if name in taken:
+                self.symbols.duplicate(item.name, taken[name])
+            elif abstract is not None and not self.symbols.reserved(item.name):
+                with self.symbols.report.recovering():
+                    self.found.append(_Refinement(item, abstract, self.symbols))
+            taken.setdefault(name, item.name.span)
+            if len(self.found) == before:
+                words = (part.text for each in self.items for part in s.walk(each) if isinstance(part, s.Word))
+                self.symbols.broken |= {word for word in words if word.partition(".")[0] == name}
+
+    def completed(self, spec: ir.Spec) -> ir.Spec:
+        """The elaborated spec, with all that the generated properties need."""
+        if not self.found:
+            return spec
+        spec = replace(spec, definitions=(*spec.definitions, *(d for each in self.found for d in each.definitions)))
+        starts = {start_of(each.name) for each in self.found}
+        properties = (p for each in self.found for p in each.properties)
+        generated = [_at_first(p, spec, self.symbols) if p.name in starts else p for p in properties]
+        names = {p.name for p in generated}
+        sources = (*spec.bases, *(x for each in self.found for x in (each.abstract.source, *each.abstract.bases)))
+        return replace(
+            spec,
+            bases=tuple({source.name: source for source in sources}.values()),
+            properties=(*(p for p in spec.properties if p.name not in names), *generated),
+            instances=tuple(map(self._checked, spec.instances)),
+            refinements=tuple(each.parts for each in self.found),
+        )
+
+    def _checked(self, instance: ir.InstanceDecl) -> ir.InstanceDecl:
+        """An instance that checks the steps of a refinement also checks its initial states."""
+        if instance.only is None:
+            return instance
+        starts = (start_of(each.name) for each in self.found if each.name in instance.only)
+        return replace(instance, only=tuple(dict.fromkeys((*instance.only, *starts))))
+
+
+def _scope(binders: Sequence[ir.Binder]) -> Scope:
+    scope = Scope()
+    for binder in binders:
+        scope = scope.bind(binder.name, build.use(binder), binder.span)
+    return scope
+
+
+def _at_first(start: ir.Property, spec: ir.Spec, symbols: Symbols) -> ir.Property:
+    """A condition on the initial states as an invariant: it applies if the variables that matter are as in one."""
+    analysis = Analysis(spec)
+
+    def premise(clause: ir.Expr) -> Iterator[ir.Expr]:
+        reads = analysis.reads(clause)
+        while more := [found for found in map(analysis.reads, spec.initially) if found & reads and found - reads]:
+            reads = reads.union(*more)
+        for v in spec.variables:
+            if v.name in reads and v.initial is not None:
+                now = ir.Read(v.name, type=t.erased(v.type), span=v.span)
+                yield build.compare(now, "==", symbols.another(v.initial))
+        yield from (symbols.another(formula) for formula in spec.initially if analysis.reads(formula) <= reads)
+
+    def conditional(clause: ir.Expr) -> ir.Expr:
+        given = [*premise(clause)] if analysis.reads(clause) else []
+        return replace(build.any_of([*map(build.not_, given), clause]), span=clause.span)
+
+    return replace(start, clauses=tuple(map(conditional, start.clauses)))
+
+
+class _Refinement:
+    """The declarations that one refinement adds. Reports errors, and then raises Failed."""
+
+    def __init__(self, item: s.RefinementItem, abstract: ir.Spec, symbols: Symbols) -> None:
+        self.item, self.name, self.symbols = item, item.name.text, symbols
+        if abstract.messages:
+            message = f"`{item.abstract.text}` has messages, so it cannot be refined"
+            hint = "declare its messages as a `state` variable that is a set of records"
+            symbols.report.error("Q0464", message, item.abstract.span, hint, ("here", abstract.messages[0].span))
+        self.abstract = abstract = _visible(abstract, {target(line) for line in item.lines})
+        self.mapping = RefinementMapping(item, abstract, symbols)
+        self.mapping.enter()
+        self.translation, self.head = self.mapping.translation, item.name.span.to(item.abstract.span)
+        self.uids = itertools.count(-1, -1)  # for formulas in the terms of the abstract spec
+        images = [self._image(variable) for variable in abstract.variables]
+        self.now: dict[str, ir.Expr] = {
+            variable.name: ir.Call(image.name, (), type=image.type, span=variable.span)
+            for variable, image in zip(abstract.variables, images, strict=True)
+        }
+        steps = tuple(self._steps())
+        invariants, liveness = tuple(self._invariants()), tuple(filter(self._is_mappable, abstract.liveness))
+        self.properties = (self._step_property(steps), self._start(), *map(self._invariant, invariants))
+        self.liveness = tuple(replace(self._copy(p), name=self.translation.named(p.name)) for p in liveness)
+        self.definitions = (*images, *self.translation.definitions)
+        inherited = (*(p.name for p in invariants), *(p.name for p in liveness))
+        self.parts = ir.Refinement(self.name, self.head, abstract.source, tuple(self.now.items()), steps, inherited)
+
+    def _copy(self, part: Part) -> Part:
+        return self.translation.copy(part, self.now)
+
+    def _image(self, variable: ir.VariableDecl) -> ir.DefinitionDecl:
+        name, value = variable.name, self.mapping.images[variable.name]
+        type_ = t.erased(self._type(variable))
+        return ir.DefinitionDecl(within_refinement(self.name, name), self.mapping.place(name), (), type_, value)
+
+    def _type(self, variable: ir.VariableDecl) -> t.Type:
+        return self.translation.copy(variable.type)
+
+    # --- steps
+
+    def _steps(self) -> Iterator[ir.AbstractStep]:
+        state = {name: _before(image) for name, image in self.now.items()}
+        state |= {afterwards(name): image for name, image in self.now.items()}
+        for step in abstract_steps(self.translation.abstract, self._refusal):
+            yield self.translation.copy(step, state)
+
+    def _refusal(self, what: str, span: Span) -> Failed:
+        hint, note = "use a range of integers in place of the order", ("the file is refined here", self.head)
+        self.symbols.report.add("Q0464", f"{what} is not supported in a step of an abstract spec", span, hint, note)
+        return Failed()
+
+    def _step_property(self, steps: Sequence[ir.AbstractStep]) -> ir.Property:
+        same = [build.compare(image, "==", _before(image)) for image in self.now.values()]
+        stutters = build.all_of(same or [build.truth(True, self.head)])
+        moves = self.symbols.another(build.any_of([stutters, *map(formula, steps)]))
+        fits = (clause for variable in self.abstract.variables for clause in self._fits(variable))
+        return ir.Property(self.name, self.item.name.span, "step", (replace(moves, span=self.head), *fits))
+
+    def _fits(self, decl: ir.VariableDecl | ir.ConstantDecl) -> Iterator[ir.Expr]:
+        """The clause that what stands for a variable or constant is within its ranges, if it has any."""
+        value = ir.Read(decl.name, type=t.erased(decl.type), span=decl.span)
+        if conditions := within(value, decl.type, self.abstract, self.uids):
+            yield _clause(self._copy(build.all_of(conditions)), self.mapping.place(decl.name))
+
+    # --- initial states
+
+    def _start(self) -> ir.Property:
+        abstract = self.abstract
+        clauses = [clause for constant in abstract.constants for clause in self._fits(constant)]
+        clauses += [self._copy(clause) for p in abstract.properties if p.kind == "assume" for clause in p.clauses]
+        for v in abstract.variables:
+            clauses += self._fits(v)
+            if v.initial is not None:
+                same = build.compare(self.now[v.name], "==", self._copy(v.initial))
+                clauses.append(_clause(same, self.mapping.place(v.name)))
+        clauses += map(self._copy, abstract.initially)
+        stated = tuple(clauses) or (build.truth(True, self.head),)
+        return ir.Property(start_of(self.name), self.item.name.span, "invariant", stated)
+
+    # --- properties of the abstract spec
+
+    def _invariants(self) -> Iterator[ir.Property]:
+        starts = {start_of(each.name) for each in self.abstract.refinements}
+        return (p for p in self.abstract.properties if p.kind in ("invariant", "lemma") and p.name not in starts)
+
+    def _invariant(self, p: ir.Property) -> ir.Property:
+        """A lemma is inherited as an invariant, because only a spec with lemmas of its own is meant to be proved."""
+        return ir.Property(self.translation.named(p.name), p.span, "invariant", self._copy(p.clauses))
+
+    def _is_mappable(self, p: ir.Liveness) -> bool:
+        """Whether the property is about states only, and their images need no ghost state."""
+        formulas = [part for part in everything(p) if isinstance(part, ir.Read | ir.Call)]
+        reads = frozenset[str]().union(*map(self.translation.abstract.reads, formulas))
+        return not p.excluded and reads.isdisjoint(self.mapping.haunted)
+
+
+def _visible(abstract: ir.Spec, mapped: set[str]) -> ir.Spec:
+    """The abstract spec without its ghost state and the properties about it, unless a line maps a ghost variable."""
+    ghosts = {v.name for v in abstract.variables if v.kind == "ghost"}
+    if not ghosts or ghosts & mapped:
+        return abstract
+    reads = Analysis(abstract).reads
+    kept = tuple(p for p in abstract.properties if all(ghosts.isdisjoint(reads(clause)) for clause in p.clauses))
+    return without_history(replace(abstract, properties=kept))
+
+
+def _before(image: ir.Expr) -> ir.Expr:
+    return ir.Old(image, type=image.type, span=image.span)
+
+
+def _clause(condition: ir.Expr, line: Span) -> ir.Expr:
+    """A condition that is reported as this line of the mapping, with the condition itself as the reason."""
+    return ir.And((condition,), type=t.Bool(), span=line)

@@ -1,0 +1,59 @@
+"""The condition that the integers in a value are within the ranges of a type."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import assert_never
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analysis import has_range
+from quorate.language.elaborate import build
+
+
+def within(value: ir.Expr, type_: t.Type, spec: ir.Spec, uids: Iterator[int]) -> tuple[ir.Expr, ...]:
+    """Formulas that are all true if a variable of this type can have the value. A type without ranges needs none."""
+    if not has_range(type_, spec):
+        return ()
+    span = value.span
+
+    def bound(of: t.Type, domain: ir.Expr | None = None) -> ir.Binder:
+        return ir.Binder("x", next(uids), of, domain, span)
+
+    def fits(part: ir.Expr, of: t.Type) -> ir.Expr:
+        return build.all_of(within(part, of, spec, uids))
+
+    def at_most(left: ir.Expr, right: ir.Expr) -> ir.Expr:
+        return ir.Binary("<=", left, right, type=t.Bool(), span=span)
+
+    match type_:
+        case t.Range(low, high):
+            return at_most(low, value), at_most(value, high)
+        case t.Option(item):
+            inside = ir.Unwrap(value, type=t.erased(item), span=span)
+            return (build.any_of([build.not_(is_some(value)), fits(inside, item)]),)
+        case t.Record():
+            parts = ((ir.FieldOf(value, f, type=t.erased(of), span=span), of) for f, of in t.fields(spec, type_))
+            return tuple(formula for part, of in parts for formula in within(part, of, spec, uids))
+        case t.Map(key, item):
+            x = bound(key)
+            return (build.quantified("forall", (x,), fits(build.at(value, build.use(x)), item)),)
+        case t.Set(item):
+            x = bound(t.erased(item), value)
+            return (build.quantified("forall", (x,), fits(build.use(x), item)),)
+        case t.Seq(index, item):
+            x = bound(index)
+            position, erased = build.use(x), t.erased(index)
+            zero, length = ir.Const(0, type=erased, span=span), ir.Length(value, type=erased, span=span)
+            outside = [at_most(position, zero), build.not_(at_most(position, length))]
+            entry = ir.At(value, position, type=t.erased(item), span=span)
+            return (build.quantified("forall", (x,), build.any_of([*outside, fits(entry, item)])),)
+        case t.Bool() | t.Int() | t.Sort() | t.Order() | t.Quorum() | t.Enum() | t.Message() | t.Bag() | t.Queue():
+            raise TypeError(f"{t.show(type_)} is not a type with ranges of an abstract spec")
+        case _:
+            assert_never(type_)
+
+
+def is_some(option: ir.Expr) -> ir.Expr:
+    """The condition that an option has a value."""
+    return build.compare(option, "!=", ir.NoneValue(type=option.type, span=option.span))

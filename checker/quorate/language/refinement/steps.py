@@ -1,0 +1,186 @@
+"""The steps of an abstract spec as formulas about two states.
+
+A choice that the state after the step determines is computed from this state. So an action can choose among all maps or
+sets: no engine enumerates them, and the solver does not have to guess one.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from typing import TypeAlias, assert_never
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analysis import Analysis, has_range
+from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Path, paths
+from quorate.language.elaborate import build
+from quorate.language.order_bounds import LAST, OrderBounds
+from quorate.language.refinement.ranges import is_some, within
+from quorate.language.traverse import bottom_up, free, substitute
+from quorate.source import Span
+
+_Line: TypeAlias = ir.Let | ir.Pick | ir.Require
+
+_Solution: TypeAlias = tuple[int, ir.Expr, tuple[ir.Expr, ...]]
+"""The uid of a choice, the only value that it can have, and the conditions under which there is one."""
+
+
+def afterwards(variable: str) -> str:
+    """The name under which the formulas of `abstract_steps` read a variable after the step."""
+    return f"{variable}'"
+
+
+def abstract_steps(abstract: Analysis, refusal: Callable[[str, Span], Exception]) -> Iterator[ir.AbstractStep]:
+    """The paths of all actions that can change the state, still in the terms of the abstract spec.
+
+    Raises the `refusal` for an expression if no formula says whether it goes past the end of an order.
+    """
+    for action in abstract.spec.actions:
+        for path in paths(abstract.spec, action):
+            if path.updates:
+                yield _Relation(abstract, path, refusal).step()
+
+
+def formula(step: ir.AbstractStep) -> ir.Expr:
+    """The condition that the step leads from one state to the other. It first tests the variables that stay."""
+    stay = [effect for effect in step.effects if isinstance(effect, ir.Binary) and isinstance(effect.right, ir.Old)]
+    rest = [effect for effect in step.effects if effect not in stay] or [build.truth(True, step.span)]
+    for line in reversed(step.body):
+        match line:
+            case ir.Require(condition):
+                rest = [condition, *rest]
+            case ir.Let(binder, value):
+                rest = [substitute(each, {binder.uid: value}) for each in rest]
+            case ir.Pick(binder):
+                rest = [build.quantified("exists", (binder,), build.all_of(rest))]
+            case _:
+                assert_never(line)
+    return build.all_of([*stay, *rest])
+
+
+class _Relation:
+    """Turns one path into choices, conditions and effects."""
+
+    def __init__(self, abstract: Analysis, path: Path, refusal: Callable[[str, Span], Exception]) -> None:
+        self.abstract, self.path = abstract, path
+        self.uids = itertools.count(-(1 << 32), -1)  # below those of paths
+        self.orders = OrderBounds(abstract, self.uids, refusal)
+        self.named: dict[int, ir.Expr] = {}
+        self.picked: dict[int, ir.Binder] = {}
+        self.body: list[_Line] = []
+        for item in path.items:
+            if isinstance(item, Define):
+                self.named[item.binder.uid] = substitute(item.value, self.named)
+        self.updates = {u.variable: replace(u, value=substitute(u.value, self.named)) for u in path.updates}
+
+    def step(self) -> ir.AbstractStep:
+        for binder in self.path.parameters:
+            self._choose(binder)
+        for item in self.path.items:
+            match item:
+                case Guard(condition) | Bound(condition):
+                    self._require(self._evaluated(condition))
+                case Define(_, value) | Check(_, value):
+                    self._evaluated(value)
+                case Choose(binder, where):
+                    self._choose(binder)
+                    if where is not None:
+                        self._require(self._evaluated(where))
+                case _:
+                    assert_never(item)
+        effects = tuple(map(self._effect, self.abstract.spec.variables))
+        return ir.AbstractStep(self.path.action, self.path.span, tuple(self.body), effects)
+
+    def _effect(self, variable: ir.VariableDecl) -> ir.Expr:
+        update, after = self.updates.get(variable.name), _after(variable)
+        if update is None:
+            return build.compare(after, "==", replace(after, name=variable.name))
+        return replace(build.compare(after, "==", self._evaluated(update.value)), span=update.span)
+
+    def _require(self, *conditions: ir.Expr) -> None:
+        lines = (ir.Require(condition, condition.span) for condition in conditions)
+        self.body += [line for line in lines if line not in self.body]
+
+    def _evaluated(self, expr: ir.Expr) -> ir.Expr:
+        """The expression without the names of `let`. The step is disabled if it goes past the end of an order."""
+        expr = substitute(expr, self.named)
+        self._require(*(bottom_up(condition, self._without_last) for condition in self.orders.conditions(expr)))
+        return expr
+
+    def _without_last(self, expr: ir.Expr) -> ir.Expr:
+        """A comparison with the last element of an order, which has no name in a spec, in other words."""
+        match expr:
+            case ir.Binary("<", element, ir.Read(name, type=order)) if name.startswith(LAST):
+                return self._beyond(element, 1, order)
+            case ir.Binary("<=", ir.Const(count) as end, ir.Read(name, type=order)) if name.startswith(LAST):
+                return self._beyond(replace(end, value=0), int(count), order)
+            case ir.Binary(right=ir.Read(name)) if name.startswith(LAST):
+                raise self.orders.refusal(f"`{expr.span.text}`, which can reach the end of an order,", expr.span)
+            case _:
+                return expr
+
+    def _beyond(self, element: ir.Expr, count: int, order: t.Type) -> ir.Expr:
+        """The condition that an order has at least `count` elements after this one."""
+        later = ir.Binder("later", next(self.uids), order, None, element.span)
+        is_later = ir.Binary("<", element, build.use(later), type=t.Bool(), span=element.span)
+        more = [self._beyond(build.use(later), count - 1, order)] if count > 1 else []
+        return build.quantified("exists", (later,), build.all_of([is_later, *more]))
+
+    # --- choices
+
+    def _choose(self, binder: ir.Binder) -> None:
+        domain = None if binder.domain is None else self._evaluated(binder.domain)
+        bare, chosen = replace(binder, domain=None), build.use(binder)
+        member = () if domain is None else (replace(build.compare(chosen, "in", domain), span=domain.span),)
+        if (solution := next((s for s in self._solutions() if s[0] == binder.uid), None)) is not None:
+            self._require(*solution[2])
+            self.body.append(ir.Let(bare, solution[1], binder.span))
+            self._require(*(member or within(chosen, binder.type, self.abstract.spec, self.uids)))
+        elif isinstance(binder.type, t.Sort | t.Order | t.Enum):  # a report can then name the domain as the obstacle
+            self.body.append(ir.Pick(bare, None, binder.span))
+            self._require(*member)
+        else:
+            self.body.append(ir.Pick(replace(binder, domain=domain), None, binder.span))
+        self.picked[binder.uid] = replace(binder, domain=domain)
+
+    def _solutions(self) -> Iterator[_Solution]:
+        for variable in self.abstract.spec.variables:
+            if variable.name in self.updates:
+                yield from self._solved(_after(variable), self.updates[variable.name].value, ())
+
+    def _solved(self, known: ir.Expr, value: ir.Expr, given: tuple[ir.Expr, ...]) -> Iterator[_Solution]:
+        """What follows for the choices from `known == value`. `known` is defined if the `given` conditions are true."""
+
+        def field(name: str, part: ir.Expr) -> Iterator[_Solution]:
+            return self._solved(ir.FieldOf(known, name, type=t.erased(part.type), span=known.span), part, given)
+
+        match value:
+            case ir.Local(uid=uid):
+                yield uid, known, given
+            case ir.Lift(operand=inside):
+                unwrapped = ir.Unwrap(known, type=t.erased(inside.type), span=known.span)
+                yield from self._solved(unwrapped, inside, (*given, replace(is_some(known), span=value.span)))
+            case ir.Construct(type=t.Record(), fields=parts):
+                for name, part in zip(self.abstract.field_names(value.type), parts, strict=True):
+                    yield from field(name, part)
+            case ir.WithField(field=name, value=part):
+                yield from field(name, part)
+            case ir.WithAt(type=t.Map(keys, _), key=key, value=part) if self._is_key(key, keys):
+                yield from self._solved(build.at(known, key), part, given)
+            case _:
+                pass
+
+    def _is_key(self, key: ir.Expr, keys: t.Type) -> bool:
+        """Whether the expression is one of the keys after the choices so far, even if a later guard is false."""
+        if not free(key) <= self.picked.keys() or not self.abstract.total(key):
+            return False
+        binder = self.picked[key.uid] if isinstance(key, ir.Local) else None
+        return not has_range(keys, self.abstract.spec) or (
+            binder is not None and binder.type == keys and binder.domain is None
+        )
+
+
+def _after(variable: ir.VariableDecl) -> ir.Read:
+    return ir.Read(afterwards(variable.name), type=t.erased(variable.type), span=variable.span)
