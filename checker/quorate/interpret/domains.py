@@ -8,7 +8,7 @@ from __future__ import annotations
 import itertools
 import math
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from dataclasses import field
+from dataclasses import field, replace
 from typing import Any, TypeAlias, assert_never
 
 from quorate.language import types as ty
@@ -108,7 +108,9 @@ class Domains:
         if found is None:
             size = self.size(type_)
             if size > MOST_VALUES:
-                raise SpecError([too_many(f"`{ty.show(type_)}` has {shown_size(size)} values", span)])
+                error = too_many(f"`{ty.show(type_)}` has {shown_size(size)} values", span)
+                subsets = "to choose from the subsets of one set, write `in subsets(…)`; or choose smaller sizes"
+                raise SpecError([replace(error, hint=subsets) if isinstance(type_, ty.Set) else error])
             found = self._listed[type_] = tuple(self._list(type_, span))
         return found
 

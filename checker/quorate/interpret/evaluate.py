@@ -19,9 +19,10 @@ from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.source import Span, SpecError
 
-# Two keys of `Env` that are not uids: the state before the step, and the choices of `pick`s.
+# Keys of `Env` that are not uids of the spec: the state before the step, the choices of `pick`s, and a generated name.
 OLD: Final = 1 << 62
 PICKS: Final = OLD + 1
+_ITEM: Final = OLD - 1
 
 
 class Evaluator:
@@ -271,6 +272,10 @@ class Evaluator:
         assert isinstance(binder.domain.type, ty.Set)
         ordered = self.domains.ordered(binder.domain.type.item)
         return lambda s, e: ordered(domain(s, e))
+
+    def picked(self, pick: ir.Pick) -> Callable[[StateValues, Env], Sequence[Value]]:
+        """The values that a `pick` tries, in order."""
+        return self.choices(self._analysis.narrowed(pick.binder, pick.where, iter([_ITEM])))
 
     def _interval(self, expr: ir.Interval) -> Eval:
         low, high = self._compile(expr.low), self._compile(expr.high)

@@ -97,7 +97,7 @@ class Executor:
 
     def _pick(self, statement: ir.Pick) -> CompiledBody:
         binder = statement.binder
-        choices = self._evaluator.choices(binder)
+        choices = self._evaluator.picked(statement)
         where = None if statement.where is None else self._evaluator.compile(statement.where)
 
         def pick(s: WorkingState, e: Env) -> Iterator[BodyEnd]:

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import bottom_up, freshened, substitute, subterms
+from quorate.language.traverse import bottom_up, free, freshened, substitute, subterms
 
 
 class Analysis:
@@ -76,6 +76,22 @@ class Analysis:
             return self.inlined(self.unfolded(e, uids), uids) if isinstance(e, ir.Call) else e
 
         return bottom_up(expr, unfold)
+
+    def narrowed(self, binder: ir.Binder, where: ir.Expr | None, uids: Iterator[int]) -> ir.Binder:
+        """For `s in Set[T] where s subset e`, a binder that ranges only over the subsets of `e`."""
+        match binder, where and next(conjuncts(where)):
+            case ir.Binder(type=ty.Set(item), domain=None), ir.Binary("subset", ir.Local() as part, whole) if (
+                part.uid == binder.uid and binder.uid not in free(whole) and self.total(whole)
+            ):
+                span = whole.span
+                if has_range(item, self.spec):  # `e` can have integers that the type does not have
+                    one = ir.Binder("item", next(uids), item, None, span)
+                    each = ir.Local(one.name, one.uid, type=item, span=span)
+                    inside = ir.Binary("in", each, whole, type=ty.Bool(), span=span)
+                    whole = ir.SetOf((one,), inside, each, type=whole.type, span=span)
+                return replace(binder, domain=ir.Subsets(whole, type=ty.Set(binder.type), span=span))
+            case _:
+                return binder
 
     def field_names(self, type_: ty.Type) -> tuple[str, ...]:
         """The names of the fields of a record or message type, in order of layout."""

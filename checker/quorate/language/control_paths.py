@@ -297,6 +297,7 @@ class _Lowering:
 
     def choose(self, binder: Binder, where: Expr | None, span: Span, at: _Progress) -> _Progress:
         domain = None
+        binder = self.analysis.narrowed(binder, where, self.uids)
         if binder.domain is not None:
             at, domain = self.value(binder.domain, at)
         fresh = replace(binder, uid=next(self.uids), domain=domain)
