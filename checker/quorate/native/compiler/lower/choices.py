@@ -20,6 +20,7 @@ from quorate.native.compiler.lower.values import (
     Lowered,
     add_item,
     built,
+    convert,
     count_of,
     each_item,
     equal,
@@ -108,7 +109,9 @@ def elements(lower: Lowering, domain: ir.Expr, binder: ir.Binder) -> tuple[list[
         case ir.Interval(low=low, high=high):
             return _interval(lower.value(low), lower.value(high), binder.name)
         case ir.Subsets(operand=operand):
-            return _subsets(lower, lower.value(operand), binder.name)
+            whole = lower.value(operand)
+            shape = sh.join(whole.shape, lower.encoding.least_shape(operand.type))  # `{}` has no shape for its items
+            return _subsets(lower, convert(whole, shape), binder.name)
         case ir.BagItems(bag=bag):
             return _messages(lower.value(bag), binder.name)
         case ir.Heads():

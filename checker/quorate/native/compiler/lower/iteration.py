@@ -14,7 +14,7 @@ from quorate.language import types as ty
 from quorate.language.traverse import free
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower.choices import choices, items, nested
+from quorate.native.compiler.lower.choices import Opening, choices, items, nested
 from quorate.native.compiler.lower.context import Lowering, Unrolling
 from quorate.native.compiler.lower.integers import limits, signed
 from quorate.native.compiler.lower.membership import has_item
@@ -60,8 +60,7 @@ def fold(lower: Lowering, expr: ir.Fold) -> Lowered:
     The body reads a copy that is declared in the loop, so that no value that depends on it is moved out of the loop.
     """
     element, accumulator = expr.binders
-    rounds = _most_choices(lower, element)
-    openings = choices(lower, element)
+    openings, rounds = _counted(lower, element)
     initial = lower.value(expr.initial)
     shape = _accumulated(lower, expr, initial.shape, rounds)
     result, before = _variable(expr.kind, shape), _variable(accumulator.name, shape)
@@ -73,11 +72,20 @@ def fold(lower: Lowering, expr: ir.Fold) -> Lowered:
     return after([*lets, _declared(result, convert(initial, shape)), *loop], Lowered(shape, result))
 
 
-def _most_choices(lower: Lowering, binder: ir.Binder) -> int:
-    if binder.domain is None or isinstance(binder.domain, ir.Interval):
-        choices(lower, binder)
-        return sh.size(lower.names[binder.uid].shape)
-    shape = lower.set_value(binder.domain).shape
+def _counted(lower: Lowering, binder: ir.Binder) -> tuple[list[Opening], int]:
+    """Loops over the choices for a binder, and their greatest number."""
+    if binder.domain is None or isinstance(binder.domain, ir.Interval | ir.Subsets):
+        openings = choices(lower, binder)
+        shape = lower.names[binder.uid].shape
+        if isinstance(binder.domain, ir.Subsets):
+            return openings, 1 << min(ir.MOST_IN_SUBSETS, _capacity(shape))
+        return openings, sh.size(shape)
+    whole = lower.set_value(binder.domain)  # a list limits the number of elements only if it is really built
+    openings, lower.names[binder.uid] = items(whole, binder.name, lower.encoding.least_shape(binder.type))
+    return openings, _capacity(whole.shape)
+
+
+def _capacity(shape: sh.Shape) -> int:
     assert isinstance(shape, sh.Collection)
     return sh.bits(shape) if shape.room is None else shape.room
 
@@ -122,8 +130,7 @@ def closure(lower: Lowering, expr: ir.Closure) -> Lowered:
 
     search = nested(openings, each_item(lower.value(expr.successors), visit))
     body = (_declared(level, Lowered(shape, new)), _assigned(new, zero(shape)), *search)
-    levels = sh.bits(shape) if shape.room is None else shape.room
-    loop = c.Loop(c.Name("depth", c.WORD), c.Range(c.ZERO, c.Constant(levels)), body)
+    loop = c.Loop(c.Name("depth", c.WORD), c.Range(c.ZERO, c.Constant(_capacity(shape))), body)
     return after([*let, _declared(found, start), _declared(new, start), loop], Lowered(shape, found))
 
 
