@@ -74,9 +74,6 @@ def _index(source: ir.Binder) -> t.Type | None:
 
 def _in_order(ex: Expressions, binding: s.Binding, scope: Scope, what: str, hint: str) -> Iteration:
     """One name whose values have an order. An arbitrary order would distinguish the elements of a sort."""
-    if len(binding.names) != 1:
-        extra = binding.names[1].span.to(binding.names[-1].span)
-        ex.report.error("Q0307", f"{what} binds one name", extra, "bind one name")
     names = iteration(ex, (binding,), scope)
     if not has_order(names.binders[0]):
         message = f"{what} needs a sequence, integers or an order, but `{brief(binding.domain.span)}` has no order"

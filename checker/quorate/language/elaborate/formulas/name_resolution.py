@@ -307,7 +307,9 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
             return call(ex, span, symbol, arguments, scope, node)
         case EnumValue(t.Record()):
             return _case(ex, span, word, symbol, arguments, scope)
-        case TypeName(t.Record() as type_) if unions.declared(ex, type_) is None:
+        case TypeName() if unions.declared(ex, symbol.type) is not None:
+            ex.report.error("Q0304", f"`{word.text}` is an enum", word.span, "write one of its cases")
+        case TypeName(t.Record() as type_):
             return _construct(ex, span, type_, symbol.span, arguments, scope)
         case Broken():
             raise Failed
