@@ -18,7 +18,7 @@ _MOST_SHOWN = 3
 
 
 @frozen
-class Attempt:
+class AbstractAttempt:
     """An abstract step with values for its choices, its guards that are false, and its effects that the image lacks."""
 
     step: ir.AbstractStep
@@ -27,12 +27,12 @@ class Attempt:
     missed: tuple[ir.Expr, ...] = ()
 
 
-def closest(interpreter: Interpreter, refinement: ir.Refinement, old: State, state: State) -> list[Attempt]:
+def closest(interpreter: Interpreter, refinement: ir.Refinement, old: State, state: State) -> list[AbstractAttempt]:
     """The attempts that miss the fewest effects, and of these have the fewest false guards: one for each action."""
     trying = _Trying(interpreter, old, state)
     attempts = [a for step in refinement.steps for a in islice(trying.attempts(step), _MOST_CHOICES)]
     fewest = min((len(attempt.missed) for attempt in attempts), default=0)
-    best: dict[str, Attempt] = {}
+    best: dict[str, AbstractAttempt] = {}
     for attempt in sorted(attempts, key=lambda attempt: len(attempt.blocked)):
         if len(attempt.missed) == fewest:
             best.setdefault(attempt.step.name, attempt)
@@ -47,9 +47,9 @@ class _Trying:
     old: State
     state: State
 
-    def attempts(self, step: ir.AbstractStep) -> Iterator[Attempt]:
+    def attempts(self, step: ir.AbstractStep) -> Iterator[AbstractAttempt]:
         for names, blocked in self._choices(step.body, {}, ()):
-            yield Attempt(step, names, blocked, tuple(e for e in step.effects if not self._holds(e, names)))
+            yield AbstractAttempt(step, names, blocked, tuple(e for e in step.effects if not self._holds(e, names)))
 
     def _choices(
         self, body: Sequence[ir.Let | ir.Pick | ir.Require], names: Env, blocked: tuple[ir.Expr, ...]

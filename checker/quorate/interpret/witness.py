@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import PurePath
 from typing import Any
 
-from quorate.interpret.abstract_steps import Attempt, closest
+from quorate.interpret.abstract_steps import AbstractAttempt, closest
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import Fault
@@ -66,7 +66,7 @@ def _changes(name: str, before: ShownValue, after: ShownValue) -> Iterator[Claus
         yield Clause(name, (("before", before), ("after", after)))
 
 
-def _why_not(reasons: _Reasons, refinement: ir.Refinement, attempt: Attempt) -> Clause:
+def _why_not(reasons: _Reasons, refinement: ir.Refinement, attempt: AbstractAttempt) -> Clause:
     """The first guard of an abstract step that is false, or else a variable that gets another value."""
     step, names = attempt.step, attempt.names
     binders = (line.binder for line in step.body if not isinstance(line, ir.Require))

@@ -9,7 +9,7 @@ from quorate.language import ir
 from quorate.language.liveness import without_liveness
 from quorate.language.load import abstract_of
 from quorate.language.refinement.names import within_refinement
-from quorate.prove.transitions import Unsupported
+from quorate.prove.transitions import Untranslatable
 from quorate.support.frozen import frozen
 from quorate.verdict import Status, Verdict
 
@@ -34,7 +34,7 @@ def inherited(spec: ir.Spec, prove: Callable[[ir.Spec], Verdict]) -> Inherited:
         abstract = replace(without_liveness(abstract_of(spec, refinement)), instances=())
         try:
             holding = {p.name for p in prove(abstract).properties if p.status is Status.HOLDS}
-        except Unsupported:
+        except Untranslatable:
             holding = set()
         proved |= {within_refinement(refinement.name, name) for name in wanted if name in holding}
         if lacking := [name for name in wanted if name not in holding]:

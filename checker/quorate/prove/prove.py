@@ -22,12 +22,12 @@ from quorate.prove.liveness.results import liveness_notes, liveness_results
 from quorate.prove.logic import terms as t
 from quorate.prove.obligations import ProofPlan, numbered, plan, stated
 from quorate.prove.proof_graph import proof_graph, proved
-from quorate.prove.refusals import Refusal, UnsupportedPart
+from quorate.prove.refusals import Refusal, UntranslatablePart
 from quorate.prove.solver.cache import Hint, HintCache, seal
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
 from quorate.prove.solver.second_solver import files, opinions
 from quorate.prove.solver.smtlib import Style, Writer
-from quorate.prove.transitions import Unsupported
+from quorate.prove.transitions import Untranslatable
 from quorate.prove.vacuity import Vacuity, vacuity
 from quorate.source import Diagnostic, SpecError
 from quorate.support.cache_directory import directory
@@ -117,12 +117,12 @@ def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset()) -> ProofPl
         try:
             found = with_liveness(plan(spec, inherited, refusals))
             break
-        except UnsupportedPart as error:
+        except UntranslatablePart as error:
             if error.refusal in refusals:
                 raise
             refusals.append(error.refusal)
     if all(p.name in found.refused for p in spec.claims if p.kind in _PROVABLE):
-        raise Unsupported(dict.fromkeys(refusal.why for refusal in refusals))
+        raise Untranslatable(dict.fromkeys(refusal.why for refusal in refusals))
     return numbered(found)
 
 

@@ -11,7 +11,7 @@ from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.language.control_paths import Path
 from quorate.language.traverse import everything
-from quorate.prove.transitions import DEFINEDNESS, Unsupported, placed, range_of
+from quorate.prove.transitions import DEFINEDNESS, Untranslatable, placed, range_of
 from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
 
@@ -27,7 +27,7 @@ class Refusal:
     why: Diagnostic
 
 
-class UnsupportedPart(Unsupported):
+class UntranslatablePart(Untranslatable):
     """An unsupported construct in a part that a proof can leave out."""
 
     def __init__(self, refusal: Refusal) -> None:
@@ -41,8 +41,8 @@ def translating(part: Part) -> Iterator[None]:
     try:
         with placed(part.span):
             yield
-    except Unsupported as error:
-        raise UnsupportedPart(Refusal(part, error.diagnostics[0])) from None
+    except Untranslatable as error:
+        raise UntranslatablePart(Refusal(part, error.diagnostics[0])) from None
 
 
 def unprovable(analysis: Analysis, refusals: Sequence[Refusal]) -> dict[str, Refusal]:

@@ -27,7 +27,7 @@ DEFINEDNESS = "definedness"
 
 ObligationKind = Literal[
     "initially", "kept", "derived", "step", "defined", "range", "inherited", "refused",
-    "start", "pending", "finite", "order", "ranking", "helpful", "stays", "strong",
+    "start", "pending", "finite", "order", "ranking", "helpful", "stays", "strong", "stable",
 ]  # fmt: skip
 """The kinds in the second line belong to liveness properties."""
 
@@ -78,12 +78,12 @@ class Transition:
     checks: tuple[Condition, ...]
 
 
-class Unsupported(SpecError):
+class Untranslatable(SpecError):
     """The error for a construct that cannot be translated (Q0902)."""
 
 
 class placed:
-    """Turns `NotInLogic` into `Unsupported` at the innermost known span."""
+    """Turns `NotInLogic` into `Untranslatable` at the innermost known span."""
 
     def __init__(self, span: Span) -> None:
         self.span = span
@@ -94,7 +94,7 @@ class placed:
     def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
         if isinstance(error, NotInLogic):
             hint = "use `quorate check`, which supports this, to explore the instances of the spec"
-            raise Unsupported([Diagnostic("Q0902", str(error), self.span, hint)]) from error
+            raise Untranslatable([Diagnostic("Q0902", str(error), self.span, hint)]) from error
 
 
 def transition(

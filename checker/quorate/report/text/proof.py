@@ -27,7 +27,7 @@ _SLOW = 0.5  # seconds; a slower obligation is named
 _MOST_NAMED = 4  # further obligations that a short report names
 _MOST_ROWS = 12  # of the table of a failed proof, before properties with the same result are only counted
 _MOST_DEPENDENCIES = 20  # lines of the tree in a short report
-_OF_RANKINGS = ("start", "pending", "ranking", "helpful", "stays")  # kinds of obligations
+_OF_RANKINGS = ("start", "pending", "ranking", "helpful", "stays", "stable")  # kinds of obligations
 
 
 def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW) -> str:
@@ -134,6 +134,8 @@ def headline(o: ObligationResult) -> str:
             return f"{o.property} does not follow: {o.name}"
         case "pending":
             return f"{o.property}: {o.action} can end the wait before the goal is reached"
+        case "stable":
+            return f"{o.property}: {o.action} can make the goal false again"
         case "ranking":
             return f"{o.property}: {o.action} makes the ranking larger"
         case "stays":
