@@ -4,13 +4,13 @@ sort Node
 constant N: Int
 
 state x: -4..4 = -4
-state d: 1..N / 2 = 1
+state d: 1..N/2 = 1
 state load: Map[Node, 0..1] = [n in Node -> 0]
 
 action count
     x := (x + 5) % 9 - 4
 
-action widen(by in d..N / 2)
+action widen(by in d..N/2)
     d := by
 
 action flip(n in Node)

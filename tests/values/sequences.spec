@@ -23,7 +23,7 @@ action drop(x in queue)
     queue := [y for y in queue where y != x]
 
 invariant Parts
-    forall i in 0..length(queue): queue[..i] + queue[i + 1..] == queue
+    forall i in 0..length(queue): queue[..i] + queue[i+1..] == queue
     queue != [] => [head(queue)] + tail(queue) == queue
     forall x in Item: x in queue <=> exists i in 1..length(queue): queue[i] == x
     (forall x in queue: x == a) <=> {x for x in queue} subset {a}

@@ -126,7 +126,8 @@ class Evaluator:
                 subsets = self._subsets(expr)
                 return lambda s, e: frozenset(subsets(s, e))
             case ir.Fold(binders=(element, _), initial=initial, where=where, body=body):
-                return iteration.fold(expr, self.choices(element), go(initial), where and go(where), go(body))
+                chosen = None if where is None else go(where)
+                return iteration.fold(expr, self.choices(element), go(initial), chosen, go(body))
             case ir.Closure(binder=binder, successors=successors):
                 return iteration.closure(expr, self.choices(binder), go(successors))
             case ir.Recursive():

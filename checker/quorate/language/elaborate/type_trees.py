@@ -154,9 +154,9 @@ def constant_integer(ex: Expressions, tree: s.ExprTree, scope: Scope, what: str)
         case s.Name(span, text):
             hint = "use a larger range with constant bounds, and select its elements with `where`"
             ex.report.error("Q0409", f"{what} cannot depend on `{text}`", span, hint)
-        case part:
+        case other:
             hint = "use integers, constants, sizes of sorts, and arithmetic on these"
-            ex.report.error("Q0409", f"{what} must be constant", part.span, hint)
+            ex.report.error("Q0409", f"{what} must be constant", other.span, hint)
 
 
 def is_constant(ex: Expressions, tree: s.ExprTree, scope: Scope) -> bool:
