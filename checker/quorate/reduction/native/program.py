@@ -16,10 +16,10 @@ from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.affected_properties import Touch
 from quorate.native.compiler.interchangeable_sorts import Permuted, permuted_sorts
 from quorate.native.compiler.lower.encoding import Encoding, encoding_of
-from quorate.native.compiler.lower.functions import symmetry
 from quorate.native.compiler.lower.functions.actions import action_function
 from quorate.native.compiler.lower.functions.initial_states import initial_function
 from quorate.native.compiler.lower.functions.properties import ACTION, STATE_AFTER, STATE_BEFORE, goal_function
+from quorate.native.compiler.lower.functions.symmetry import permute_function
 from quorate.native.compiler.lower.values import THE_WORKER
 from quorate.native.compiler.print_c import program_text
 from quorate.native.compiler.program import MOST_BOUNDS, optimised
@@ -104,7 +104,7 @@ def generate(problem: Problem, split: Split, room: int, *, symmetric: bool) -> R
         *goals.values(),
         _dispatch("take", (STATE_BEFORE,), steps),
         _dispatch("look", (STATE_BEFORE, STATE_AFTER), goals),
-        next(symmetry.functions(replace(encoding, layout=regions.state), sorts)),
+        permute_function(replace(encoding, layout=regions.state), sorts),
     ]
     macros = {"STATE_BYTES": 8 * regions.words, "ACTIONS": 1}
     text, bounds = program_text([f"{spec.name}: generated, do not edit."], macros, [*map(optimised, functions)], ())

@@ -1,0 +1,296 @@
+"""The search over nodes and inboxes, against all states that the interpreter reaches."""
+
+from __future__ import annotations
+
+import signal
+import subprocess
+from dataclasses import replace
+from functools import cache
+
+import pytest
+from quorate.explore.engine import Unavailable
+from quorate.explore.problem import Options, Problem, problem
+from quorate.explore.search import FAULT, End
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import CutStep, Interpreter, Taken
+from quorate.interpret.replay import trace_from_states
+from quorate.language.load import load_source
+from quorate.language.specialise import for_instance
+from quorate.native import build
+from quorate.reduction.native import library
+from quorate.reduction.native.engine import search
+from quorate.reduction.native.task import Reductions
+from quorate.reduction.split import split
+from quorate.source import Source
+
+from tests.processes import interruptible
+
+pytestmark = pytest.mark.skipif(build.find_compiler() is None, reason="needs a C compiler")
+
+ELECTION = """
+sort Node
+order Term from zero
+message Ask(term: Term) from Node
+message Answer(term: Term, yes: Bool) from Node to Node
+network lossy, duplicating, reordering
+role Node
+    durable term: Term = zero
+    volatile votes: Set[Node] = {}
+    timeout stand
+        term := term.next
+        votes := {self}
+        send Ask(term)
+    on Ask(m)
+        require m.from != self
+        send Answer(max(term, m.term), term < m.term) to m.from
+        if term < m.term
+            term := m.term
+            votes := {}
+    on Answer(m)
+        if m.yes and m.term == term and self in votes
+            votes := votes union {m.from}
+invariant OneWinner
+    forall m, n in Node: m.term == n.term and size(m.votes) > 1 and size(n.votes) > 1 => m == n
+invariant WinnerIsCurrent
+    forall m, n in Node: size(m.votes) > 1 => n.term <= m.term
+step TermsGrow
+    forall n in Node: old(n.term) <= n.term
+reachable Refused
+    sent Answer(_, false)
+instance small
+    Node = 2
+    Term = 4
+    crashes <= 1
+"""
+
+# `Key` has no effect until the door is open, which no node can do alone. `Knock` is received even later, and does nothing.
+LATE = """
+sort Node
+message Key() from Node
+message Knock()
+network lossy, duplicating, reordering
+state time: 0..9 = 0
+role Node
+    durable open: Bool = false
+    durable inside: Bool = false
+    action give
+        send Key()
+        send Knock()
+    on Key(m)
+        require open and m.from != self
+        inside := true
+    on Knock(m)
+        require inside
+action unlock(n in Node)
+    require time == 9
+    n.open := true
+action tick
+    require time < 9
+    time := time + 1
+invariant SomeoneStaysOutside
+    exists n in Node: not n.inside
+instance small
+    Node = 3
+"""
+
+COUNTERS = """
+sort Node
+role Node
+    durable count: 0..3 = 0
+    action up
+        require count < 3
+        count := count + 1
+{}
+instance small
+    Node = 3
+"""
+
+SILENT = COUNTERS.format("""
+invariant NoStaircase
+    forall a, b, c in Node: a.count == 1 and b.count == 2 => c.count != 3
+step NoOvertaking
+    forall a, b in Node: old(a.count) == 2 and a.count == 3 => b.count != 1
+reachable Apart
+    exists n in Node: n.count == 3
+    exists n in Node: n.count == 1
+""")
+
+IDLE = COUNTERS.format("""
+    action rest
+        require count == 2
+step AlwaysMoves
+    exists n in Node: old(n.count) < n.count
+""")
+
+NEVER_IDLE = COUNTERS.format("""
+step AlwaysMoves
+    exists n in Node: old(n.count) < n.count
+""")
+
+UNDEFINED = COUNTERS.format("""
+    action too_far
+        require count == 3
+        count := count + 1
+""")
+
+# The world and the initial states differ, `Flood` needs more than a word, and one step sends more than a list holds.
+WIDE = """
+sort Node
+constant first: Node
+message Flood(number: 0..19, padding: Map[0..69, Bool]) from Node
+network lossy, duplicating, reordering
+role Node
+    durable armed: Bool = any
+    durable got: 0..2 = 0
+    action flood
+        require self == first
+{}
+    on Flood(m)
+        require armed and m.number == 19 - got and got < 2
+        pick step in 1..2 where got + step <= 2
+        got := got + step
+action disarm(a in Node, b in Node)
+    require a.got == 2 and b.got == 1
+    b.armed := false
+reachable Disarmed
+    exists n in Node: n.got == 1 and not n.armed
+instance small
+    Node = 2
+""".format("\n".join(f"        send Flood({k}, [i in 0..69 -> i == {k}])" for k in range(20)))
+
+SPECS = {"election": ELECTION, "late": LATE, "silent": SILENT, "idle": IDLE, "never idle": NEVER_IDLE}
+SPECS |= {"undefined": UNDEFINED, "wide": WIDE}
+ALONE = [Reductions.NONE, *Reductions, Reductions.ALL]
+
+
+@cache
+def problem_of(text: str, *, stop: bool = False) -> Problem:
+    spec = load_source(Source("test.spec", "spec Test\n" + text)).spec
+    interpreter = Interpreter(instantiate(for_instance(spec, spec.instances[0]), spec.instances[0]))
+    return problem(interpreter, Options(deadlock=False, stop_at_first=stop))
+
+
+def shows(question: Problem, subject: int, before, after) -> bool:
+    goal = question.goals[subject]
+    if goal.kind == "step" and before is None:
+        return False
+    try:
+        return question.interpreter.holds(goal.clauses, after, before) is not goal.is_violation
+    except (CutOff, Fault):
+        return False
+
+
+@cache
+def expected(text: str):
+    """The number of states, their variables, the subjects that occur, the actions taken, and the bounds reached."""
+    question = problem_of(text)
+    interpreter, goals = question.interpreter, range(len(question.goals))
+    todo = [*interpreter.initial()]
+    states, taken, bounds = set(todo), set(), set()
+    subjects = {i for state in todo for i in goals if shows(question, i, None, state)}
+    for state in todo:
+        for step in interpreter.steps(state):
+            if isinstance(step, Taken):
+                taken.add(step.action)
+                subjects |= {i for i in goals if i not in subjects and shows(question, i, state, step.state)}
+                todo += [step.state] * (step.state not in states)
+                states.add(step.state)
+            elif isinstance(step, CutStep):
+                bounds.add(step.bound)
+            else:
+                subjects.add(FAULT)
+    sent = {i for i, variable in enumerate(interpreter.spec.variables) if variable.kind == "sent"}
+    variables = {tuple(frozenset() if i in sent else x for i, x in enumerate(state)) for state in states}
+    return len(states), variables, subjects, taken, bounds
+
+
+def searched(text: str, reductions=Reductions.ALL, progress=None, *, stop=False, **options):
+    question = problem_of(text, stop=stop)
+    options = Options(**{"threads": 1, **options})
+    return search(question, split(question), options, progress, reductions=reductions, census=True)
+
+
+@pytest.mark.parametrize("reductions", ALONE, ids=lambda each: each.name)
+@pytest.mark.parametrize("name", SPECS)
+def test_no_reduction_loses_or_invents_anything(name, reductions):
+    question, result = problem_of(SPECS[name]), searched(SPECS[name], reductions)
+    _, variables, subjects, taken, bounds = expected(SPECS[name])
+    assert result.end is End.COMPLETE
+    assert result.combinations == variables
+    assert {found.subject for found in result.found} == subjects
+    assert {i for i, occurs in enumerate(result.taken) if occurs} == taken
+    assert result.bounds == bounds
+    for found in (found for found in result.found if found.run):
+        trace_from_states(question.interpreter, found.run)
+        before, last = (None, *found.run)[-2:]
+        if found.subject == FAULT:
+            assert not all(isinstance(step, Taken | CutStep) for step in question.interpreter.steps(last))
+        else:
+            assert shows(question, found.subject, before, last)
+
+
+def test_the_specs_have_the_findings_that_they_were_written_for():
+    def names(text):
+        goals = problem_of(text).goals
+        return {"fault" if i == FAULT else goals[i].name for i in expected(text)[2] if goals[i].kind != "probe"}
+
+    assert names(ELECTION) == {"WinnerIsCurrent", "Refused"}
+    assert names(LATE) == {"SomeoneStaysOutside"}
+    assert names(SILENT) == {"NoStaircase", "NoOvertaking", "Apart"}
+    assert (names(IDLE), names(NEVER_IDLE)) == ({"AlwaysMoves"}, set())
+    assert names(WIDE) == {"Disarmed"}
+
+
+def test_each_reduction_saves_states():
+    plain, *alone, together = (searched(ELECTION, reductions).expanded for reductions in ALONE)
+    assert plain == expected(ELECTION)[0]
+    assert together < min(alone) <= max(alone) < plain
+
+
+def test_threads_find_the_same():
+    larger = ELECTION.replace("Node = 2", "Node = 3").replace("Term = 4", "Term = 6")
+    one, several = searched(larger), searched(larger, threads=4)
+    assert one.expanded > 500  # small searches use one thread
+    assert (several.end, several.combinations, several.taken) == (End.COMPLETE, one.combinations, one.taken)
+    assert {found.subject for found in several.found} == {found.subject for found in one.found}
+
+
+def test_a_violation_ends_the_search():
+    result = searched(ELECTION, stop=True)
+    assert result.end is End.FOUND
+    assert result.expanded < searched(ELECTION).expanded
+
+
+ENDLESS = ELECTION.replace("Node = 2", "Node = 4").replace("Term = 4", "Term = 9")
+
+
+@pytest.mark.parametrize(
+    ("limit", "end"), [({"states": 100}, End.STATES), ({"timeout": 0}, End.TIME), ({"memory": 1}, End.MEMORY)]
+)
+def test_a_limit_ends_the_search(limit, end):
+    result = searched(ENDLESS, threads=2, **limit)
+    assert (result.end, result.combinations) == (end, frozenset())
+
+
+def test_ctrl_c_ends_the_search():
+    with interruptible():
+        result = searched(ENDLESS, progress=lambda _: signal.raise_signal(signal.SIGINT), threads=2)
+    assert result.end is End.INTERRUPTED
+
+
+def test_too_many_nodes_are_refused():
+    with pytest.raises(Unavailable, match="more than 63 nodes"):
+        searched(UNDEFINED.replace("Node = 3", "Node = 64"))
+
+
+def test_a_large_sort_is_permuted_in_part():
+    question = problem_of(NEVER_IDLE.replace("Node = 3", "Node = 12").replace("< 3", "< 1"))
+    question = replace(question, goals=())
+    result = search(question, split(question), Options(), reductions=Reductions.SYMMETRY)
+    assert result.expanded == 8 * 2**5  # seven nodes are interchangeable, and five are not
+
+
+def test_the_search_compiles_without_warnings():
+    command = [*build.find_compiler().command, "-Wall", "-Wextra", "-Werror", "-fsyntax-only", f"-I{build.SOURCES}"]
+    subprocess.run([*command, library.SOURCES / "search.c"], check=True)
