@@ -17,6 +17,7 @@ from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
 from tests.fuzz.protocol_specs import protocol_text
+from tests.fuzz.value_specs import values_text
 
 Check = Callable[[Case], Finding | None]
 
@@ -59,6 +60,7 @@ PROTOCOLS: Mapping[Check, int] = {reduction.reductions_agree: 1}
 KINDS = {
     "safety": (spec_text, SAFETY),
     "disks": (disks_text, SAFETY),
+    "values": (values_text, SAFETY),
     "liveness": (liveness_text, LIVENESS),
     "links": (links_text, LINKS),
     "formulas": (formulas_text, FORMULAS),

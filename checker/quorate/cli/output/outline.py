@@ -33,8 +33,15 @@ def _types(spec: ir.Spec) -> list[Entry]:
     for q in spec.quorums:
         meets = "" if q.meets == (q.name,) else f" meets {', '.join(q.meets)}" if q.meets else ""
         found.append(Entry("quorum", q.name, f"of {show(q.of)}{meets}", q.span.line))
-    found += [Entry("enum", d.name, f"= {', '.join(d.values)}", d.span.line) for d in spec.enums]
-    found += [Entry("record", d.name, _fields(d.fields), d.span.line) for d in spec.records]
+    enums = {d.name: d for d in spec.enums}
+    for r in spec.records:
+        if isinstance(r, ir.UnionDecl):
+            cases = zip(enums.pop(show(r.fields[0][1])).values, r.cases, strict=True)
+            text = ", ".join(name + (_fields(fields) if fields else "") for name, fields in cases)
+            found.append(Entry("enum", r.name, f"= {text}", r.span.line))
+        else:
+            found.append(Entry("record", r.name, _fields(r.fields), r.span.line))
+    found += [Entry("enum", d.name, f"= {', '.join(d.values)}", d.span.line) for d in enums.values()]
     for m in spec.messages:
         ends = (f" from {show(m.sender)}" if m.sender else "") + (f" to {show(m.receiver)}" if m.receiver else "")
         found.append(Entry("message", m.name, _fields(m.fields) + ends, m.span.line))
