@@ -51,6 +51,7 @@ class _Writer:
         lines += [f"enum Mode = {', '.join(MODES)}", "constant special: Node"][: 1 + (special := self.chance(0.15))]
         lines += [f"message {k}(round: Round) from Node{' to Node' * (k in self.addressed)}" for k in self.kinds]
         lines += [f"network {self.network}", "state flag: Bool = false", "ghost seen: Set[Round] = {}"]
+        lines += ["record Deed(round: Round, mode: Mode, who: Node)", "ghost deed: Deed? = none"]
         lines += ["ghost best: Map[Node, Round] = [n in Node -> zero]", "role Node", *indented(self.role(special))]
         for name in ("meet", "mend")[: self.pick([1, 2]) if self.reads or self.shares else 0]:
             lines += self.outside(name)
@@ -172,8 +173,8 @@ class _Writer:
 
     def ghosts(self) -> list[str]:
         step = self.pick(["start", *(f"on {kind}" for kind in self.handled)])
-        update = self.pick(["seen := seen union {n.round}", "best[n] := old(n.round)"])
-        return [f"after Node.{step}(n{', m' * (step != 'start')})", "    " + update]
+        updates = ["seen := seen union {n.round}", "best[n] := old(n.round)", "deed := Deed(n.round, n.mode, n)"]
+        return [f"after Node.{step}(n{', m' * (step != 'start')})", "    " + self.pick(updates)]
 
     # --- properties
 
@@ -183,8 +184,9 @@ class _Writer:
         def atom() -> str:
             if self.chance(max(self.reads, 0.05)):
                 return "not " * (not self.monotone and self.chance(0.3)) + f"({self.sent(['r', 'zero'], nodes)})"
-            if ghosts and self.chance(0.1):
-                return self.pick(["r in seen", f"best[{nodes[0]}] == r"])
+            if ghosts and self.chance(0.2):
+                deeds = ["deed != none and deed.round == r", f"deed == Deed(r, busy, {nodes[0]})"]
+                return self.pick(["r in seen", f"best[{nodes[0]}] == r", f"({self.pick(deeds)})"])
             return self.about(f"{self.pick(nodes)}.", ["r", *(f"{node}.round" for node in nodes)], nodes)
 
         parts = [atom() if self.chance(0.85) else f"({atom()} or {atom()})" for _ in range(self.pick([1, 2, 2, 3]))]

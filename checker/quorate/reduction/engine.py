@@ -13,7 +13,7 @@ from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions, Searched
 from quorate.reduction.runs import as_declared, run_of, sliced
 from quorate.reduction.split import obstacles, split
-from quorate.reduction.widening import differences, widened, with_repeated_lies
+from quorate.reduction.widening import differences, widened, with_repeated_lies, with_smaller_ghosts
 
 
 def explore(
@@ -36,7 +36,7 @@ def explore(
         searched = search(wider, split(wider), options, report, reductions=reductions, start=start)
         return _answer(problem, wider, searched)
 
-    wider = widened(problem)
+    wider = with_smaller_ghosts(widened(problem))
     answer = attempt(lenient := with_repeated_lies(wider))
     if answer.unconfirmed and lenient is not wider:  # a repeated lie may violate a step property
         answer = attempt(wider)

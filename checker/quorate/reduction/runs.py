@@ -161,7 +161,8 @@ def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) 
             label, action = _label(interpreter, step), interpreter.spec.actions[step.action]
             follows = label == wanted[done]
             clears = action.kind == "lose" or (action.receives and label[1][:1] == wanted[done][1][:1])
-            price = -2 if follows else 1 if clears else 3
+            same = follows and _values(step) == _values(guide.steps[done])
+            price = -3 if same else -2 if follows else 1 if clears else 3
             heapq.heappush(todo, (cost + price, -next(order), done + follows, Run(start, (*run.steps, step))))
     return None
 
@@ -169,13 +170,17 @@ def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) 
 def _label(interpreter: Interpreter, step: Taken) -> tuple[str, tuple[object, ...]]:
     """What identifies a step on each network: the name and the parameters of its action."""
     action = interpreter.spec.actions[step.action]
-    return action.qualified, tuple(value for _, value in step.choices[: len(action.parameters)])
+    return action.qualified, _values(step)[: len(action.parameters)]
+
+
+def _values(step: Taken) -> tuple[object, ...]:
+    return tuple(value for _, value in step.choices)
 
 
 def _starts(problem: Problem, wider: Interpreter, start: State) -> Iterator[State]:
-    """The initial states that correspond to one of the widened problem. Only networks and outboxes differ."""
+    """The initial states that correspond to one of the widened problem. They differ only where it chose nothing."""
     known = {variable.name: value for variable, value in zip(wider.spec.variables, start, strict=False)}
     variables = enumerate(problem.interpreter.spec.variables)
-    chosen = {i: known[v.name] for i, v in variables if v.name in known and not v.of_network and v.kind != "queued"}
+    chosen = {i: known[v.name] for i, v in variables if v.name in known and v.initial is None}
     wanted = {**chosen, -1: start[-1]}
     return (state for state in problem.initial() if all(state[i] == value for i, value in wanted.items()))

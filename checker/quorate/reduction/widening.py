@@ -19,6 +19,7 @@ from quorate.language.analysis import Analysis
 from quorate.language.liveness import without_liveness
 from quorate.language.load import reload
 from quorate.language.specialise import for_instance
+from quorate.reduction.ghost_fields import without_unread_fields
 from quorate.source import SpecError
 
 
@@ -69,6 +70,15 @@ def with_repeated_lies(problem: Problem) -> Problem:
     if not any(action.kind == "lie" for action in actions):
         return problem
     return _with_actions(problem, tuple(map(_repeatable, actions)))
+
+
+def with_smaller_ghosts(problem: Problem) -> Problem:
+    """The problem without the fields of ghost records that no goal needs."""
+    instance = problem.interpreter.instance
+    if (smaller := without_unread_fields(instance.spec, problem.goals)) is None:
+        return problem
+    spec, goals = smaller
+    return replace(problem, interpreter=Interpreter(instantiate(spec, instance.decl)), goals=goals)
 
 
 def _has_set(spec: ir.Spec) -> bool:

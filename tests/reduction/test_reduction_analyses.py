@@ -1,4 +1,4 @@
-"""Which uses of `sent` make a kind of messages exact, and which variables are local to a node."""
+"""The analyses: which kinds of messages are exact, which variables are local, and which ghost fields matter."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from quorate.explore.problem import Options, Problem, problem
 from quorate.reduction.locality import locality
 from quorate.reduction.polarity import Cause, exact_kinds, uses_of_sent
 from quorate.reduction.split import is_promising, obstacles, split
-from quorate.reduction.widening import with_repeated_lies
+from quorate.reduction.widening import with_repeated_lies, with_smaller_ghosts
 
 from tests.explore.exploring import interpreter_of
 
@@ -140,3 +140,29 @@ def test_an_obstacle_is_named_with_its_place_and_a_remedy() -> None:
         "exchange a message",
     ]
     assert not is_promising(asked) and is_promising(problem_with(""))
+
+
+DEED = """
+record Deed(round: Round, who: Node, before: Round)
+ghost deed: Deed? = none
+after Node.start(n)
+    deed := Deed(n.round, n, {before})
+invariant P
+    forall n in Node: deed != none => {claim}
+"""
+
+
+@pytest.mark.parametrize(
+    ("before", "claim", "kept"),
+    [
+        ("zero", "deed.round != zero", ["round"]),
+        ("zero", "deed.round <= deed.who.round", ["round", "who"]),
+        ("n.round.prev", "deed.round != zero", ["round", "before"]),
+        ("zero", "deed != Deed(zero, n, zero) and deed.round != zero", ["round", "who", "before"]),
+        ("zero", "size({deed}) == 1 and deed.round != zero", ["round", "who", "before"]),
+    ],
+)
+def test_a_field_of_a_ghost_is_dropped_only_if_it_cannot_matter(before: str, claim: str, kept: list[str]) -> None:
+    text = DEED.replace("{before}", before).replace("{claim}", claim)
+    (record,) = with_smaller_ghosts(problem_with(text)).interpreter.spec.records
+    assert [name for name, _ in record.fields] == kept
