@@ -64,6 +64,7 @@ HINTS = {
     "action h\n    forall n in Node: n in t": "put `require` before it",
     "forall n in Node: n in t": "declarations start with a keyword",
     "define d = sum n in Node x": "the syntax is `sum x in S: value`",
+    "instance i\n    state": "the syntax is",
     "define d = sum + ,": "the syntax is `define",
 }
 

@@ -228,6 +228,7 @@ def _colon(failure: Failure) -> Diagnostic | None:
 
 # --- known mistakes within a line -------------------------------------------------------------------
 
+_VARIABLES = words("state ghost durable volatile")
 _EXPRESSION_WORDS = BINARY | PREFIX | words("then where")
 
 
@@ -276,7 +277,7 @@ def _habit(failure: Failure) -> Diagnostic | None:
             )
         case found if previous == "." and found.isdigit():
             return failure.diagnostic("numbers must be integers", "scale the values to avoid fractions")
-        case "_NL" if "=" in failure.expected and failure.first in words("state ghost durable volatile"):
+        case "_NL" if "=" in failure.expected and failure.index > 1 and failure.first in _VARIABLES:
             hint = "add `= value`, or `= any` to start with any value of the type"
             return failure.diagnostic(f"`{failure.line[1].text}` has no initial value", hint)
         case _:

@@ -369,10 +369,12 @@ class _Grammar:
         """The symbol as a terminal. A word is a keyword where the parser accepts that keyword, otherwise a name."""
         leaf = symbols[position].leaf
         match leaf.type:
+            case "word" if leaf.text not in self.terminals:
+                return Leaf("NAME", leaf.text, leaf.span)
             case "word":
                 following = symbols[position + 1].leaf
                 before = symbols[position - 1].leaf.text if position else ""
-                keyword = self.terminals.get(leaf.text, "NAME")
+                keyword = self.terminals[leaf.text]
                 if keyword not in choices:
                     field = before == "." or (before in ("(", ",") and following.text == ":")
                     keyword = keyword if leaf.text in _RESERVED and not field else "NAME"
