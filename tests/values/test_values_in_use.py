@@ -17,7 +17,7 @@ from quorate.language.load import load_source
 from quorate.native.engine import explore as compiled
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.source import Source
+from quorate.source import Source, SpecError
 from quorate.verdict import Conforms, Status, show
 
 from tests.fuzz.case import Case, check_few
@@ -71,6 +71,12 @@ def test_native_code_finds_the_same_fault(line: str) -> None:
     case = Case(SETTING.replace("{}", line))
     interpreted, native = both(case.spec, case.decl)
     assert interpreted.runs == native.runs != ()
+
+
+def test_a_recursion_that_is_too_deep_is_an_error_with_its_place() -> None:
+    case = Case(SETTING.replace("{}", "n := drops(100000)"))
+    with pytest.raises(SpecError, match="this recursion is too deep"):
+        check_few(case.spec, case.decl)
 
 
 INBOX = """

@@ -8,7 +8,7 @@ from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import MOST_VALUES, Value, all_subsets, too_many
 from quorate.interpret.evaluation_errors import Fault
 from quorate.language import ir
-from quorate.source import SpecError
+from quorate.source import Diagnostic, SpecError
 
 
 def fold(expr: ir.Fold, elements: Eval, initial: Eval, where: Eval | None, body: Eval) -> Eval:
@@ -65,15 +65,23 @@ class Recursion:
 
     def __init__(self, expr: ir.Recursive, measure: Eval) -> None:
         self._uids = [binder.uid for binder in expr.binders]
-        self._measure, self._text = measure, expr.measure.span.text
+        self._measure, self._text, self._span = measure, expr.measure.span.text, expr.span
 
     def _bound(self, arguments: Sequence[Eval], s: StateValues, e: Env) -> Env:
         """The names of a call. They are a copy, because the caller still needs its own."""
         return {**e, **{uid: argument(s, e) for uid, argument in zip(self._uids, arguments, strict=True)}}
 
     def first(self, arguments: Sequence[Eval]) -> Eval:
-        """The outermost call."""
-        return lambda s, e: self.body(s, self._bound(arguments, s, e))
+        """The outermost call. Raises SpecError (Q0508) if the calls are nested more deeply than Python allows."""
+
+        def call(s: StateValues, e: Env) -> Value:
+            try:
+                return self.body(s, self._bound(arguments, s, e))
+            except RecursionError:
+                hint = "choose smaller sizes, or write `fold`, `sum` or `reach`"
+                raise SpecError([Diagnostic("Q0508", "this recursion is too deep", self._span, hint)]) from None
+
+        return call
 
     def again(self, arguments: Sequence[Eval], limit: Eval, expr: ir.Recur) -> Eval:
         """A call from the body, which must decrease the measure."""

@@ -449,6 +449,7 @@ class Fold(Node):
 
     For each element in ascending order for which `where` holds, the accumulator becomes `body`. If the elements have no
     order, the result must not depend on it, or symmetry reduction would be wrong. `kind` is the word in the spec.
+    The body of a `sum` is the accumulator plus a term without it.
     """
 
     kind: Literal["fold", "sum", "for", "forall"]

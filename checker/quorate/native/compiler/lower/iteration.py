@@ -11,7 +11,6 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import free
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.choices import Opening, choices, items, nested
@@ -55,21 +54,47 @@ def _assigned(name: c.Name, value: Lowered) -> c.Statement:
 
 
 def fold(lower: Lowering, expr: ir.Fold) -> Lowered:
-    """The last value of the accumulator.
+    """The last value of the accumulator."""
+    openings, rounds = _counted(lower, expr.binders[0])
+    initial = lower.value(expr.initial)
+    result, step = (_sum if expr.kind == "sum" else _accumulation)(lower, expr, initial.shape, rounds)
+    assert isinstance(result.term, c.Name)
+    lets = [*itertools.takewhile(lambda opening: isinstance(opening, c.Let), openings)]  # the domain comes first
+    start = _declared(result.term, convert(initial, result.shape))
+    return after([*lets, start, *nested(openings[len(lets) :], step)], result)
+
+
+def _selected(lower: Lowering, expr: ir.Fold, statement: c.Statement) -> c.Statement:
+    return statement if expr.where is None else c.When(lower.condition(expr.where), (statement,))
+
+
+def _sum(lower: Lowering, expr: ir.Fold, initial: sh.Shape, rounds: int) -> tuple[Lowered, c.Body]:
+    """The variable of a sum, and one round. The term is lowered only once, because it can be a recursive call."""
+    assert isinstance(expr.body, ir.Binary) and isinstance(initial, sh.Integer)
+    term, total = lower.value(expr.body.right), c.Name("sum", c.SIGNED)
+    each = limits(term)
+    shape = sh.Integer(initial.low + rounds * min(0, each.low), initial.high + rounds * max(0, each.high))
+    return Lowered(shape, total), (_selected(lower, expr, c.Assign(total, total + term.term)),)
+
+
+def _accumulation(lower: Lowering, expr: ir.Fold, initial: sh.Shape, rounds: int) -> tuple[Lowered, c.Body]:
+    """The variable of any fold, and one round.
 
     The body reads a copy that is declared in the loop, so that no value that depends on it is moved out of the loop.
     """
-    element, accumulator = expr.binders
-    openings, rounds = _counted(lower, element)
-    initial = lower.value(expr.initial)
-    shape = _accumulated(lower, expr, initial.shape, rounds)
-    result, before = _variable(expr.kind, shape), _variable(accumulator.name, shape)
-    lower.names[accumulator.uid] = Lowered(shape, before)
-    test = [] if expr.where is None else [c.When(lower.condition(expr.where), ())]
-    step = nested(test, (_assigned(result, convert(lower.value(expr.body), shape)),))
-    lets = [*itertools.takewhile(lambda opening: isinstance(opening, c.Let), openings)]  # the domain comes first
-    loop = nested(openings[len(lets) :], (_declared(before, Lowered(shape, result)), *step))
-    return after([*lets, _declared(result, convert(initial, shape)), *loop], Lowered(shape, result))
+    accumulator, shape = expr.binders[1], sh.join(initial, lower.encoding.least_shape(expr.type))
+    for done in itertools.count():
+        before = _variable(accumulator.name, shape)
+        lower.names[accumulator.uid] = Lowered(shape, before)
+        body = lower.value(expr.body)
+        if done == rounds or sh.join(shape, body.shape) == shape:
+            break
+        if done == MOST_GROWTH:
+            raise sh.Unsupported(f"the value of a `{expr.kind}` grows more than {MOST_GROWTH:,} times")
+        shape = sh.join(shape, body.shape)
+    result = _variable(expr.kind, shape)
+    step = _selected(lower, expr, _assigned(result, convert(body, shape)))
+    return Lowered(shape, result), (_declared(before, Lowered(shape, result)), step)
 
 
 def _counted(lower: Lowering, binder: ir.Binder) -> tuple[list[Opening], int]:
@@ -88,27 +113,6 @@ def _counted(lower: Lowering, binder: ir.Binder) -> tuple[list[Opening], int]:
 def _capacity(shape: sh.Shape) -> int:
     assert isinstance(shape, sh.Collection)
     return sh.bits(shape) if shape.room is None else shape.room
-
-
-def _accumulated(lower: Lowering, expr: ir.Fold, shape: sh.Shape, rounds: int) -> sh.Shape:
-    """A shape for the values of the accumulator in this many rounds, if it starts with a value of the given shape."""
-    uid = expr.binders[1].uid
-    match expr.body:
-        case ir.Binary(operator="+", left=ir.Local() as total, right=term) if total.uid == uid and uid not in free(
-            term
-        ):
-            assert isinstance(shape, sh.Integer)
-            each = limits(lower.value(term))
-            return sh.Integer(shape.low + rounds * min(0, each.low), shape.high + rounds * max(0, each.high))
-    shape = sh.join(shape, lower.encoding.least_shape(expr.type))
-    for done in range(rounds):
-        lower.names[uid] = Lowered(shape, _variable("before", shape))
-        shape, old = sh.join(shape, lower.value(expr.body).shape), shape
-        if shape == old:
-            break
-        if done == MOST_GROWTH:
-            raise sh.Unsupported(f"the value of a `{expr.kind}` grows more than {MOST_GROWTH:,} times")
-    return shape
 
 
 # --- transitive closure -----------------------------------------------------------------------------
