@@ -64,7 +64,7 @@ instance small
     crashes <= 1
 """
 
-# `Key` has no effect until the door is open, which no node can do alone. `Knock` is received even later, and does nothing.
+# `Key` has no effect until the door is open, which no node can do alone. `Knock` is received later still.
 LATE = """
 sort Node
 message Key() from Node
