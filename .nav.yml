@@ -32,6 +32,7 @@ nav:
       - docs/html-reports.md
       - docs/hunting.md
       - docs/steering.md
+      - docs/reduction.md
       - docs/scaling.md
       - docs/ci.md
       - docs/editors.md
