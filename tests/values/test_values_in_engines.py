@@ -14,8 +14,10 @@ from quorate.explore.problem import Options
 from quorate.explore.reference import up_to
 from quorate.verdict import Outcome
 
+from tests.fuzz.campaign import Campaign
 from tests.fuzz.case import Case
 from tests.fuzz.checks import export
+from tests.fuzz.solvers import solving_here
 from tests.native.agreeing import both
 
 each_spec = pytest.mark.parametrize("name", sorted(path.stem for path in Path(__file__).parent.glob("*.spec")))
@@ -42,3 +44,12 @@ def test_native_code_agrees(name: str) -> None:
 @each_spec
 def test_the_exported_module_agrees(name: str) -> None:
     assert export.export_agrees(case(name)) is None
+
+
+@pytest.mark.slow
+def test_engines_agree_on_random_specs() -> None:
+    checks = ["compiled_code_agrees", "export_agrees", "meanings_agree", "steps_agree", "bounded_runs_agree"]
+    campaign = Campaign(1, checks)
+    with solving_here():
+        assert [campaign.compare(number, "values") for number in range(20)] == [None] * 20
+    assert {"Suffix", "Concat", "Divide", "Interval", "Subsets", "Fold", "Recur", "UnionDecl"} <= {*campaign.constructs}
