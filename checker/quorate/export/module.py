@@ -108,7 +108,8 @@ class Module:
             constant = "  \\* a constant with any value: no step changes it" if variable.name in self.open else ""
             yield f"    {name}{',' if i < len(names) - 1 else ''}{constant}"
         yield from ("", *after("vars == ", tuple_of(names)))
-        if self.temporal.subscript != "vars" and any(a.fairness for a in self.spec.actions):
+        taken = any(clause.taken for property_ in self.spec.liveness for clause in property_.clauses)
+        if self.temporal.subscript != "vars" and (taken or any(a.fairness for a in self.spec.actions)):
             fair = [self.names["value", v.name] for v in self.spec.variables if v.kind not in ("ghost", "limit")]
             yield from after("fair_vars == ", tuple_of(fair))
 
@@ -239,7 +240,7 @@ class Module:
             yield from ("", "\\* With this step, an action that only a bound disables counts as enabled.")
             yield from defined("PastBound", conjunction(unreached))
         if fair:
-            yield from ("", *defined("Fairness", conjunction([self.temporal.fairness(action) for action in fair])))
+            yield from ("", *defined("Fairness", conjunction(self.temporal.conditions())))
         yield from ("", "Spec == Init /\\ [][Next]_vars" + (" /\\ Fairness" if fair else ""))
 
     # --- properties ---------------------------------------------------------------------------------

@@ -110,12 +110,12 @@ def consumed(action: ir.ActionDecl, taken: Taken) -> tuple[str, Value] | None:
 
 
 class TraceWriter:
-    """Converts states and steps of one world to the form that reports use. Counters of limits are left out."""
+    """Converts states and steps of one world to the form that reports use. Counters and observers are left out."""
 
     def __init__(self, interpreter: Interpreter, state: State) -> None:
         self.spec = interpreter.spec
         self.domains: Domains = interpreter.domains(state)
-        self.shown = [(i, v) for i, v in enumerate(self.spec.variables) if v.kind != "limit"]
+        self.shown = [(i, v) for i, v in enumerate(self.spec.variables) if v.kind not in ("limit", "observer")]
         self.variables = tuple(
             Variable(v.name, v.role, v.of_network, v.kind == "ghost", v.initial is None) for _, v in self.shown
         )

@@ -85,7 +85,8 @@ def _acts(spec: ir.Spec, order: ir.OrderDecl) -> bool:
     """Whether the elements are processes without a role: each step that chooses one has one as its first parameter,
     and the state has them only as keys and in sets."""
     type_ = ty.Order(order.name)
-    if order.from_zero or any(type_ in parts(spec, v.type, members=False) for v in spec.variables):
+    stored = (variable.type for variable in spec.variables if variable.kind != "observer")
+    if order.from_zero or any(type_ in parts(spec, each, members=False) for each in stored):
         return False
     for action in spec.actions:
         binders = [*action.parameters, *(p.binder for p in reached(spec, action) if isinstance(p, ir.Pick))]

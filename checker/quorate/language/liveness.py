@@ -17,7 +17,8 @@ def formulas(spec: ir.Spec) -> Iterator[ir.Expr]:
     for property_ in spec.liveness:
         yield from property_.assumed
         for clause in property_.clauses:
-            yield from (part for part in (clause.premise, clause.goal) if part is not None)
+            yield from (part for part in (clause.initially, clause.premise, clause.goal) if part is not None)
+            yield from (step.where for step in clause.taken)
     for ranking in spec.rankings:
         yield from (part for part in (ranking.condition, *(each.where for each in ranking.sets)) if part is not None)
         yield from (hint.order for hint in ranking.least)
@@ -34,6 +35,13 @@ def bound_names(spec: ir.Spec) -> Iterator[ir.Binder]:
             yield from each.binders
         for hint in ranking.least:
             yield from (hint.least, hint.other)
+
+
+def fair_leaders(spec: ir.Spec) -> list[int]:
+    """For each action, the number of the action that stands for it in fairness groups: the first one of its choice."""
+    choices = [a.fairness.choice if a.fairness is not None else None for a in spec.actions]
+    names = [a.qualified if choice is None else choice.actions for a, choice in zip(spec.actions, choices, strict=True)]
+    return [names.index(name) for name in names]
 
 
 def without_liveness(spec: ir.Spec) -> ir.Spec:

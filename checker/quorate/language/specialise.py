@@ -253,13 +253,13 @@ def _counted(spec: ir.Spec, name: str, kinds: tuple[str, ...], most: int, change
         bound = ir.Within(few, Limit(name, most), action.span)
         count = (bound, ir.Assign(name, more, action.span))
         if changes_only and action.fairness is not None:
-            return replace(action, body=_if_changed(spec, action, count))
+            return replace(action, body=if_changed(spec, action, count))
         return replace(action, body=(*action.body, *count))
 
     return replace(spec, variables=(*spec.variables, counter), actions=tuple(map(counting, spec.actions)))
 
 
-def _if_changed(spec: ir.Spec, action: ir.ActionDecl, then: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
+def if_changed(spec: ir.Spec, action: ir.ActionDecl, then: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
     """The body of the action, followed by more statements if it has changed a variable."""
     span, assigned, uids = action.span, written(spec, action), unused_uids(spec)
     before, differences = [], []

@@ -138,6 +138,8 @@ class NativeRuns:
             initial = clause is not None and clause.premise is None
             assumed = self.goals.assumed[property_.name]
             wanted = NativeQuestion(choice.premise, choice.goal, assumed, initial, question.within_bounds, excluded)
+            if clause is not None and clause.form == "eventually always":
+                wanted = replace(wanted, avoid=0, missed=choice.goal)
             found = self.graph.find(wanted)
             _check(self.graph)
             if found is not None:

@@ -10,6 +10,8 @@ from quorate.language import ir
 
 def fair_actions(spec: ir.Spec, property_: ir.Liveness) -> list[ir.ActionDecl]:
     """The fair steps that can help to reach the goal."""
+    if all(clause.form == "always" for clause in property_.clauses):
+        return []
     return [a for a in spec.actions if a.fairness is not None and a.qualified not in property_.excluded]
 
 
@@ -17,12 +19,12 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
     """Sentences about some properties, each with the fair steps that it uses."""
     alike: dict[str, list[str]] = {}
     for property_, actions in holding:
-        alike.setdefault(", ".join(map(_group, actions)), []).append(property_.name)
+        alike.setdefault(", ".join(dict.fromkeys(map(_group, actions))), []).append(property_.name)
     for fair, names in alike.items():
         if fair:
             verb = "relies" if len(names) == 1 else "rely"
             yield f"{_listed(names)} {verb} on fairness, for each choice of the parameters: {fair}"
-    handlers = [action for _, actions in holding for action in actions if action.kind == "on"]
+    handlers = [action for _, actions in holding for action in actions if action.kind == "on" and action.is_fair_alone]
     kinds = _listed(dict.fromkeys(str(action.message) for action in handlers), "or") if handlers else ""
     if handlers and spec.network is not None and spec.network.fair:
         yield f"links are fair-lossy: any {kinds} can be lost, but one that is sent again and again is received"
@@ -38,6 +40,8 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
 
 
 def _group(action: ir.ActionDecl) -> str:
+    if action.fairness is not None and action.fairness.choice is not None:
+        return f"`{' '.join(text(action.fairness.span).split())}`"
     names = ", ".join(binder.name for binder in action.parameters)
     return f"{action.qualified}({names})" if names else action.qualified
 

@@ -8,7 +8,7 @@ The interpreter replays each violation and checks that it is fair.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from itertools import islice
@@ -32,6 +32,7 @@ from quorate.interpret.replay import place, text
 from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.fair_loss import for_fair_runs
+from quorate.language.observers import by_graphs
 from quorate.language.specialise import with_limits
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Cut, PropertyResult, Status
@@ -61,16 +62,49 @@ def check_liveness(
 
     `budget` limits the work beyond the bounds of the instance.
     """
-    start = time.monotonic()
-    unlimited = for_fair_runs(spec, decl)
+    start, unlimited = time.monotonic(), for_fair_runs(spec, decl)
+    parts: list[LivenessResults] = []
+    for each in by_graphs(unlimited):
+        cut = parts[-1].cut if parts else ""
+        parts.append(_cut_short(each, cut) if cut else _on_graph(each, decl, runs_of, budget or SearchBudget()))
+    results = [result for part in parts for result in part.properties]
+    names = dict.fromkeys([*(p.name for p in unlimited.liveness), *(result.name for result in results)])
+    found = tuple(min((result for result in results if result.name == name), key=_weakness) for name in names)
+    holding = {result.name for result in found if result.status is Status.HOLDS}
+    relied = assumptions(unlimited, [(p, fair_actions(unlimited, p)) for p in unlimited.liveness if p.name in holding])
+    vacuous = tuple(clause for part in parts for clause in part.vacuous)
+    notes = (*dict.fromkeys(note for part in parts for note in part.notes), *relied)
+    return LivenessResults(found, vacuous, parts[-1].cut if parts else "", time.monotonic() - start, notes)
+
+
+def _weakness(result: PropertyResult) -> tuple[bool, bool, bool, bool]:
+    """The least result for some clauses of a property is that of the property. It is vacuous only if all are."""
+    status = result.status
+    return status is not Status.VIOLATED, status is Status.HOLDS, not result.only_within_bounds, bool(result.message)
+
+
+def _cut_short(spec: ir.Spec, cut: Cut, found: Sequence[PropertyResult] = ()) -> LivenessResults:
+    """The results that were found before a limit was reached. The others are unknown."""
+    why, decided = "interrupted" if cut == "interrupted" else f"out of {cut}", {result.name for result in found}
+    return LivenessResults((*found, *(unknown(p, why) for p in spec.liveness if p.name not in decided)), cut=cut)
+
+
+def _on_graph(
+    unlimited: ir.Spec, decl: ir.InstanceDecl, runs_of: Callable[[FairSteps], FairRuns], budget: SearchBudget
+) -> LivenessResults:
+    """Decide the properties of a spec from `by_graphs`."""
     small = with_limits(unlimited, dict(decl.limits), changes_only=True)
     found: list[PropertyResult] = []
     vacuous: list[Clause] = []
     cut: Cut = ""
     remarks: tuple[str, ...] = ()
     steps = FairSteps(Interpreter(instantiate(small, decl)))
-    endless = EndlessRuns(steps.interpreter, unlimited, budget or SearchBudget())
+    endless = EndlessRuns(steps.interpreter, unlimited, budget)
     try:
+        if next(steps.interpreter.initial(), None) is None:
+            why = "vacuous: it is about no initial state"
+            unused = (Clause(text(c.span), (), place(c.span)) for p in small.liveness for c in p.clauses)
+            return LivenessResults(tuple(known(p, Status.HOLDS, why) for p in small.liveness), tuple(unused))
         with closing(runs_of(steps)) as runs:
             remarks = runs.notes
             for property_ in small.liveness:
@@ -86,12 +120,7 @@ def check_liveness(
         cut = "interrupted"
     except MemoryError:
         cut = "memory"
-    why = "interrupted" if cut == "interrupted" else f"out of {cut}"
-    decided = {result.name for result in found}
-    found += (unknown(property_, why) for property_ in small.liveness if property_.name not in decided)
-    holding = {result.name for result in found if result.status is Status.HOLDS}
-    relied = assumptions(small, [(p, fair_actions(small, p)) for p in small.liveness if p.name in holding])
-    return LivenessResults(tuple(found), tuple(vacuous), cut, time.monotonic() - start, (*remarks, *relied))
+    return replace(_cut_short(small, cut, found), vacuous=tuple(vacuous), notes=remarks)
 
 
 def vacuity(runs: FairRuns, property_: ir.Liveness) -> str:
@@ -124,6 +153,8 @@ class _Checker:
 
     def result(self) -> PropertyResult:
         found = self.violation()
+        if self.property_.clauses[0].form == "always":
+            return known(self.property_, Status.HOLDS) if found is None else self.reached(*found)
         if found is not None and not self.endless.is_fair_with_more(self.steps.interpreter, self.property_, *found):
             self.steps = StepsWithin(self.endless.bounds)
             self.runs = ReferenceRuns(self.steps, self.endless.budget)
@@ -158,6 +189,12 @@ class _Checker:
         found = violated(interpreter, self.property_, clause, run.names, run.states, run.loop_from)
         return replace(found, message=advice(interpreter, loop))
 
+    def reached(self, clause: ir.LeadsTo, run: FoundRun) -> PropertyResult:
+        """The result for a run to a state that violates `always`. Raises NotARun."""
+        found = self.violated(clause, run)
+        assert found.trace is not None
+        return replace(found, trace=replace(found.trace, loop_from=None), message="")
+
     def without_violation(self, searched: bool) -> PropertyResult:
         """The result for a property that no run violates. It is unknown if a bound disables a step of each run.
 
@@ -169,8 +206,10 @@ class _Checker:
         limited = self.runs.limited() and self.runs.find(Question(property_, None)) is None
         if limited and self.violation(within_bounds=True) is not None:
             return unknown(property_, "each fair run goes beyond the bounds of the instance")
-        names = ", ".join(self.endless.bounds.names)
-        if (vacuous := vacuity(self.runs, property_)) or searched:
+        names, constrained = ", ".join(self.endless.bounds.names), self.steps.interpreter.instance.decl.constraints
+        if (vacuous := vacuity(self.runs, property_)) or (searched and not constrained):
             return known(property_, Status.HOLDS, vacuous)
         partly = f"only within the bounds: the search for runs that use up {names} was not complete"
+        if searched:
+            partly = "only within the bounds: runs that leave a constraint are not checked"
         return replace(known(property_, Status.HOLDS, partly), only_within_bounds=True)

@@ -12,12 +12,13 @@ from quorate.support.frozen import frozen
 @frozen
 class Wanted:
     """The runs to look for: from some state on that satisfies `begin`, `during` is always true. From some point on,
-    `finally_` is true too, and no action in `excluded` is taken."""
+    `finally_` is true too, and no action in `excluded` is taken. `again` is true infinitely often."""
 
     begin: Callable[[int], bool]
     during: Callable[[int], bool]
     finally_: Callable[[int], bool] = lambda _: True
     excluded: frozenset[int] = frozenset()
+    again: Callable[[int], bool] = lambda _: True
 
 
 @frozen
@@ -38,14 +39,15 @@ def fair_run(graph: FairGraph, initial: Collection[int], states: Iterable[int], 
     """
     region = graph.reached(filter(wanted.begin, states), wanted.during)
     lasting = {state for state in region if wanted.finally_(state)}
-    if stops := {state for state in lasting if not graph.enabled[state]}:
+    if stops := {state for state in lasting if not graph.enabled[state] and wanted.again(state)}:
         path = shortest(graph, initial, wanted, stops)
         return Run(path, len(path) - 1)
     rest = graph.without(wanted.excluded)
     components = list(fair_components(rest, lasting))
-    if not components:
+    starts = {state for component in components for state in component if wanted.again(state)}
+    if not starts:
         return None
-    path = shortest(graph, initial, wanted, set().union(*components))
+    path = shortest(graph, initial, wanted, starts)
     loop = fair_loop(rest, path[-1], next(each for each in components if path[-1] in each))
     return Run((*path, *loop), len(path) - 1)
 

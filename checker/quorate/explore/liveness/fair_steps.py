@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import takewhile
 from typing import NamedTuple, TypeAlias
 
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
+from quorate.language.liveness import fair_leaders
 from quorate.support.frozen import frozen
 
 Group: TypeAlias = tuple[int, tuple[Value, ...]]
-"""A fairness group: the number of an action, and the values of its parameters. Where a bound disables the step before
-all parameters are chosen, only the first values: this stands for all groups that begin with them."""
+"""A fairness group: the number of an action, and the values of its `fair_parameters`. In a fair choice, the first
+action stands for all. Where a bound disables the step before all parameters are chosen, a group has only the first
+values: this stands for all groups that begin with them."""
 
 
 class FairStep(NamedTuple):
@@ -41,6 +44,7 @@ class FairSteps:
     def __init__(self, interpreter: Interpreter) -> None:
         self.interpreter = interpreter
         self._fairness = [action.fairness for action in interpreter.spec.actions]
+        self._leaders = fair_leaders(interpreter.spec)
         self._history = [i for i, v in enumerate(interpreter.spec.variables) if v.kind in ("ghost", "limit")]
 
     def strong(self, group: Group) -> bool:
@@ -75,21 +79,22 @@ class FairSteps:
         action = self.interpreter.spec.actions[step.action]
         if action.fairness is None:
             return None
-        chosen = step.choices[: len(action.parameters)]
+        chosen = {binder.uid: value for binder, value in step.choices[: len(action.parameters)]}
         if action.fairness.where is not None:
             try:
-                if not self.interpreter.evaluate(action.fairness.where, state, {b.uid: v for b, v in chosen}):
+                if not self.interpreter.evaluate(action.fairness.where, state, chosen):
                     return None
             except (Fault, KeyError):
                 if isinstance(step, Taken):
                     raise
-        return step.action, tuple(value for _, value in chosen)
+        known = takewhile(lambda binder: binder.uid in chosen, action.fair_parameters)
+        return self._leaders[step.action], tuple(chosen[binder.uid] for binder in known)
 
     def with_all_groups(self, enabled: Sequence[frozenset[Group]]) -> Sequence[frozenset[Group]]:
         """The groups enabled in several states. Groups with only the first values are replaced by all groups that begin
         with these values and occur in any of the states."""
         known = frozenset[Group]().union(*enabled)
-        short = {g for g in known if len(g[1]) < len(self.interpreter.spec.actions[g[0]].parameters)}
+        short = {g for g in known if len(g[1]) < len(self.interpreter.spec.actions[g[0]].fair_parameters)}
         if not short:
             return enabled
         meant = {start: {g for g in known if g[0] == start[0] and g[1][: len(start[1])] == start[1]} for start in short}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 
 from quorate.explore.liveness.fair_runs import Wanted, fair_run, shortest
 from quorate.explore.liveness.fair_steps import FairSteps
@@ -36,6 +37,8 @@ class ReferenceRuns:
         for names, world in self._choices(question.clause):
             self._budget.check()
             wanted = Wanted(*self._violation(question.clause, names), assumed, frozenset(excluded))
+            if question.clause is not None and question.clause.form == "eventually always":
+                wanted = replace(wanted, during=lambda _: True, again=wanted.during)
             run = fair_run(graph, self._space.initial.intersection(world), world, wanted)
             if run is not None:
                 return FoundRun(tuple(self._space.states[number] for number in run.states), run.loop_from, names)

@@ -6,6 +6,7 @@ It does not use the state graph in which the run was found.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from itertools import pairwise
 
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
@@ -19,12 +20,13 @@ from quorate.support.frozen import frozen
 @frozen
 class Violation:
     """The runs that violate a property: `premise` is true in some state (None: in the first), and `goal` is false from
-    there on. In the loop, `assumed` is true and no action in `excluded` is taken."""
+    there on. In the loop, `assumed` is true, no action in `excluded` is taken, and `again` is true in some state."""
 
     premise: Callable[[State], bool] | None
     goal: Callable[[State], bool]
     assumed: Callable[[State], bool]
     excluded: frozenset[int]
+    again: Callable[[State], bool] = lambda _: True
 
 
 @frozen
@@ -49,12 +51,15 @@ class Loop:
 def violation_of(interpreter: Interpreter, property_: ir.Liveness, clause: ir.LeadsTo, names: Env) -> Violation:
     """The runs that violate a clause for these values of its names."""
     actions = enumerate(interpreter.spec.actions)
-    return Violation(
+    found = Violation(
         None if clause.premise is None else interpreter.predicate((clause.premise,), names),
         interpreter.predicate((clause.goal,), names),
         interpreter.predicate(property_.assumed),
         frozenset(number for number, action in actions if action.qualified in property_.excluded),
     )
+    if clause.form == "eventually always":
+        return replace(found, goal=lambda _: False, again=lambda state: not found.goal(state))
+    return found
 
 
 def loop_of(
@@ -70,7 +75,7 @@ def loop_of(
     while since > 0 and not violation.goal(states[since - 1]):
         since -= 1
     begins = since == 0 if violation.premise is None else any(map(violation.premise, states[since : loop_from + 1]))
-    if since > loop_from or not begins:
+    if since > loop_from or not begins or not any(map(violation.again, states[loop_from:])):
         raise NotARun("the reported run does not violate the property")
     loop = Loop(states[loop_from:], [fair_steps.enabled(state) for state in states[loop_from:]], violation.excluded)
     if not all(map(violation.assumed, loop.states)):

@@ -41,7 +41,12 @@ def violated(
     excluded = violation_of(interpreter, property_, clause, names).excluded
     trace = trace_from_states(interpreter, states, (clause.goal,), loop_from=loop_from, excluded=excluded)
     domains = interpreter.domains(states[0])
-    witnesses = tuple((b.name, to_value(domains, b.type, names[b.uid])) for b in clause.binders)
+    observers = [
+        (v, value) for v, value in zip(interpreter.spec.variables, states[0], strict=False) if v.kind == "observer"
+    ]
+    chosen = [(v.name, v.type, value) for v, value in observers if v.initial is None]
+    chosen += [] if observers else [(b.name, b.type, names[b.uid]) for b in clause.binders]
+    witnesses = tuple((name, to_value(domains, type_, value)) for name, type_, value in chosen)
     failed = Clause(text(clause.span), witnesses, place(clause.span))
     return replace(known(property_, Status.VIOLATED), trace=trace, clauses=(failed,))
 

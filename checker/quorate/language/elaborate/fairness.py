@@ -8,6 +8,7 @@ from quorate.language import ir
 from quorate.language.elaborate.context import Reads, Scope, Symbols
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
+from quorate.source import Span
 from quorate.support.frozen import frozen
 
 
@@ -42,7 +43,17 @@ class StepFairness:
         declared = action.fairness or ir.Fairness("weak", None, network.span or action.span)
         return replace(action, fairness=replace(declared, strength="strong"))
 
-    def declared(self, tree: s.FairStatement | s.FairItem, scope: Scope) -> ir.Fairness:
+    def may_be_fair(self, action: ir.ActionDecl, span: Span) -> None:
+        """Report a step to which a line at `span` cannot give fairness."""
+        if action.kind in ("crash", "stop", "lie", "lose", "partition"):
+            hint = "delete the line: a fault may happen, but never has to"
+            self.symbols.report.error("Q0426", f"`{action.qualified}` is a fault, which cannot be fair", span, hint)
+        if action.fairness is not None:
+            note = ("it is declared here", action.fairness.span)
+            message = f"the fairness of `{action.qualified}` is declared twice"
+            self.symbols.report.error("Q0202", message, span, "delete one of them", note)
+
+    def declared(self, tree: s.FairStatement | s.FairItem | s.FairChoiceItem, scope: Scope) -> ir.Fairness:
         """The fairness as it is written. `where` can read the state of all nodes."""
         own = replace(scope, reads=Reads())
         where: ir.Expr | None = None

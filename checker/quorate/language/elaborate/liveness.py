@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
+from typing import Literal
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -13,9 +14,15 @@ from quorate.language.elaborate.formulas.binders import bind_all, item_type
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.properties import about_liveness
 from quorate.language.elaborate.steps import Steps, full_name, parameter_scope
+from quorate.language.elaborate.system.step_patterns import StepPatterns
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.syntax import tree as s
 from quorate.source import Span
+
+_FORMS: dict[str, Literal["eventually always", "always"]] = {
+    "eventually always": "eventually always",
+    "always": "always",
+}
 
 
 @dataclass
@@ -32,6 +39,7 @@ class LivenessProperties:
     declared: list[ir.Liveness] = field(default_factory=list)
     rankings: list[ir.Ranking] = field(default_factory=list)
     scopes: dict[str, Scope] = field(default_factory=dict)
+    _taken: dict[Span, tuple[s.Taken, Scope]] = field(default_factory=dict)  # for the clause at this position
 
     def enter(self) -> None:
         """Elaborate all formulas. Names of steps are resolved later, because formulas decide which steps there are."""
@@ -65,6 +73,9 @@ class LivenessProperties:
             message = f"`{item.name.text}` has only assumptions"
             hint = "add a line such as `P leads to Q` or `eventually Q`"
             self.symbols.report.add("Q0424", message, item.name.span, hint)
+        if (assumed or excluded) and (always := next((c for c in clauses if c.form == "always"), None)):
+            message = "`always` is about all states, so `assuming`, which holds from some point on, does not apply"
+            self.symbols.report.add("Q0424", message, always.span, "move this line to a property of its own")
         name = item.name
         self.declared.append(ir.Liveness(name.text, name.span, tuple(clauses), tuple(assumed), tuple(excluded)))
 
@@ -78,19 +89,28 @@ class LivenessProperties:
             message = "the choice of these names cannot depend on the state"
             self.symbols.report.add("Q0409", message, state.at, hint, *state.notes)
         scope = replace(scope, reads=Reads())
-        premise, goal = self.symbols.report.both(
-            lambda: self._premise(tree, scope), lambda: self._formula(tree.goal, scope)
-        )
+        premise, goal = self.symbols.report.both(lambda: self._premise(tree, scope), lambda: self._goal(tree, scope))
+        start = [self._formula(formula, scope) for formula in tree.initially]
         if conditions and premise is not None:
             premise = build.all_of([*conditions, premise])
         elif conditions:
             goal = build.any_of([*map(build.not_, conditions), goal])
-        return ir.LeadsTo(binders, premise, goal, tree.span), scope
+        initially = build.all_of([*conditions, *start]) if start else None
+        return ir.LeadsTo(binders, premise, goal, tree.span, _FORMS.get(tree.operator, "eventually"), initially), scope
+
+    def _goal(self, tree: s.TemporalClause, scope: Scope) -> ir.Expr:
+        if not isinstance(tree.goal, s.Taken):
+            return self._formula(tree.goal, scope)
+        if tree.operator in _FORMS:
+            message, hint = f"`taken` cannot follow `{tree.operator}`", "write `always eventually taken …`"
+            self.symbols.report.error("Q0424", message, tree.goal.span, hint)
+        self._taken[tree.span] = tree.goal, scope
+        return build.truth(False, tree.goal.span)
 
     def _premise(self, tree: s.TemporalClause, scope: Scope) -> ir.Expr | None:
         if tree.premise is not None:
             return self._formula(tree.premise, scope)
-        return build.truth(True, tree.span) if tree.operator == "always eventually" else None
+        return build.truth(True, tree.span) if tree.operator in ("always eventually", "eventually always") else None
 
     def _formula(self, tree: s.ExprTree, scope: Scope) -> ir.Expr:
         own = replace(scope, reads=Reads())
@@ -236,9 +256,12 @@ class LivenessProperties:
         network = self.symbols.network
         lost = {f"lose {name}" for name in self.symbols.messages} if network is not None and network.abstract else set()
         lost |= {f"lose {name}" for name in self.symbols.handled if network is not None and network.fair}
+        patterns = StepPatterns(self.expressions, self.steps, found)
         for item in self.items:
             with self.symbols.report.recovering():
                 match item:
+                    case s.FairChoiceItem():
+                        found.update((action.qualified, action) for action in patterns.fair_choice(item))
                     case s.FairItem(_, _, target):
                         action = self._fair(item, found.get(full_name(target)), [*found])
                         found[action.qualified] = action
@@ -253,21 +276,22 @@ class LivenessProperties:
         self._strongly_fair(found)
         for i, property_ in enumerate(self.declared):
             within = [a.qualified for a in actions if a.interrupts and a.family in property_.excluded]
-            self.declared[i] = replace(property_, excluded=(*property_.excluded, *within))
+            with self.symbols.report.recovering():
+                clauses = tuple(self._with_steps(clause, patterns) for clause in property_.clauses)
+                self.declared[i] = replace(property_, clauses=clauses, excluded=(*property_.excluded, *within))
         return tuple(found.values())
+
+    def _with_steps(self, clause: ir.LeadsTo, patterns: StepPatterns) -> ir.LeadsTo:
+        return (
+            replace(clause, taken=patterns.taken(*self._taken[clause.span])) if clause.span in self._taken else clause
+        )
 
     def _fair(self, item: s.FairItem, action: ir.ActionDecl | None, known: Sequence[str]) -> ir.ActionDecl:
         report, span = self.symbols.report, item.target[0].span.to(item.target[-1].span)
         if action is None:
             self.steps.unknown(item.target, "fair", known)
         self.symbols.uses.step(item.target)
-        if action.kind in ("crash", "stop", "lie", "lose", "partition"):
-            hint = "delete the line: a fault may happen, but never has to"
-            report.error("Q0426", f"`{action.qualified}` is a fault, which cannot be fair", span, hint)
-        if action.fairness is not None:
-            note = ("it is declared here", action.fairness.span)
-            message = f"the fairness of `{action.qualified}` is declared twice"
-            report.error("Q0202", message, span, "delete one of them", note)
+        self.steps.fairness.may_be_fair(action, span)
         scope = parameter_scope(self.expressions, action, item.names)
         links = len(self.symbols.links)
         fairness = self.steps.fairness.declared(item, scope)
@@ -281,7 +305,7 @@ class LivenessProperties:
         for ranking in self.rankings:
             strong = ranking.strong
             fairness = actions[strong.action].fairness if strong is not None else None
-            if strong is not None and (fairness is None or fairness.strength != "strong"):
+            if strong is not None and (fairness is None or fairness.strength != "strong" or fairness.choice):
                 message = f"`{strong.action}` is not strongly fair"
                 hint = "write `strongly fair` as the first line of this step"
                 note = ("the step is declared here", actions[strong.action].span)

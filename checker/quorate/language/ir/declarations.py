@@ -125,11 +125,12 @@ class VariableDecl(Declared):
     * `limit`: the number of steps so far of a kind that the instance limits
     * `synced`: for each node of a role, the value on its disk of the buffered field `copy_of`
     * `queued`: for each node of a role, its messages that wait for a sync
+    * `observer`: a name that a liveness clause binds, or what it remembers about steps (`language.observers`)
     """
 
     type: Type
     initial: Expr | None
-    kind: Literal[DeclaredKind, NetworkKind, "fault", "limit", "synced", "queued"]
+    kind: Literal[DeclaredKind, NetworkKind, "fault", "limit", "synced", "queued", "observer"]
     role: str | None = None
     message: str | None = None
     copy_of: str | None = field(repr=False, default=None)  # not part of the identity of a search on disk
@@ -149,8 +150,19 @@ class VariableDecl(Declared):
 
 
 @frozen
+class FairChoice:
+    """Several actions, by qualified name, whose steps count as one for fairness: any of them is enough.
+
+    They do so for each value of some parameters. `parameters` has their positions in the action that has this value.
+    """
+
+    actions: tuple[str, ...]
+    parameters: tuple[int, ...]
+
+
+@frozen
 class Fairness:
-    """The fairness of an action, separately for each choice of its parameters.
+    """The fairness of an action, separately for each choice of its parameters, unless it is part of a `choice`.
 
     * `weak`: if the action stays enabled from some point on, it is eventually taken.
     * `strong`: if it is enabled infinitely often, it is taken infinitely often.
@@ -163,6 +175,7 @@ class Fairness:
     strength: Literal["weak", "strong"]
     where: Expr | None
     span: Span = field(compare=False, repr=False)
+    choice: FairChoice | None = None
 
 
 @frozen
@@ -207,6 +220,17 @@ class ActionDecl(Declared):
         return self.kind == "action" and self.message is not None
 
     @property
+    def is_fair_alone(self) -> bool:
+        """Whether each choice of the parameters is fair by itself."""
+        return self.fairness is not None and self.fairness.choice is None
+
+    @property
+    def fair_parameters(self) -> tuple[Binder, ...]:
+        """The parameters for each value of which the action is fair."""
+        choice = None if self.fairness is None else self.fairness.choice
+        return self.parameters if choice is None else tuple(self.parameters[i] for i in choice.parameters)
+
+    @property
     def family(self) -> str:
         """The name by which a spec refers to the action: `Acceptor.crash` includes the crashes within steps."""
         return f"{self.role}.{self.kind}" if self.interrupts else self.qualified
@@ -249,17 +273,32 @@ class Property(Declared):
 
 
 @frozen
+class StepMatch:
+    """The steps of an action that change the state, and whose parameters satisfy `where`, which reads no state."""
+
+    action: str
+    where: Expr
+
+
+@frozen
 class LeadsTo:
     """For each choice of the binders: whenever `premise` is true, `goal` is true then or later.
 
     If `premise` is None, `goal` is true at least once in each run (`eventually`). `always eventually` has the premise
     `true`. The domains of the binders do not depend on the state.
+
+    In the `form` `eventually always`, the goal is true forever from some point on. In the form `always`, it is true in
+    each state of each run, fair or not. A step in `taken` counts as reaching the goal. The clause says nothing about
+    runs in whose first state `initially` is false.
     """
 
     binders: tuple[Binder, ...]
     premise: Expr | None
     goal: Expr
     span: Span = field(compare=False, repr=False)
+    form: Literal["eventually", "eventually always", "always"] = "eventually"
+    initially: Expr | None = None
+    taken: tuple[StepMatch, ...] = ()
 
 
 @frozen

@@ -14,6 +14,7 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.load import expressions_about
+from quorate.language.observers import needs_observers
 from quorate.language.specialise import with_bounds
 from quorate.prove.liveness.candidates import Candidates, one_line
 from quorate.prove.liveness.claim import Claim, claims
@@ -46,6 +47,8 @@ def _on_instances(
     spec: ir.Spec, claim: Claim, most: int, seconds: float, examine: Callable[[Sample], str]
 ) -> Iterator[str]:
     """The result for each instance that has states to examine. `quorate check` reports the errors of instances."""
+    if needs_observers(claim.clause):
+        return
     budget = SearchBudget(time.monotonic() + seconds)
     for decl in spec.instances:
         if seconds > 0 and (decl.only is None or claim.liveness.name in decl.only):

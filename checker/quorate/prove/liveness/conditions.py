@@ -21,6 +21,11 @@ def obstacle(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]
 
 def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]) -> Iterator[str]:
     claim, network = known.get(property_.name), plan.spec.network
+    for clause in property_.clauses:
+        if clause.taken:
+            yield "proofs do not support `taken`; `quorate check` decides it for an instance"
+        if clause.initially is not None and (clause.premise is not None or clause.form == "always"):
+            yield "proofs support `initially` only before `eventually`; `quorate check` decides it for an instance"
     if claim is None:
         yield "it has no `proof` with `decreases`; `--suggest` looks for a ranking"
         return

@@ -42,7 +42,7 @@ class RankingInState:
         """The step or state that violates the obligation; None if it is not a counterexample."""
         if o.kind == "start":
             return self.starts_false(state)
-        if not self.is_open(state):
+        if not (self.true(self.claim.clause.goal, state) if o.kind == "stable" else self.is_open(state)):
             return None
         if o.kind == "helpful":
             stuck = self.is_assumed(state) and not self.helpful(state)
@@ -59,6 +59,9 @@ class RankingInState:
         """Why a step violates the obligation."""
         if self.true(self.claim.clause.goal, after):
             return None
+        if o.kind == "stable":
+            goal, assumed = self.claim.clause.goal, self.is_assumed(before) and self.is_assumed(after)
+            return self.clause(f"not ({text(goal.span)})", goal) if assumed else None
         if o.kind == "pending":
             condition = self.claim.condition
             stopped = condition is not None and not self.true(condition, after)
@@ -146,7 +149,7 @@ class RankingInState:
     def fair_steps(self) -> Interpreter:
         """The interpreter with only the fair steps that the proof can use."""
         instance, excluded = self.interpreter.instance, self.claim.liveness.excluded
-        fair = tuple(a for a in instance.spec.actions if a.fairness is not None and a.qualified not in excluded)
+        fair = tuple(a for a in instance.spec.actions if a.is_fair_alone and a.qualified not in excluded)
         return Interpreter(replace(instance, spec=replace(instance.spec, actions=fair)))
 
     def is_fair(self, taken: Taken, state: State) -> bool:

@@ -39,7 +39,7 @@ class FairAction:
 
 def fair_step(spec: ir.Spec, action: ir.ActionDecl) -> FairAction | None:
     """The action if it is fair."""
-    if action.fairness is None:
+    if action.fairness is None or not action.is_fair_alone:
         return None
     return FairAction(action, action.fairness, paths(spec, replace(action, history=())))
 

@@ -130,7 +130,7 @@ class RankingObligations:
         """All formulas have a value in the states in which the proof uses them."""
         clause, ranking = self.claim.clause, self.claim.ranking
         always = (*self.plan.ranges, *self.names)
-        for expr in (clause.premise, clause.goal, *self.claim.liveness.assumed, ranking.condition):
+        for expr in (clause.initially, clause.premise, clause.goal, *self.claim.liveness.assumed, ranking.condition):
             if expr is not None:
                 self.defined(expr, expr, (), self.here, always)
         for each in ranking.sets:
@@ -165,7 +165,8 @@ class RankingObligations:
             goal, env = self.truth(condition, self.here), self.here
         else:
             env = replace(self.here, state=self.plan.start.__getitem__)
-            facts, goal = (*self.plan.initial, *self.names), self.truth(condition, env)
+            first = Assumption("initially", self.truth(self.claim.clause.initially, env))
+            facts, goal = (*self.plan.initial, *self.names, first), self.truth(condition, env)
         no_goal = Assumption("no goal", t.not_(self.truth(self.claim.clause.goal, env)))
         self.add("start", text, condition.span, goal, (*facts, no_goal))
 
@@ -255,12 +256,16 @@ class RankingObligations:
         path, after = step.path, self.at(step)
         where = path.action + (f" [{path.label}]" if path.label else "")
         conditions = tuple(Assumption(f"defined {i}", c.formula, c.owner) for i, c in enumerate(step.checks, start=1))
-        facts = (*self.plan.ranges, *self.names, *step.guards, *conditions, *self.open(self.here))
+        taken = (*self.plan.ranges, *self.names, *step.guards, *conditions)
+        facts = (*taken, *self.open(self.here))
         no_goal = self.open(after, " after")[1]
         self.kept(path, after, where, (*facts, no_goal))
         if path.action in self.claim.liveness.excluded:
             return
-        facts = (*facts, no_goal, *self.assumed(self.here), *self.assumed(after, " after"))
+        assumed = (*self.assumed(self.here), *self.assumed(after, " after"))
+        if self.claim.clause.form == "eventually always":
+            self.stable(path, after, where, (*taken, *assumed))
+        facts = (*facts, no_goal, *assumed)
         self.never_grows(path, after, where, facts)
         strong = self.claim.ranking.strong
         if strong is None:
@@ -277,6 +282,13 @@ class RankingObligations:
         goal = t.TRUE if untouched else self.truth(condition, after)
         word = "premise" if self.claim.ranking.condition is None else "condition"
         self.add("pending", f"the {word} stays true after {where}", condition.span, goal, facts, path)
+
+    def stable(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
+        """The goal, which the ranking shows to be true again and again, stays true once the assumptions are."""
+        clause = self.claim.clause
+        before = Assumption("goal", t.and_(self.truth(clause.premise, self.here), self.truth(clause.goal, self.here)))
+        goal = t.TRUE if self.e.analysis.reads(clause.goal).isdisjoint(path.writes) else self.truth(clause.goal, after)
+        self.add("stable", f"the goal stays true after {where}", clause.goal.span, goal, (*facts, before), path)
 
     def never_grows(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
         """No element enters a set, unless one leaves an earlier set."""

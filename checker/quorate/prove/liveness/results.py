@@ -55,6 +55,8 @@ def _why(plan: ProofPlan, p: ir.Liveness, known: Mapping[str, Claim], results: S
     if failed is None:
         return "its own obligations are proved, but it depends on properties that are not proved"
     what = "was not decided" if failed.status == "unknown" else "has a counterexample"
+    if failed.obligation.kind == "helpful" and not all(a.is_fair_alone for a in fair_actions(plan.spec, p)):
+        what += ", but proofs do not use `fair any`"
     return f"{failed.obligation.name.removeprefix(f'{p.name}: ')}: this {what}"
 
 
@@ -71,7 +73,8 @@ def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator
 def _used(plan: ProofPlan, claim: Claim) -> list[ir.ActionDecl]:
     """The fair steps that the proof can use."""
     strong = claim.ranking.strong
-    return [a for a in fair_actions(plan.spec, claim.liveness) if strong is None or a.qualified == strong.action]
+    alone = (action for action in fair_actions(plan.spec, claim.liveness) if action.is_fair_alone)
+    return [a for a in alone if strong is None or a.qualified == strong.action]
 
 
 def _counted(plan: ProofPlan, claim: Claim) -> Iterator[str]:

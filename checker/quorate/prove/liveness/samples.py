@@ -85,13 +85,15 @@ class Sample:
         if not enabled.cut and self.claim.ranking.strong is None:  # a step that a bound disables may be helpful
             self.waiting.add(before)
         for taken, group in enabled.steps:
-            action = self.interpreter.spec.actions[taken.action].qualified
-            if action not in self.claim.liveness.excluded:
+            action = self.interpreter.spec.actions[taken.action]
+            if action.qualified not in self.claim.liveness.excluded:
                 arrives = ranking.true(self.claim.clause.goal, taken.state)
                 if not arrives and ranking.is_assumed(taken.state):
                     self.pending.add(len(self.moves))
                 after = self.points.setdefault((values, taken.state), len(self.points))
-                self.moves.append(Move(before, after, action, group, arrives))
+                self.moves.append(
+                    Move(before, after, action.qualified, group if action.is_fair_alone else None, arrives)
+                )
 
     def measure(self, text: str, names: Sequence[ir.Binder], each: ir.RankingSet) -> Measured:
         """How the moves change a set. `names` are the binders by which it refers to the names of the property."""

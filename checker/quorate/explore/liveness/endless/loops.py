@@ -25,7 +25,7 @@ def candidates(search: LoopSearch, usable: Callable[[Node, ShiftEdge], bool]) ->
     """Runs that stop or loop within the bounds, then those that grow. Loops have only `usable` edges."""
     waiting = [node for node in search.nodes if node.key.assumed and node.edges is not None]
     for node in waiting:
-        if node.inside and not node.failed and not search.system.enabled(node.state).groups:
+        if node.inside and node.key.again and not node.failed and not search.system.enabled(node.state).groups:
             yield LoopCandidate([_ancestors(node)], ())
     for growing in (False, True):
         nodes = [node for node in waiting if growing or node.inside]
@@ -84,7 +84,10 @@ def _loops(search: LoopSearch, component: dict[Node, list[ShiftEdge]], growing: 
             edges.append(edge)
     graph = FairGraph(steps, enabled, frozenset(strong))
     for fair in sorted((each for each in fair_components(graph, range(len(steps))) if len(each) > 1), key=min):
-        stem = _shortest(search, {nodes[n] for n in fair if n < len(nodes)})
+        starts = {nodes[n] for n in fair if n < len(nodes) and nodes[n].key.again}
+        if not starts:
+            continue
+        stem = _shortest(search, starts)
         loop = fair_loop(graph, place[stem[-1]], fair)
         yield LoopCandidate([stem, _ancestors(stem[-1])], [edges[n - len(nodes)] for n in loop if n >= len(nodes)])
 

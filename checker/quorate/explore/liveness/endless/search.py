@@ -43,11 +43,15 @@ class ClauseChoice:
 
 
 class Key(NamedTuple):
-    """What is equal in states that are merged. `pending`: the premise was true, and the goal was false since."""
+    """What is equal in states that are merged. `pending`: the premise was true, and the goal was false since.
+
+    `again`: a loop can begin here; see `Violation`.
+    """
 
     pattern: Hashable
     pending: bool
     assumed: bool
+    again: bool
 
 
 class ClauseView:
@@ -66,7 +70,8 @@ class ClauseView:
         premise = self.violation.premise
         begun = before is None if premise is None else premise(state)
         pending = (begun or (before is not None and before.pending)) and not self.violation.goal(state)
-        return Key(self.outline(state).pattern, pending, pending and self.violation.assumed(state))
+        assumed = pending and self.violation.assumed(state)
+        return Key(self.outline(state).pattern, pending, assumed, assumed and self.violation.again(state))
 
     def name(self, group: Group, outline: StateOutline) -> Hashable:
         """A fairness group with ranks in place of elements."""

@@ -112,7 +112,7 @@ class System:
     def parameters(self, group: Group) -> StatePart:
         """The parameters of a fairness group."""
         if group not in self._groups:
-            self._groups[group] = self.facts.of_values(self.bounds.spec.actions[group[0]].parameters, group[1])
+            self._groups[group] = self.facts.of_values(self.bounds.spec.actions[group[0]].fair_parameters, group[1])
         return self._groups[group]
 
     def fixed(self, world: int, binders: Iterable[ir.Binder], names: Env) -> frozenset[Element]:

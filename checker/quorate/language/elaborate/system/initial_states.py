@@ -12,8 +12,9 @@ from dataclasses import dataclass, field, replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import build
-from quorate.language.elaborate.context import Role, Scope, Symbols
-from quorate.language.elaborate.formulas.binders import bind_one
+from quorate.language.elaborate.context import EnumValue, Role, Scope, Symbols, TypeName
+from quorate.language.elaborate.formulas import unions
+from quorate.language.elaborate.formulas.binders import bind_one, local
 from quorate.language.elaborate.formulas.coercions import value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
@@ -29,7 +30,7 @@ def has_any(symbols: Symbols, role: Role | None, tree: s.ExprTree) -> bool:
             return has_any(symbols, role, value)
         case s.Conditional(_, _, then, otherwise):
             return has_any(symbols, role, then) or has_any(symbols, role, otherwise)
-        case s.Apply(_, name, arguments) if type(symbols.records.get(name.text)) is ir.RecordDecl:
+        case s.Apply(_, name, arguments) if isinstance(symbols.names.get(name.text), TypeName | EnumValue):
             return any(has_any(symbols, role, argument) for argument in arguments)
         case _:
             return False
@@ -57,9 +58,17 @@ def matches(ex: Expressions, value: ir.Expr, type_: t.Type, tree: s.ExprTree, sc
             if binder.domain is not None or binder.type != key:
                 message, hint = "a map must have a value for every key of the type", f"write `in {t.show(key)}`"
                 ex.report.error("Q0306", message, binding.domain.span, hint)
-            entry = build.at(value, replace(build.use(binder), type=value_of(key)))
+            entry = build.at(value, local(binder, span))
             return build.quantified("forall", (binder,), matches(ex, entry, item, body, inner))
-        case s.Apply(_, word, arguments), t.Record(name) if word.text == name:
+        case s.Apply(_, word, arguments), t.Record() if (
+            isinstance(case := ex.symbols.lookup(word), EnumValue) and case.type == type_
+        ):
+            types = unions.parameters(ex, case, word, len(arguments), span)
+            binders = [ex.symbols.fresh("field", each, span) for each in types]
+            tests = [matches(ex, local(b, span), b.type, a, scope) for b, a in zip(binders, arguments, strict=True)]
+            same = build.compare(value, "==", unions.construct(ex, case, [local(b, span) for b in binders], span))
+            return build.quantified("exists", binders, build.all_of([*tests, same]))
+        case s.Apply(_, word, arguments), t.Record(name) if word.text == name and not unions.declared(ex, type_):
             ex.symbols.uses.record(word)
             fields = ex.symbols.records[name].fields
             if len(fields) != len(arguments):

@@ -68,6 +68,7 @@ typedef struct {
     uint32_t initial; /* 1: it begins in an initial state */
     uint32_t within;  /* 1: steps that a bound disables do not count as enabled */
     const uint8_t *excluded; /* for each action, whether it is not taken from some point on */
+    uint64_t missed;         /* this goal is false again and again; 0: none */
 } FairQuestion;
 
 static inline uint32_t group_of(Edge edge)
@@ -146,6 +147,12 @@ static bool during(const FairGraph *g, const FairQuestion *q, uint32_t s)
 static bool begins(const FairGraph *g, const FairQuestion *q, uint32_t s)
 {
     return (g->goals[s] & q->begin) == q->begin && (!q->initial || s < g->initial) && during(g, q, s);
+}
+
+/* Whether the loop of a run can begin in a state. It returns there, so the run misses the goal again and again. */
+static bool misses(const FairGraph *g, const FairQuestion *q, uint32_t s)
+{
+    return !(g->goals[s] & q->missed);
 }
 
 static bool counts(const FairQuestion *q, Edge edge)
@@ -307,7 +314,7 @@ static void judge(FairGraph *g, const FairQuestion *q, Components *c, uint32_t f
     if (unserved) unserved = find_unserved_orbits(g, q, c->out + from, to - from);
 #endif
     if (!unserved)
-        for (uint32_t i = from; i < to; i++) g->mark[c->out[i]] |= FAIR;
+        for (uint32_t i = from; i < to; i++) g->mark[c->out[i]] |= misses(g, q, c->out[i]) ? FAIR : 0;
     if (unserved == 2) {
         for (uint32_t i = from; i < to; i++) {
             bool keep = true;
@@ -376,7 +383,7 @@ static uint32_t components_from(FairGraph *g, const FairQuestion *q, Components 
     return out;
 }
 
-/* Marks all states in which a fair run can stay forever: `FAIR`, with the numbers of their components. */
+/* Marks all states in which the loop of a fair run can begin: `FAIR`, with the numbers of their components. */
 static void mark_fair(FairGraph *g, const FairQuestion *q, Components *c, uint32_t lasting)
 {
     for (uint32_t s = 0; s < g->states; s++) g->component[s] = OUTSIDE;

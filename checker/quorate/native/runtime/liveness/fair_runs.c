@@ -9,7 +9,7 @@
 /* A step whose target is in the batch, unless a bound disables it. */
 typedef struct {
     uint64_t group;
-    uint32_t source;
+    uint32_t source, leader;
     Edge edge; /* `target`: NONE or not known yet; `label`: only the action */
 } Step;
 
@@ -18,7 +18,7 @@ typedef struct {
     Candidate batch[BATCH];
     Step steps[BATCH];
     FairGraph *graph; /* NULL during the search */
-    uint32_t source, to, action;
+    uint32_t source, to, action; /* `action` stands for the current one in its fairness group */
     uint64_t group; /* of the current step, or 0 if it is not fair */
     Edge *edges;
     uint64_t used, room;
@@ -105,7 +105,7 @@ static void add_edges(Worker *w)
             edge->target = stored_at(w->search, &part->batch[i]);
             if (edge->target == NONE || step->group & UNDEFINED_GROUP) fail(g, FAIR_UNSUPPORTED);
         }
-        if (step->group) edge->label |= group_number(g, step->group << 12 | action_of_edge(*edge)); /* drops that bit */
+        if (step->group) edge->label |= group_number(g, step->group << 12 | step->leader); /* drops that bit */
         g->first[step->source + 1]++;
     }
 }
@@ -132,6 +132,7 @@ static void add_step(Worker *w, uint32_t action, const State *next)
     step->edge.target = next ? 0 : NONE;
     step->edge.label = action << GROUP_BITS;
     step->source = part->source;
+    step->leader = part->action;
     step->group = changed ? part->group : 0;
     if (++w->pending == BATCH) add_edges(w);
 }
@@ -274,7 +275,7 @@ static void look_for_run(FairGraph *g, const FairQuestion *q, Components *c)
 {
     uint32_t lasting = mark_region(g, q, c->list), stops = 0;
     for (uint32_t i = 0; i < lasting; i++)
-        if (can_stop(g, q, c->list[i])) {
+        if (can_stop(g, q, c->list[i]) && misses(g, q, c->list[i])) {
             g->mark[c->list[i]] |= FAIR;
             stops++;
         }

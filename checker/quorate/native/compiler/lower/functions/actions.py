@@ -8,6 +8,7 @@ from typing import assert_never
 
 from quorate.language import control_paths as cp
 from quorate.language import ir
+from quorate.language.liveness import fair_leaders
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import MOST_NODES, NODE_AT, Touch
 from quorate.native.compiler.lower.choices import all_choices, choices, nested
@@ -46,7 +47,11 @@ def action_function(
     found = cp.paths(encoding.analysis.spec, action)
     if found and fairness and action.fairness is not None:
         steps = _Steps(ExpressionLowering(encoding, escape, state), number, touch)
-        body = steps.in_groups(action.parameters, action.parameters, action.fairness, fork(found))
+        spec = encoding.analysis.spec
+        leader = fair_leaders(spec)[number]
+        if leader != number and parameter_shapes(encoding, action) != parameter_shapes(encoding, spec.actions[leader]):
+            raise Unsupported("the steps of a fair choice have parameters with different ranges")
+        body = steps.in_groups(action.parameters, action, leader, fork(found))
     elif found:
         parameters, found = without_defined(action.parameters, found, encoding.analysis)
         empty = [b.domain is not None or codes(encoding.shapes.of(b.type)) == 0 for b in parameters]
@@ -94,7 +99,7 @@ def parameter_shapes(encoding: Encoding, action: ir.ActionDecl) -> list[Shape]:
     """The shapes that the parameters of a fair action have in `group_of`."""
     lower = ExpressionLowering(encoding, Escape((), lambda bound: ()), c.Name("s", c.STATE))
     all_choices(lower, action.parameters, None)
-    return [lower.names[binder.uid].shape for binder in action.parameters]
+    return [lower.names[binder.uid].shape for binder in action.fair_parameters]
 
 
 @frozen
@@ -110,25 +115,23 @@ class _Steps:
         slots = schedule(parameters, tree.items, self.lower.encoding.analysis, empty)
         return self.choose(list(parameters), slots, tree)
 
-    def in_groups(
-        self, left: Sequence[ir.Binder], parameters: Sequence[ir.Binder], fairness: ir.Fairness, tree: Fork
-    ) -> c.Body:
+    def in_groups(self, left: Sequence[ir.Binder], action: ir.ActionDecl, leader: int, tree: Fork) -> c.Body:
         """The steps inside loops for all parameters. No guard comes before the group, which depends on them all: a
-        bound that disables the step must know the group."""
+        bound that disables the step must know the group. The action `leader` stands for this one in it."""
         if left:
             if not self.lower.total(left[0].domain):
                 raise Unsupported("the choices for a parameter of a fair step can be undefined")
             openings = choices(self.lower, left[0])
-            return nested(openings, (c.Attempt(self.in_groups(left[1:], parameters, fairness, tree)),))
-        group = group_of(self.lower.names[binder.uid] for binder in parameters)
-        steps = self.function_body((), (), tree)
-        if fairness.where is None:
-            return (_group(self.number, group), *steps)
+            return nested(openings, (c.Attempt(self.in_groups(left[1:], action, leader, tree)),))
+        group = group_of(self.lower.names[binder.uid] for binder in action.fair_parameters)
+        steps, fairness = self.function_body((), (), tree), action.fairness
+        if fairness is None or fairness.where is None:
+            return (_group(leader, group), *steps)
         # The condition may be undefined if the guards are false. Then the runtime must not see a step of the group.
         undefined: c.Body = (c.Leave(),)
         condition = replace(self.lower, escape=Escape(undefined, lambda bound: undefined)).condition(fairness.where)
-        known = c.When(condition, (_group(self.number, group),), (_group(self.number, 0),))
-        return (_group(self.number, group | UNDEFINED_GROUP), c.Attempt((known,)), *steps)
+        known = c.When(condition, (_group(leader, group),), (_group(leader, 0),))
+        return (_group(leader, group | UNDEFINED_GROUP), c.Attempt((known,)), *steps)
 
     def choose(self, parameters: Sequence[ir.Binder], slots: Sequence[Sequence[cp.Item]], tree: Fork) -> c.Body:
         """Statements for the items of the first slot, then a loop for the next choice with the other slots."""
