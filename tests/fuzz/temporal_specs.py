@@ -18,6 +18,7 @@ def _block(head: str, lines: list[str], indent: str = "") -> str:
 class _Writer:
     def __init__(self, random: Random) -> None:
         self.random = random
+        self.exportable = random.random() < 0.6  # TLC checks `taken` only after `always eventually`
 
     def one(self, *options: str) -> str:
         return self.random.choice(options)
@@ -47,7 +48,7 @@ class _Writer:
         )
         at = self.one("any", "any", "[n in Node -> any]", "[n in Node -> 0]")
         head = f"spec Random\nsort Node\nstate x: 0..2 = any\nstate at: Map[Node, 0..2] = {at}\n"
-        return head + _block("initially", self.random.sample(lines, self.random.choice((1, 2, 2))))
+        return head + _block("initially", self.random.sample(lines, self.random.choice((1, 1, 2))))
 
     # --- liveness
 
@@ -63,7 +64,9 @@ class _Writer:
     def action(self, name: str, *, fair: bool) -> str:
         effects = ("x := (if x == 2 then 0 else x + 1)", f"x := {self.one('0', '1', '2')}", "at[p] := x", "at[p] := k")
         lines = [self.one("", "fair", "fair", "strongly fair") * fair, self.maybe(f"require {self.formula('p')}", 0.6)]
-        return _block(f"action {name}(p in Node, k in 0..1)", [*lines, *self.random.sample(effects, self.random.randint(1, 2))])
+        return _block(
+            f"action {name}(p in Node, k in 0..1)", [*lines, *self.random.sample(effects, self.random.randint(1, 2))]
+        )
 
     def steps(self, names: list[str], who: str) -> str:
         patterns = (f"({who}, _)", f"({who}, 1)") if who else ("", "", "(_, 0)")
@@ -72,7 +75,8 @@ class _Writer:
     def choice(self, names: list[str]) -> str:
         who = self.one("", "n")
         where = self.maybe(f" where {self.formula(who)}", 0.2)
-        return f"{'forall n in Node: ' * bool(who)}{self.maybe('strongly ', 0.3)}fair any {self.steps(names, who)}{where}\n"
+        head = "forall n in Node: " * bool(who) + self.maybe("strongly ", 0.3)
+        return f"{head}fair any {self.steps(names, who)}{where}\n"
 
     def claim(self, steps: list[str]) -> list[str]:
         who = self.one("", "n")
@@ -80,8 +84,11 @@ class _Writer:
         first = f"initially {self.formula(who)}: "
         if self.random.random() < 0.12:
             return [f"{head}{first}always {self.formula(who)}"]
-        goal = self.one(self.formula(who), f"taken {self.steps(self.random.sample(steps, self.random.randint(1, 2)), who)}")
+        goal = self.one(
+            self.formula(who), f"taken {self.steps(self.random.sample(steps, self.random.randint(1, 2)), who)}"
+        )
         forms = ["always eventually", *["eventually", f"{self.formula(who)} leads to"] * self.random.randrange(2)]
+        forms = forms[:1] if self.exportable and "taken" in goal else forms
         form = self.one(*forms, *["eventually always"] * 3 * ("taken" not in goal))
         assumed = (self.maybe(f"assuming {self.formula()}", 0.25), self.maybe("assuming no a0", 0.15))
         return [*assumed, f"{head}{self.maybe(first, 0.35)}{form} {goal}"]

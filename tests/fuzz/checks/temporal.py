@@ -57,7 +57,9 @@ class _Graph:
     def __init__(self, case: Case) -> None:
         self.interpreter = Interpreter(instantiate(case.spec, case.decl))
         self.constraints = case.decl.constraints
-        self.initial = [state for state in self.interpreter.initial() if self.interpreter.holds(self.constraints, state)]
+        self.initial = [
+            state for state in self.interpreter.initial() if self.interpreter.holds(self.constraints, state)
+        ]
         self.steps: dict[State, list[_Step]] = {}
         todo = [*self.initial]
         while todo:

@@ -47,19 +47,24 @@ from quorate.language.elaborate.system.partitions import Partitions
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.type_trees import storable, type_of
 from quorate.language.name_uses import NameUses
+from quorate.language.refinement.elaboration import Refinements
 from quorate.language.syntax import tree as s
 from quorate.source import Diagnostic, Fix, SpecError
 
 
 def elaborate(
-    file: s.File, network: Literal["declared", "set"] = "declared", uses: NameUses | None = None
+    file: s.File,
+    network: Literal["declared", "set"] = "declared",
+    uses: NameUses | None = None,
+    abstracts: Mapping[str, ir.Spec] | None = None,
 ) -> tuple[ir.Spec | None, tuple[Diagnostic, ...]]:
     """The typed spec, or None if there are errors, and the diagnostics.
 
     `network="set"` is for proofs: it replaces every network by the monotonic message set, and with rounds by
-    the set of messages in transit. The uses of names are recorded in `uses`.
+    the set of messages in transit. The uses of names are recorded in `uses`. `abstracts` has the abstract spec of each
+    refinement, by its name.
     """
-    return _Elaborator(file, network, uses or NameUses()).run()
+    return _Elaborator(file, network, uses or NameUses(), abstracts or {}).run()
 
 
 def elaborate_expressions(file: s.File, sizes: Mapping[str, int]) -> Callable[[s.ExprTree, t.Type | None], ir.Expr]:
@@ -68,7 +73,7 @@ def elaborate_expressions(file: s.File, sizes: Mapping[str, int]) -> Callable[[s
     The expressions can use the elements of the instance, which has these sizes: `a0` for a sort, `1` for an order. The
     function takes the wanted type, or None for any type. It raises SpecError with the errors in the expression.
     """
-    elaborator = _Elaborator(file, "declared", NameUses())
+    elaborator = _Elaborator(file, "declared", NameUses(), {})
     elaborator.run()
     symbols, report = elaborator.symbols, elaborator.report
 
@@ -92,7 +97,9 @@ class _Variable:
 
 
 class _Elaborator:
-    def __init__(self, file: s.File, network: Literal["declared", "set"], uses: NameUses) -> None:
+    def __init__(
+        self, file: s.File, network: Literal["declared", "set"], uses: NameUses, abstracts: Mapping[str, ir.Spec]
+    ) -> None:
         self.file = file
         self.report = Diagnostics()
         self.symbols = Symbols(
@@ -106,6 +113,7 @@ class _Elaborator:
         self.partitions = Partitions(file.items, self.symbols, self.expressions, self.bodies)
         self.liveness = LivenessProperties(file.items, self.symbols, self.expressions, self.steps)
         self.start = InitialStates(self.symbols)
+        self.refinements = Refinements(file.items, abstracts, self.symbols)
         self.actions: tuple[ir.ActionDecl, ...] = ()
         self.variables: list[_Variable] = []
         self.recovered: list[_Variable] = []  # volatile fields that start from durable ones
@@ -132,6 +140,7 @@ class _Elaborator:
                 self._from_durable(variable)
         self._initially()
         self.steps.enter()
+        self.refinements.enter(self.properties, self.liveness)
         self.properties.enter()
         self.liveness.enter()
         generated = (*Networking(self.symbols).losses(), *Rounds(self.symbols).steps(), *self.partitions.steps())
@@ -142,9 +151,9 @@ class _Elaborator:
             sorted(dict.fromkeys(self.report.diagnostics), key=lambda diagnostic: diagnostic.order)
         )
         head = self.file.head
-        if diagnostics or self.file.broken or head is None:
+        if diagnostics or self.symbols.broken or head is None:
             return None, diagnostics
-        spec = self._spec(head.name, instances)
+        spec = self.refinements.completed(self._spec(head.name, instances))
         only_in_properties(self.symbols, spec)
         return None if self.report.diagnostics else spec, tuple(self.report.diagnostics)
 
