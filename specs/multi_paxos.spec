@@ -194,3 +194,12 @@ instance small
     Command = 2
     noop = c0
     expect states 224505
+
+instance five_acceptors
+    Acceptor = 5
+    Ballot = 2
+    Slot = 1
+    Command = 2
+    noop = c0
+    engine reduced
+    check Agreement, NoGaps, NoOpsFillGaps, OneLeaderFillsTheLog

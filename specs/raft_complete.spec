@@ -91,3 +91,18 @@ instance two_and_one
     expect unreachable SuffixIsTruncated
     expect unreachable LeaderStepsDown
     expect unreachable RestartedServerVotes
+
+# No limit on messages, timeouts or crashes.
+instance two_and_one_unlimited
+    Server = 3
+    first = {s0, s1}
+    Value = 1
+    Term = 2
+    Index = 3
+    engine reduced
+    check ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety,
+        CommittedStays, CommittedIsNeverLost, CommitIndexIncreases, TermsNeverDecrease,
+        OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, OneStepAtATime,
+        MembersAreNotEmpty, CommitIsInTheLog, RemovedLeaderStepsDown, SnapshotFits,
+        TermsGrowAfterASnapshot, OneServerSendsInATerm, SentEntriesAreThere, SnapshotsGrow,
+        SnapshotsAgreeOnMembers, MembersAreInASnapshot

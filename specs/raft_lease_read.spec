@@ -219,3 +219,15 @@ instance lease_too_long
     messages <= 8
     check ReadsAreFresh
     expect violated ReadsAreFresh after 24 steps
+
+# No limit on messages.
+instance one_term_unlimited
+    Server = 3
+    Term = 2
+    end = 3
+    patience = 3
+    lease = 1
+    drift = 1
+    crashes <= 0
+    engine reduced
+    check ReadsAreFresh, CommittedIsKept, ElectionSafety, ClocksAgree, ReadIsAnswered

@@ -157,3 +157,16 @@ instance four_members
     expect unreachable RestartedServerVotes
     expect unreachable ServerIsAdded
     expect unreachable ChangeIsCommitted
+
+# No limit on messages, timeouts or crashes.
+instance five_servers
+    Server = 5
+    first = {s0, s1}
+    Value = 1
+    Term = 2
+    Index = 3
+    engine reduced
+    check ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety,
+        CommittedStays, CommittedIsNeverLost, CommitIndexIncreases, TermsNeverDecrease,
+        OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, OneStepAtATime,
+        MembersAreNotEmpty, CommitIsInTheLog, RemovedLeaderStepsDown, ChangeIsCommitted

@@ -117,3 +117,14 @@ instance three_servers
         PreVotesAreJustified, WillingIsGranted, LeaderIsHeard, NextTermAfterALeader,
         EntryOfALaterTermIsCommitted
     expect states 230914
+
+# For the reduced search, without the two properties that depend on each single pre-vote.
+instance three_servers_unlimited
+    Server = 3
+    Value = 1
+    Term = 3
+    Index = 2
+    engine reduced
+    check ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety,
+        CommittedStays, CommittedIsNeverLost, CommitIndexIncreases, TermsNeverDecrease,
+        OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, NextTermAfterALeader

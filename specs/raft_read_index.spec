@@ -185,3 +185,16 @@ instance three_servers
     messages <= 8
     expect states 204757
     expect unreachable RestartedServerVotes
+
+# No limit on messages, timeouts or crashes.
+instance three_servers_unlimited
+    Server = 3
+    Value = 1
+    Term = 3
+    Index = 2
+    Round = 2
+    engine reduced
+    check ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety,
+        CommittedStays, CommittedIsNeverLost, CommitIndexIncreases, TermsNeverDecrease,
+        OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, ReadsAreFresh,
+        ConfirmedInThisRound, ConfirmedInTheTerm, ReadIsAnswered

@@ -289,3 +289,16 @@ instance three_indices
     messages <= 7
     expect states 491545
     expect unreachable RestartedServerVotes
+
+# No limit on messages, timeouts or crashes.
+instance three_servers_unlimited
+    Server = 3
+    Value = 1
+    Term = 2
+    Index = 3
+    engine reduced
+    check ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety,
+        CommittedStays, CommittedIsNeverLost, CommitIndexIncreases, TermsNeverDecrease,
+        OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, SnapshotFits,
+        TermsGrowAfterASnapshot, OneServerSendsInATerm, SentEntriesAreThere, SnapshotsGrow,
+        LogGoesOnAfterASnapshot

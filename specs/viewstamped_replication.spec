@@ -658,3 +658,29 @@ instance two_replicas
     expect states 89530
     expect unreachable RequestIsDropped
     expect unreachable StateIsTransferred
+
+# No limit on messages.
+instance three_replicas_unlimited
+    Replica = 3
+    Request = 1
+    Nonce = 1
+    View = 2
+    Op = 2
+    first = rep0
+    engine reduced
+    check Agreement, CommittedIsExecuted, CommittedStays, CommittedSurvivesViewChanges,
+        CommittedIsNeverLost, OneRequestInAPlace, OneLogStartsAView, ViewChangeIsOfAQuorum,
+        ViewsNeverDecrease, CommitIncreases, BackupsFollow, LaterViewCommits
+
+# Normal operation and recovery, without a view change.
+instance five_replicas
+    Replica = 5
+    Request = 1
+    Nonce = 1
+    View = 1
+    Op = 3
+    first = rep0
+    engine reduced
+    check Agreement, CommittedIsExecuted, CommittedStays, CommittedSurvivesViewChanges,
+        CommittedIsNeverLost, OneRequestInAPlace, OneLogStartsAView, ViewsNeverDecrease,
+        CommitIncreases, BackupsFollow, RequestIsCommitted, ReplicaRecovers

@@ -95,3 +95,17 @@ instance two_crashes
     messages <= 13
     check CommittedSurvivesViewChanges
     expect violated CommittedSurvivesViewChanges after 24 steps
+
+# No limit on messages.
+instance one_crash_unlimited
+    Replica = 3
+    Request = 1
+    Nonce = 1
+    View = 2
+    Op = 2
+    first = rep0
+    second = rep1
+    engine reduced
+    check Agreement, CommittedIsExecuted, CommittedStays, CommittedSurvivesViewChanges,
+        CommittedIsNeverLost, OneRequestInAPlace, OneLogStartsAView, ViewChangeIsOfAQuorum,
+        ViewsNeverDecrease, CommitIncreases, BackupsFollow, RequestIsCommitted

@@ -5,6 +5,7 @@ For large instances, the two are compared up to a depth that depends on the numb
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import cache
@@ -55,13 +56,17 @@ def programs(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def instances(sources: Iterable[Source], quick: Callable[[int, Source], bool]) -> list[object]:
-    """Test parameters for the instances of specs, which are loaded later. Those of large specs are marked `slow`."""
+    """Test parameters for the instances of specs, which are loaded later. Those of large specs are marked `slow`.
+
+    Instances of the reduced search are left out: they are far too large.
+    """
     return [
         pytest.param(
             source, name, id=f"{Path(source.name).stem}-{name}", marks=() if quick(i, source) else pytest.mark.slow
         )
         for i, source in enumerate(sources)
         for name in names(source.text)
+        if not re.search(rf"^instance {name}\n(?: .*\n)*? +engine reduced$", source.text, re.MULTILINE)
     ]
 
 
