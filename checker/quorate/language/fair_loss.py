@@ -59,7 +59,18 @@ class _InTransit:
             variables=(*others, *self.flying.values()),
             actions=(*map(self._action, spec.actions), *map(self._loss, self.flying.values())),
             procedures=tuple(replace(p, body=self._body(p.body)) for p in spec.procedures),
+            initially=tuple(new for formula in spec.initially for new in self._initially(formula)),
         )
+
+    def _initially(self, formula: ir.Expr) -> Iterator[ir.Expr]:
+        """An equation that gives the initial messages also puts them in transit."""
+        match formula:
+            case ir.Binary("==", ir.Read(name), value) if name in self.flying and self.flying[name].initial is None:
+                yield replace(formula, left=_read(self.flying[name]), right=freshened(value, self.uids))
+                if name in self.kept:
+                    yield formula
+            case _:
+                yield formula
 
     def _action(self, action: ir.ActionDecl) -> ir.ActionDecl:
         parameters = action.parameters

@@ -72,7 +72,10 @@ class Properties:
         proofs: dict[str, ir.Proof] = {}
         by_step: dict[tuple[str, str], ir.Proof] = {}
         for item in items:
-            for word in (item.name, *item.premises):
+            is_step = bool(item.step) and any(p.name == item.name.text and p.kind == "step" for p in self.declared)
+            if is_step:
+                self.symbols.uses.record(item.name, "property")
+            for word in item.premises if is_step else (item.name, *item.premises):
                 with self.symbols.report.recovering():
                     self._provable(word)
             if not item.step and self._is_first(item, proofs.get(item.name.text)):
