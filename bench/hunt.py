@@ -31,7 +31,10 @@ from bench.measure import Finished, python, run
 from tests.mutants import MUTANTS, load_mutant
 
 ROOT = Path(__file__).parent.parent
-PLAIN = ("check", "specs/raft.spec", "-i", "three_servers_at_length", "--threads", "1", "--no-symmetry", "-q")
+PLAIN = (
+    *("check", "specs/raft.spec", "-i", "three_servers_at_length"),
+    *("--engine", "native", "--threads", "1", "--no-symmetry", "-q"),
+)
 DEEP_MUTANTS = (
     "raft_commits_entry_of_older_term",
     "raft_membership_skips_commit_in_own_term",

@@ -27,6 +27,16 @@ instance i
 NOTHING = {"leader": None, "vote": None, "heard": frozenset(), "match": (0, 0, 0)}
 
 
+def number_in(packed, leaf):
+    """The value of a leaf in a packed state, or None if it is part of an empty option."""
+    value = packed >> leaf.at & (1 << leaf.width) - 1
+    for digit in leaf.digits:
+        if value < digit.skip:
+            return None
+        value = (value - digit.skip) // digit.weight % digit.base
+    return value
+
+
 def described(node, **fields):
     """The values of the leaves of a node that has these fields, with their aspects."""
     encoding = encoding_of(interpreter_of(SPEC).instance, 8)
@@ -37,9 +47,7 @@ def described(node, **fields):
     ]
     packed, found = int.from_bytes(encoding.layout.encode(state), "little"), Counter()
     for leaf in leaves(encoding.instance.spec, encoding.layout, nodes_of(encoding)):
-        value = packed >> leaf.at & (1 << leaf.width) - 1
-        if leaf.node == node and value >= leaf.skip:
-            value = (value - leaf.skip) // leaf.divisor % leaf.modulus if leaf.modulus else value
+        if leaf.node == node and (value := number_in(packed, leaf)) is not None:
             read = {Reading.VALUE: value, Reading.EQUALS: value == leaf.operand, Reading.MEMBERS: value.bit_count()}
             found[leaf.aspect, leaf.path, read[leaf.reading]] += 1
     return found
@@ -60,3 +68,28 @@ def test_nodes_that_differ_only_in_names_look_alike(name, of_first, renamed, dif
     first = described(0, **{name: of_first})
     assert first == described(2, **{name: renamed})
     assert {key[0] for key in described(0, **{name: different}) - first} == {aspect}
+
+
+LOGS = """
+order Term from zero
+order Index
+record Entry(term: Term, sure: Bool)
+record Write(log: Map[Index, Entry?], last: Index)
+state write: Write? = none
+action wait
+    skip
+instance i
+    Term = 6
+    Index = 2
+"""
+
+
+@pytest.mark.parametrize(
+    ("write", "terms"),
+    [(None, [None, None]), (((None, (4, True)), 1), [None, 4]), ((((5, False), (0, True)), 0), [5, 0])],
+)
+def test_terms_count_by_rank_within_nested_values_and_positions_do_not(write, terms):
+    encoding = encoding_of(interpreter_of(LOGS).instance, 8)
+    packed = int.from_bytes(encoding.layout.encode([write]), "little")
+    found = leaves(encoding.instance.spec, encoding.layout, nodes_of(encoding), ranks=True)
+    assert [number_in(packed, leaf) for leaf in found if leaf.reading is Reading.RANK] == terms

@@ -8,11 +8,14 @@ those of the global ones. Names of nodes are left out, so states that differ onl
 * A map from nodes counts by the bag of its values.
 * A global set of nodes, map from nodes or optional node is a field of each node.
 * Messages count by their number.
+
+With *ranks*, an element of an order counts only by its place among the elements in the same feature. So a node that has
+entries of the terms 2 and 5 looks like one that has entries of the terms 1 and 2.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from enum import IntEnum, IntFlag
 from math import prod
@@ -26,7 +29,7 @@ from quorate.support.digests import digest
 from quorate.support.frozen import frozen
 
 _PIECE = 62  # the most bits of a leaf
-_FIELDS = 64  # as in features.h
+_FIELDS = _ELEMENTS = 64  # as in features.h
 
 
 class Aspect(IntFlag):
@@ -40,16 +43,29 @@ class Aspect(IntFlag):
 
 
 class Reading(IntEnum):
-    """The contribution of a leaf: its value, whether that is the `operand`, or the number of its bits that are set."""
+    """The contribution of a leaf: its value, whether that is the `operand`, or the number of its bits that are set.
+
+    For a `RANK`, the `operand` is the place of the first element of its order among the elements of all orders.
+    """
 
     VALUE = 0
     EQUALS = 1
     MEMBERS = 2
+    RANK = 3
+
+
+@frozen
+class Digit:
+    """A part of a number: `(number - skip) // weight % base`. A number below `skip` has no such part."""
+
+    skip: int
+    weight: int
+    base: int
 
 
 @frozen
 class StateLeaf:
-    """A number in a packed state: `(bits - skip) // divisor % modulus`, or just the bits if the modulus is 0.
+    """A number in a packed state: some bits, or a digit of them, or a digit of that one, and so on.
 
     Leaves of a node with the same `path` are interchangeable. The node after the last one has the global state.
     """
@@ -60,9 +76,7 @@ class StateLeaf:
     path: str
     at: int
     width: int
-    skip: int = 0
-    divisor: int = 1
-    modulus: int = 0
+    digits: tuple[Digit, ...] = ()
     reading: Reading = Reading.VALUE
     operand: int = 0
 
@@ -72,22 +86,23 @@ class StateLeaf:
 
     def bits(self, first: int, width: int, name: object) -> StateLeaf:
         """The leaf for some of the bits of this one."""
-        if self.modulus:
+        if self.digits:
             return self.digit(1 << first, 1 << width, name)
         return replace(self, path=f"{self.path}.{name}", at=self.at + first, width=width)
 
-    def digit(self, weight: int, base: int, name: object) -> StateLeaf:
+    def digit(self, weight: int, base: int, name: object, skip: int = 0) -> StateLeaf:
         """The leaf for a digit of this one."""
-        return replace(self, path=f"{self.path}.{name}", divisor=self.divisor * weight, modulus=base)
+        return replace(self, path=f"{self.path}.{name}", digits=(*self.digits, Digit(skip, weight, base)))
 
     def equals(self, code: int, name: str) -> StateLeaf:
         """The leaf for whether this one has a value."""
         return replace(self, path=f"{self.path}.{name}", reading=Reading.EQUALS, operand=code)
 
 
-def leaves(spec: ir.Spec, layout: Layout, nodes: Nodes) -> list[StateLeaf]:
+def leaves(spec: ir.Spec, layout: Layout, nodes: Nodes, ranks: bool = False) -> list[StateLeaf]:
     """The leaves of all variables but the counters of limits."""
     variables = {variable.name: variable for variable in spec.variables}
+    parts = _Parts(nodes, _ranked_orders(spec, layout, nodes) if ranks else {})
     found: list[StateLeaf] = []
     for number, field in enumerate(layout.fields):
         variable = variables.get(field.name)
@@ -95,8 +110,26 @@ def leaves(spec: ir.Spec, layout: Layout, nodes: Nodes) -> list[StateLeaf]:
             whole = StateLeaf(
                 nodes.count, number % _FIELDS, _aspect(variable), field.name, field.at, sh.bits(field.shape)
             )
-            found += _Parts(nodes).of_variable(field.shape, whole)
+            found += parts.of_variable(field.shape, whole)
     return [leaf for leaf in found if leaf.width]
+
+
+def _ranked_orders(spec: ir.Spec, layout: Layout, nodes: Nodes) -> dict[ty.Type, int]:
+    """The orders that count by rank, with the places of their first elements in one word, as far as they fit.
+
+    Roles and positions, such as those in a log, are left out: an order is a position if its elements are keys of a map.
+    """
+    ghosts = {variable.name for variable in spec.variables if variable.kind == "ghost"}
+    parts = [part for field in layout.fields if field.name not in ghosts for part in sh.parts(field.shape)]
+    positions = {part.key for part in parts if isinstance(part, sh.Mapping)}
+    positions |= {part.index for part in parts if isinstance(part, sh.Sequence)}
+    places: dict[ty.Type, int] = {}
+    used = 0
+    for part in dict.fromkeys(part for part in parts if isinstance(part, sh.Finite) and part not in positions):
+        if isinstance(part.type, ty.Order) and part.type not in nodes.of and used + part.size <= _ELEMENTS:
+            places[part.type] = used
+            used += part.size
+    return places
 
 
 def _aspect(variable: ir.VariableDecl | None) -> Aspect:
@@ -112,6 +145,7 @@ class _Parts:
     """Divides values into leaves. `own`: the type and the code of the node to which they belong."""
 
     nodes: Nodes
+    ranked: Mapping[ty.Type, int]
     own: tuple[ty.Type, int] | None = None
 
     def of_variable(self, shape: sh.Shape, whole: StateLeaf) -> Iterator[StateLeaf]:
@@ -121,7 +155,7 @@ class _Parts:
                     whole = replace(whole, aspect=Aspect.PEERS)
                 for code, node in enumerate(self.nodes.of[type_]):
                     field = replace(whole, node=node).bits(code * sh.bits(value), sh.bits(value), _name(type_, code))
-                    yield from _Parts(self.nodes, (type_, code)).of(value, field)
+                    yield from replace(self, own=(type_, code)).of(value, field)
             case sh.Collection(sh.Finite(type_), None) if type_ in self.nodes.of:
                 for code, node in enumerate(self.nodes.of[type_]):
                     yield replace(whole, node=node).bits(code, 1, _name(type_, code))
@@ -139,7 +173,9 @@ class _Parts:
                 yield from (replace(piece, reading=Reading.MEMBERS) for piece in _pieces(shape, leaf))
                 if (own := self._own(item)) is not None:
                     yield leaf.bits(own, 1, "own")
-            case _ if not self._has_names(shape):
+            case sh.Finite(type_) if type_ in self.ranked:
+                yield replace(leaf, reading=Reading.RANK, operand=self.ranked[type_])
+            case _ if not self._has_names(shape) and not self._has_ranks(shape):
                 yield from _pieces(shape, leaf)
             case sh.Finite():
                 if (own := self._own(shape)) is not None:
@@ -168,15 +204,13 @@ class _Parts:
         if sh.is_wide(shape):
             yield leaf.bits(0, 1, "some")
             yield from self.of(item, leaf.bits(1, sh.bits(item), "the"))
-        elif isinstance(item, sh.Finite):
+        elif isinstance(item, sh.Finite) and self._has_names(item):
             yield leaf.equals(0, "none")
             if (own := self._own(item)) is not None:
                 yield leaf.equals(own + 1, "own")
-        elif leaf.modulus:  # a leaf can subtract only before it divides
-            yield leaf
         else:
             yield leaf.equals(0, "none")
-            yield from self.of(item, replace(leaf, skip=1).digit(1, sh.size(item), "the"))
+            yield from self.of(item, leaf.digit(1, sh.size(item), "the", skip=1))
 
     def _own(self, shape: sh.Shape) -> int | None:
         """The code of the node itself among the values of a shape."""
@@ -186,6 +220,18 @@ class _Parts:
         """Whether values of the shape can name nodes."""
         types = (part.type for part in sh.parts(shape) if isinstance(part, sh.Finite))
         return any(isinstance(t, ty.Quorum) or t in self.nodes.of for t in types)
+
+    def _has_ranks(self, shape: sh.Shape) -> bool:
+        """Whether values of the shape contain elements that count by rank, other than as keys or in sets."""
+        match shape:
+            case sh.Finite(type_):
+                return type_ in self.ranked
+            case sh.Optional(item) | sh.Mapping(_, item) | sh.Sequence(_, item):
+                return self._has_ranks(item)
+            case sh.Tuple(_, fields):
+                return any(self._has_ranks(part) for _, part in fields)
+            case _:
+                return False
 
     def _is_about_peers(self, shape: sh.Shape) -> bool:
         match shape:

@@ -20,19 +20,19 @@ from quorate.explore.capabilities import Preserves
 from quorate.explore.problem import Options, Problem
 from quorate.explore.search import Answer, End, Found, OnProgress, memory_used
 from quorate.explore.simulate import WalkProgress
+from quorate.hunt.shortening import shortened, tidied
 from quorate.hunt.structures import Ending
-from quorate.hunt.tactics import PORTFOLIO, Viewing, tactic
+from quorate.hunt.tactics import PORTFOLIO, Tactic, Viewing, tactic
 from quorate.hunt.walker import Allowance, Tally, Trail, Walker, Walking, compiled, first_room
 from quorate.interpret.interpreter import State
 from quorate.native.build import compiler_notes
 from quorate.native.engine import EVERY, MOST_ROOM
-from quorate.native.library import in_thread
 from quorate.support import machine
 from quorate.support.frozen import frozen
 
 ENGINE = "hunt"
 
-GROWTH = 4
+GROWTH = 10
 """After this number of rounds, a round is longer by the steps of the first one."""
 
 MOST_STARTS = 2_000
@@ -44,9 +44,6 @@ ROUND_MEMORY = 128 << 20
 LEAST_MEMORY = 24 << 20
 """If a round would get fewer bytes, fewer threads are used."""
 
-SHRINKING, TIDYING = 1_000_000, 10_000
-"""The effort to shrink a counterexample, and a witness."""
-
 
 @frozen
 class Hunt:
@@ -54,7 +51,7 @@ class Hunt:
 
     seed: int = 0
     rounds: int | None = None
-    steps: int = 100_000
+    steps: int = 200_000
     portfolio: tuple[Viewing | None, ...] = PORTFOLIO
 
 
@@ -72,6 +69,7 @@ def search(question: Problem, plan: Hunt, options: Options, progress: OnProgress
 @frozen
 class _Round:
     walking: Walking
+    tactic: Tactic | None
     result: Future[Tally]
 
 
@@ -86,7 +84,7 @@ class _Hunter:
     began: float = field(default_factory=time.monotonic)
     number: int = 0
     pending: deque[_Round] = field(default_factory=deque)
-    found: dict[int, tuple[Walker, Trail]] = field(default_factory=dict)
+    found: dict[int, tuple[Walker, Tactic | None, Trail]] = field(default_factory=dict)
     states: int = 0
     steps: int = 0
     depth: int = 0
@@ -147,23 +145,24 @@ class _Hunter:
         running = [each.result for each in self.pending if not each.result.done()]
         decided = any(each.result.done() and each.result.result().ending is Ending.FOUND for each in self.pending)
         while len(running) < self.threads and not decided and self.number + len(self.pending) != self.plan.rounds:
-            walking = self._round(self.number + len(self.pending))
+            walking, used = self._round(self.number + len(self.pending))
             try:
-                self.pending.append(_Round(walking, self.pool.submit(walking.run)))
+                self.pending.append(_Round(walking, used, self.pool.submit(walking.run)))
             except BaseException:
                 walking.stop()
                 raise
             running.append(self.pending[-1].result)
         return running
 
-    def _round(self, number: int) -> Walking:
+    def _round(self, number: int) -> tuple[Walking, Tactic | None]:
         chance = random.Random(f"{self.plan.seed} {number}")
         seed = chance.getrandbits(64)
         allowance = Allowance(self._starts(seed), seed, self.plan.steps * (GROWTH + number) // GROWTH, self.memory)
         viewing = self.plan.portfolio[number % len(self.plan.portfolio)]
         if viewing is None:
-            return self.walker.sweep(allowance)
-        return self.walker.novelty(allowance, tactic(viewing, self.walker.terrain, chance))
+            return self.walker.sweep(allowance), None
+        drawn = tactic(viewing, self.walker.terrain, chance)
+        return self.walker.novelty(allowance, drawn), drawn
 
     def _starts(self, seed: int) -> Sequence[State]:
         return self.starts or self.question.interpreter.some_initial(MOST_STARTS // 4, random.Random(seed))
@@ -179,7 +178,7 @@ class _Hunter:
         self.states = max(self.states, tally.states)
         self.discovered = tuple(map(max, self.discovered, tally.discovered))
         for subject, trail in tally.found.items():
-            self.found.setdefault(subject, (done.walking.walker, trail))
+            self.found.setdefault(subject, (done.walking.walker, done.tactic, trail))
         return tally
 
     def _after(self, tally: Tally) -> End | None:
@@ -221,8 +220,9 @@ class _Hunter:
         )
 
     def _shrunk(self, subject: int) -> tuple[State, ...]:
-        walker, trail = self.found[subject]
+        walker, used, trail = self.found[subject]
         matters = subject < 0 or self.question.goals[subject].is_violation or walker.interest(subject)
         seed = self.plan.seed if subject == self.question.target else 0  # each hunt ends in another state of a waypoint
-        shrinking = walker.shrinking(subject, trail, SHRINKING if matters else TIDYING, seed)
-        return in_thread(shrinking.states, lambda: None, EVERY, shrinking.stop)
+        if not matters:
+            return tidied(walker, subject, trail, seed)
+        return shortened(walker, subject, trail, used, Allowance((trail.start,), seed, self.plan.steps, self.memory))

@@ -41,17 +41,18 @@ class Interest(IntEnum):
 
 
 class CRun(ctypes.Structure):
-    _fields_ = (("labels", c_void_p), ("start", c_uint32), ("length", c_uint32), ("found", c_uint32))
+    _fields_ = (("labels", POINTER(c_uint8)), ("start", c_uint32), ("length", c_uint32), ("found", c_uint32))
 
 
 class CTask(ctypes.Structure):
     _fields_ = (
         ("model", c_void_p),
         ("starts", ctypes.c_char_p),
+        ("roles", POINTER(c_uint32)),
         ("stop_on", ctypes.c_char_p),
         ("stop", POINTER(c_uint8)),
         *((name, c_uint64) for name in ("seed", "steps", "bytes")),
-        *((name, c_uint32) for name in ("start_count", "nodes")),
+        *((name, c_uint32) for name in ("start_count", "nodes", "role_count")),
     )
 
 
@@ -64,10 +65,15 @@ class CTally(ctypes.Structure):
     )
 
 
+class CDigit(ctypes.Structure):
+    _fields_ = tuple((name, c_uint64) for name in ("skip", "weight", "base"))
+
+
 class CLeaf(ctypes.Structure):
     _fields_ = (
-        *((name, c_uint64) for name in ("skip", "divisor", "modulus", "operand", "salt")),
-        *((name, c_uint32) for name in ("at", "width", "node", "field", "reading")),
+        ("digits", POINTER(CDigit)),
+        *((name, c_uint64) for name in ("operand", "salt")),
+        *((name, c_uint32) for name in ("digit_count", "at", "width", "node", "field", "reading")),
     )
 
 
@@ -79,6 +85,8 @@ class CStrategy(ctypes.Structure):
     _fields_ = (
         ("leaves", POINTER(CLeaf)),
         ("views", POINTER(CView)),
-        *((name, POINTER(c_uint32)) for name in ("weights", "roles")),
-        *((name, c_uint32) for name in ("leaf_count", "view_count", "first_views", "role_count", "length", "thrift")),
+        ("rival", POINTER(CRun)),
+        ("weights", POINTER(c_uint32)),
+        *((name, c_uint32) for name in ("leaf_count", "view_count", "first_views")),
+        *((name, c_uint32) for name in ("length", "thrift", "candidates", "imitation", "trimming")),
     )

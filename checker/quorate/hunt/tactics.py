@@ -47,7 +47,9 @@ class Tactic:
     """A round begins with the `views`, and adds one of the `finer` ones whenever it finds no new features.
 
     `weights`: of each action; 0 leaves it out. `length`: the steps of a walk after its last new feature. `thrift`: a
-    state counts as `2 ** thrift` times more common for each costly step in the run to it.
+    state counts as `2 ** thrift` times more common for each costly step in the run to it. `ranks`: see features.py.
+    `candidates`: a walk starts from the rarest of so many features. `imitation`: the percentage of walks that imitate
+    another run. `trimming`: the most steps for trimming runs, for each step of a walk.
     """
 
     views: tuple[FeatureView, ...]
@@ -55,6 +57,10 @@ class Tactic:
     weights: tuple[int, ...]
     length: int
     thrift: int
+    ranks: bool
+    candidates: int
+    imitation: int
+    trimming: int
 
 
 @frozen
@@ -119,14 +125,18 @@ def _of_goals(terrain: Terrain, chance: Random) -> tuple[FeatureView, ...]:
     )
 
 
+def _near_goals(terrain: Terrain, chance: Random) -> tuple[FeatureView, ...]:
+    return _singles(terrain.watched | terrain.some(4, _CORE, chance)), _pairs(terrain.watched)
+
+
 def _of_few_fields(terrain: Terrain, chance: Random) -> tuple[FeatureView, ...]:
     singles = (_singles(terrain.some(4, _DETAIL, chance)) for _ in range(3))
     return *singles, *(_pairs(terrain.some(3, _CORE, chance)) for _ in range(2))
 
 
 PORTFOLIO: tuple[Viewing | None, ...] = (
-    *(None, _of_nodes, _of_goals, _of_few_fields, _of_pairs, _of_details),
-    *(_of_nodes, _of_disks, _of_nodes, _of_goals, _of_nodes, _of_few_fields),
+    *(None, _of_goals, _near_goals, _of_nodes, _of_goals, _of_few_fields, _near_goals),
+    *(_of_pairs, _of_goals, _of_nodes, _of_few_fields, _near_goals, _of_details, _of_disks),
 )
 """How the rounds choose their views, in turn. None stands for a breadth-first search."""
 
@@ -144,4 +154,14 @@ def tactic(viewing: Viewing, terrain: Terrain, chance: Random) -> Tactic:
     )
     finer = tuple(view for view in dict.fromkeys(ladder) if view not in views)
     weights = tuple(_RARE if is_fault(a) or a.kind == "lose" else _USUAL for a in terrain.actions)
-    return Tactic(views, finer, weights, chance.choice((8, 16, 24)), chance.choice((0, 1, 3)))
+    return Tactic(
+        views,
+        finer,
+        weights,
+        length=chance.choice((8, 16, 24)),
+        thrift=chance.choice((0, 0, 0, 1, 1, 3)),
+        ranks=chance.random() < 0.8,
+        candidates=chance.choice((8, 32)),
+        imitation=chance.choice((50, 80, 90)),
+        trimming=chance.choice((0, 1, 1, 1, 2)),
+    )

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ctypes
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack, closing
-from ctypes import byref, c_uint8, c_uint32, c_uint64
+from ctypes import POINTER, byref, c_uint8, c_uint32, c_uint64
 from functools import cached_property
 
 from quorate.bounds import Bound
@@ -15,6 +15,7 @@ from quorate.explore.search import DEADLOCK, FAULT
 from quorate.hunt.features import StateLeaf, leaves
 from quorate.hunt.structures import (
     LABEL_BYTES,
+    CDigit,
     CLeaf,
     CRun,
     CStrategy,
@@ -41,12 +42,13 @@ _MOST = 1 << 60  # steps, walks or bytes
 
 @frozen
 class Allowance:
-    """The start states, the seed and the limits of one search. `memory` is in bytes."""
+    """The start states, the seed and the limits of one search. `memory` is in bytes. `only`: its only subject."""
 
     starts: Sequence[State]
     seed: int
     steps: int
     memory: int
+    only: int | None = None
 
 
 @frozen
@@ -55,6 +57,10 @@ class Trail:
 
     start: State
     labels: bytes
+
+    @property
+    def length(self) -> int:
+        return len(self.labels) // LABEL_BYTES
 
 
 @frozen
@@ -114,21 +120,23 @@ class Walker:
         self.model, self.searches = model, searches
         self.subjects = (DEADLOCK, FAULT, *range(len(problem.goals)))
 
-    def novelty(self, allowance: Allowance, tactic: Tactic) -> Walking:
-        """A novelty search."""
+    def novelty(self, allowance: Allowance, tactic: Tactic, rival: Trail | None = None) -> Walking:
+        """A novelty search. Its runs have fewer costly steps than a `rival` from the first start state."""
         views = [CView(sum(1 << field for field in view.fields), view.scope) for view in (*tactic.views, *tactic.finer)]
-        roles = [len(numbers) for numbers in self.nodes.of.values()]
+        parts = self._ranked_leaves if tactic.ranks else self._plain_leaves
         strategy = CStrategy(
-            leaves=self._leaf_array,
+            leaves=parts,
             views=(CView * len(views))(*views),
+            rival=None if rival is None else ctypes.pointer(_run_of(rival)),
             weights=(c_uint32 * (len(tactic.weights) + 1))(*tactic.weights),
-            roles=(c_uint32 * len(roles))(*roles),
-            leaf_count=len(self._leaves),
+            leaf_count=len(parts),
             view_count=len(views),
             first_views=len(tactic.views),
-            role_count=len(roles),
             length=tactic.length,
             thrift=tactic.thrift,
+            candidates=tactic.candidates,
+            imitation=tactic.imitation,
+            trimming=tactic.trimming,
         )
         return Walking(self, allowance, self.searches.novelty, byref(strategy))
 
@@ -144,8 +152,10 @@ class Walker:
         """The search for a shorter run to a subject. It ends after `effort` steps without success; 0 keeps the run."""
         return Shrinking(self, subject, trail, effort, seed)
 
-    def interest(self, subject: int) -> Interest:
-        """Whether finding a subject ends a search."""
+    def interest(self, subject: int, only: int | None = None) -> Interest:
+        """Whether finding a subject ends a search, which may be for `only` one."""
+        if only is not None:
+            return Interest.ALONE if subject == only else Interest.IGNORED
         if self.problem.ignores(subject) or (subject == DEADLOCK and not self.problem.deadlock):
             return Interest.IGNORED
         if subject in self.problem.stop_on:
@@ -162,15 +172,28 @@ class Walker:
         return leaves(self.problem.interpreter.spec, self.program.layout, self.nodes)
 
     @cached_property
-    def _leaf_array(self) -> ctypes.Array[CLeaf]:
-        found = [
-            CLeaf(
-                *(each.skip, each.divisor, each.modulus, each.operand, each.salt),
-                *(each.at, each.width, each.node, each.field, each.reading),
-            )
-            for each in self._leaves
-        ]
-        return (CLeaf * len(found))(*found)
+    def _plain_leaves(self) -> ctypes.Array[CLeaf]:
+        return _leaf_array(self._leaves)
+
+    @cached_property
+    def _ranked_leaves(self) -> ctypes.Array[CLeaf]:
+        return _leaf_array(leaves(self.problem.interpreter.spec, self.program.layout, self.nodes, ranks=True))
+
+
+def _run_of(trail: Trail) -> CRun:
+    """A copy of the labels that C can change, as a run from the first start state."""
+    return CRun(ctypes.cast(ctypes.create_string_buffer(trail.labels), POINTER(c_uint8)), 0, trail.length)
+
+
+def _leaf_array(parts: Sequence[StateLeaf]) -> ctypes.Array[CLeaf]:
+    found = [
+        CLeaf(
+            (CDigit * len(each.digits))(*(CDigit(digit.skip, digit.weight, digit.base) for digit in each.digits)),
+            *(each.operand, each.salt, len(each.digits), each.at, each.width, each.node, each.field, each.reading),
+        )
+        for each in parts
+    ]
+    return (CLeaf * len(found))(*found)
 
 
 class Walking:
@@ -179,16 +202,19 @@ class Walking:
     def __init__(self, walker: Walker, allowance: Allowance, function: Callable[..., int], *arguments: object) -> None:
         self.walker, self._allowance, self._function, self._arguments = walker, allowance, function, arguments
         self._stop = c_uint8()
+        roles = [len(numbers) for numbers in walker.nodes.of.values()]
         self._task = CTask(
             model=ctypes.addressof(c_uint32.in_dll(walker.model, "walker")),
             starts=b"".join(_packed(walker.program, state) for state in allowance.starts),
-            stop_on=bytes(map(walker.interest, walker.subjects)),
+            roles=(c_uint32 * len(roles))(*roles),
+            stop_on=bytes(walker.interest(subject, allowance.only) for subject in walker.subjects),
             stop=ctypes.pointer(self._stop),
             seed=allowance.seed,
             steps=min(allowance.steps, _MOST),
             bytes=min(allowance.memory, _MOST),
             start_count=len(allowance.starts),
             nodes=walker.nodes.count,
+            role_count=len(roles),
         )
         self._actions = len(walker.problem.interpreter.spec.actions)
         self.counts = CTally(
@@ -226,11 +252,15 @@ class Shrinking(Walking):
 
     def __init__(self, walker: Walker, subject: int, trail: Trail, effort: int, seed: int) -> None:
         start = _packed(walker.program, trail.start)
-        self._size, self._labels = len(start), ctypes.create_string_buffer(trail.labels)
-        self._run = CRun(ctypes.addressof(self._labels), 0, len(trail.labels) // LABEL_BYTES)
+        self._start, self._size, self._run = trail.start, len(start), _run_of(trail)
         self._states = ctypes.create_string_buffer(start, self._size * (self._run.length + 1))
         arguments = walker.subjects.index(subject), byref(self._run), self._states
         super().__init__(walker, Allowance((trail.start,), seed, effort, _MOST), walker.searches.shrink, *arguments)
+
+    @property
+    def trail(self) -> Trail:
+        """The shortest run so far."""
+        return Trail(self._start, ctypes.string_at(self._run.labels, self._run.length * LABEL_BYTES))
 
     def states(self) -> tuple[State, ...]:
         """Run the search, and return the states of the run. Raises NotARun if its steps do not show the subject."""

@@ -7,7 +7,7 @@
 int novelty(const Task *task, Tally *tally, const Strategy *strategy)
 {
     Novelty search = {.strategy = strategy};
-    return perform(&search.walk, task, tally, seek_novelty);
+    return perform(&search.archive.walk, task, tally, seek_novelty);
 }
 
 int sweep(const Task *task, Tally *tally)

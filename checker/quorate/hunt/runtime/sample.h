@@ -53,9 +53,7 @@ static bool sample_step(Sample *sample)
     memcpy(w->next, sample->chosen, 8 * walk->words);
     count_step(walk, (uint32_t)walk->recent.count + 1);
     walk->tally->discovered[w->label.action] += count_state(sample);
-    inspect_step(walk);
-    APPEND(walk, walk->recent, w->label);
-    advance(walk);
+    keep_step(walk);
     return true;
 }
 

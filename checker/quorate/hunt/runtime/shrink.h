@@ -17,6 +17,8 @@ typedef struct {
 
     Label *edited; /* the steps to try instead of the end of the run; after `follow`, those that were taken */
     uint64_t *passed; /* the states after them */
+    uint32_t *cast;
+    uint32_t latest; /* percent of the steps for which `follow` ignores the key of the label */
 } Shrinking;
 
 #define ANY_PARTY UINT32_MAX /* in an edited label: any step of the action */
@@ -42,7 +44,7 @@ static bool follow(Shrinking *s, uint32_t kept, uint32_t count)
     bool shown = w->hit_count;
     for (uint32_t i = 0; i < count && !shown; i++) {
         w->like = s->edited[i];
-        w->choice = w->like.party == ANY_PARTY ? ANY : LIKE;
+        w->choice = w->like.party == ANY_PARTY ? ANY : chance(walk, s->latest) ? LAST : LIKE;
         walk->tally->steps++;
         if (!walk->model->act(w, w->like.action)) continue;
         if (kept + taken == s->run->length) return false;
@@ -121,6 +123,30 @@ static void edit_randomly(Shrinking *s)
     follow(s, kept, count);
 }
 
+/* The costly step at a place of the run or before it, but not before `first`. */
+static uint32_t costly_step(const Shrinking *s, uint32_t first, uint32_t place)
+{
+    while (place > first && !s->run->labels[place].costly) place--;
+    return place;
+}
+
+/* Delete a block, such as a whole election, and let other nodes take the steps after it. */
+static void cut_and_recast(Shrinking *s)
+{
+    Walk *walk = &s->walk;
+    uint32_t length = s->run->length, kept = below(walk, length), resumed = kept + below(walk, length - kept);
+    if (chance(walk, 50)) {
+        kept = costly_step(s, 0, kept);
+        resumed = costly_step(s, kept, resumed);
+    }
+    uint32_t count = copy_from(s, resumed);
+    draw_cast(walk, s->cast);
+    for (uint32_t i = 0; i < count; i++) s->edited[i].party = recast(walk, s->cast, s->edited[i].party);
+    s->latest = below(walk, 3) * 50;
+    follow(s, kept, count);
+    s->latest = 0;
+}
+
 /* The limit on steps applies to each attempt to make the run shorter. COMPLETE means that the run does not replay. */
 static int shrink_run(Walk *walk)
 {
@@ -128,6 +154,7 @@ static int shrink_run(Walk *walk)
     uint64_t room = (uint64_t)s->run->length + MOST_EDITS;
     s->edited = allocate(walk, room * sizeof(Label));
     s->passed = allocate(walk, room * 8 * walk->words);
+    s->cast = allocate(walk, 4 * walk->task->nodes);
     memset(walk->wanted, 0, walk->model->findings);
     walk->wanted[s->finding] = true;
     if (goal_bit(s->finding)) walk->worker.goals = goal_bit(s->finding) | ~((UINT64_C(1) << GOAL_BITS) - 1);
@@ -137,7 +164,10 @@ static int shrink_run(Walk *walk)
     if (patience > walk->task->steps) patience = walk->task->steps;
     for (uint64_t limit = walk->tally->steps + patience; goes_on(s, limit) && goes_on(s, 4 * walk->task->steps);) {
         uint32_t before = s->run->length;
-        edit_randomly(s);
+        if (chance(walk, 30))
+            cut_and_recast(s);
+        else
+            edit_randomly(s);
         if (s->run->length < before) limit = walk->tally->steps + patience;
     }
     return FOUND;

@@ -22,10 +22,11 @@ typedef struct {
 typedef struct {
     const Walker *model;
     const uint64_t *starts;
+    const uint32_t *roles;  /* the number of nodes of each */
     const uint8_t *stop_on; /* for each finding */
     const volatile uint8_t *stop;
     uint64_t seed, steps, bytes; /* `steps` and `bytes` are limits */
-    uint32_t start_count, nodes;
+    uint32_t start_count, nodes, role_count;
 } Task;
 
 /* Other threads read the counts while the search runs. `states` are distinct; a hunt counts only those that it keeps. */
@@ -164,6 +165,29 @@ static uint64_t hash_state(const Walk *walk, const uint64_t *state)
     return hash;
 }
 
+/* --- casts: for each node, the node that plays its part ----------------------------------------------------------- */
+
+/* Shuffle the nodes of each role. */
+static void draw_cast(Walk *walk, uint32_t *cast)
+{
+    const Task *task = walk->task;
+    for (uint32_t role = 0, first = 0; role < task->role_count; first += task->roles[role++])
+        for (uint32_t node = first; node < first + task->roles[role]; node++) {
+            uint32_t other = first + below(walk, node - first + 1);
+            cast[node] = cast[other];
+            cast[other] = node;
+        }
+}
+
+/* The party of a label is a number with a digit for each node in it, see gates.py. */
+static uint32_t recast(const Walk *walk, const uint32_t *cast, uint32_t party)
+{
+    uint32_t base = walk->task->nodes + 1, other = 0;
+    for (uint32_t weight = 1; party; party /= base, weight *= base)
+        if (party % base) other += weight * (cast[party % base - 1] + 1);
+    return other;
+}
+
 /* --- steps -------------------------------------------------------------------------------------------------------- */
 
 HOT const uint64_t *start_state(const Walk *walk, uint32_t start)
@@ -277,6 +301,14 @@ HOT void inspect_step(Walk *walk)
 {
     walk->model->check(&walk->worker);
     if (walk->worker.hit_count) note_hits(walk, &walk->worker.label);
+}
+
+/* Check the step that was taken, add it to the run, and go to the state after it. */
+HOT void keep_step(Walk *walk)
+{
+    inspect_step(walk);
+    APPEND(walk, walk->recent, walk->worker.label);
+    advance(walk);
 }
 
 /* Go to a start state, and check it. */

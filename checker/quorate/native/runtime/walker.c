@@ -26,6 +26,8 @@ static inline void offer(Worker *w, uint64_t key, uint64_t party, bool costly)
         w->rank = (random >> 2) + (costly && (random & 3) ? LATE : 0);
     } else if (w->choice == LIKE)
         w->rank = w->offered.party != w->like.party ? NO_RANK : key == w->like.key ? 0 : LATE + (draw(w) >> 2);
+    else if (w->choice == LAST)
+        w->rank = w->offered.party != w->like.party ? NO_RANK : w->least - 1;
     w->building = w->choice == EACH || w->rank < w->least;
 }
 

@@ -15,6 +15,7 @@ typedef struct {
 typedef enum {
     ANY,  /* a random one that changes the state */
     LIKE, /* the one with the label `like`, or else a random one between the same nodes */
+    LAST, /* the last one between the nodes of `like` */
     EACH, /* all of them, with a call of `visit` after each */
 } Choice;
 

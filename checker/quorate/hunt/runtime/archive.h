@@ -1,0 +1,144 @@
+/* The archive of a novelty search: it keeps the cheapest state for each feature, and chooses rare features.
+ *
+ * A state is cheaper if the run to it has fewer costly steps, such as faults, or else fewer steps.
+ */
+#ifndef ARCHIVE_H
+#define ARCHIVE_H
+
+#include "features.h"
+
+typedef struct {
+    uint32_t spent, depth; /* the costly steps of a run (see `offer` in model.h), and all its steps */
+} Cost;
+
+/* A kept state. `users`: the number of features that have it. `fresh`: no walk has started from it. */
+typedef struct {
+    Cost cost;
+    uint32_t trail, users;
+    bool fresh, trimmed;
+} Entry;
+
+/* `visits`: the number of walks that saw it, of which the last was `walk`. */
+typedef struct {
+    uint64_t hash;
+    Cost cost;
+    uint32_t view, entry, starts, visits, walk;
+} Feature;
+
+#define NONE UINT32_MAX /* in place of the number of an entry or a feature */
+#define LEVELS 24
+
+/* The features of a view, by the costly steps of their states. Dear ones are far more numerous, and would crowd out
+ * the others. A feature that becomes cheaper also stays on its former level. */
+typedef struct {
+    LIST(uint32_t) levels[LEVELS];
+    uint32_t used[LEVELS], count; /* the levels that are not empty */
+} Shelf;
+
+typedef struct {
+    Walk walk;
+    Features current;
+    uint32_t views; /* the number in use */
+
+    Table numbers, counted; /* the number of each feature, from 1; the states that the tally has counted */
+    LIST(Feature) features;
+    Shelf *shelves; /* for each view */
+    LIST(uint32_t) unused;
+    LIST(Entry) entries;
+    LIST(uint64_t) states;
+
+    /* Of the current state. */
+    Cost cost;
+    uint32_t entry;
+} Archive;
+
+static uint32_t new_entry(Archive *a)
+{
+    Walk *walk = &a->walk;
+    if (!a->unused.count) {
+        APPEND(walk, a->unused, (uint32_t)a->entries.count);
+        APPEND(walk, a->entries, (Entry){.users = 0});
+        RESERVE(walk, a->states, walk->words);
+        a->states.count += walk->words;
+    }
+    uint32_t entry = a->unused.at[--a->unused.count];
+    bool fresh = is_new(walk, &a->counted, hash_state(walk, walk->state));
+    walk->tally->states += fresh;
+    if (a->cost.depth) walk->tally->discovered[walk->worker.label.action] += fresh;
+    a->entries.at[entry] = (Entry){a->cost, linked(walk), 0, fresh, false};
+    memcpy(a->states.at + (uint64_t)entry * walk->words, walk->state, 8 * walk->words);
+    return entry;
+}
+
+static void shelve(Archive *a, Shelf *shelf, uint32_t feature)
+{
+    uint32_t level = a->cost.spent < LEVELS ? a->cost.spent : LEVELS - 1;
+    if (!shelf->levels[level].count) shelf->used[shelf->count++] = level;
+    APPEND(&a->walk, shelf->levels[level], feature);
+    a->features.at[feature].starts = 0;
+}
+
+/* The current state shows a feature. */
+static void show(Archive *a, uint32_t view, uint64_t hash)
+{
+    Walk *walk = &a->walk;
+    Slot *slot = slot_of(walk, &a->numbers, scrambled(hash + view));
+    if (!slot->value) {
+        APPEND(walk, a->features, (Feature){.hash = hash, .view = view, .cost = {UINT32_MAX, UINT32_MAX}, .entry = NONE});
+        slot->value = (uint32_t)a->features.count;
+    }
+    Feature *feature = &a->features.at[slot->value - 1];
+    feature->visits += feature->walk != (uint32_t)walk->tally->walks;
+    feature->walk = (uint32_t)walk->tally->walks;
+    if (a->cost.spent < feature->cost.spent)
+        shelve(a, &a->shelves[view], slot->value - 1);
+    else if (a->cost.spent > feature->cost.spent || a->cost.depth >= feature->cost.depth)
+        return;
+    if (a->entry == NONE) a->entry = new_entry(a);
+    a->entries.at[a->entry].users++;
+    if (feature->entry != NONE && !--a->entries.at[feature->entry].users) APPEND(walk, a->unused, feature->entry);
+    feature->entry = a->entry;
+    feature->cost = a->cost;
+}
+
+/* Show the features that the last step has changed, or `all` of them. The result is whether one is new. */
+static bool show_state(Archive *a, bool all)
+{
+    uint64_t before = a->features.count;
+    a->entry = NONE;
+    describe(&a->walk, &a->current);
+    for (uint32_t view = 0; view < a->views; view++) {
+        list_features(&a->walk, &a->current, view, all);
+        for (uint64_t i = 0; i < a->current.found.count; i++) show(a, view, a->current.found.at[i]);
+    }
+    return a->features.count > before;
+}
+
+/* A random feature on a random level of a shelf. If `recent`, one of the last ones is more likely. */
+static uint32_t any_feature(Archive *a, const Shelf *shelf, bool recent)
+{
+    uint32_t level = shelf->used[below(&a->walk, shelf->count)];
+    uint64_t count = shelf->levels[level].count, newest = count;
+    if (recent) newest >>= below(&a->walk, 64 - (uint32_t)__builtin_clzll(count));
+    return shelf->levels[level].at[count - 1 - below(&a->walk, newest)];
+}
+
+HOT double wear(const Feature *feature, uint32_t thrift)
+{
+    uint32_t shift = thrift * (feature->cost.spent < 16 ? feature->cost.spent : 16);
+    return (feature->starts + 1.0) * (feature->starts + 1.0) * feature->visits * (double)(UINT64_C(1) << shift);
+}
+
+/* The rarest of some candidates, or NONE. Every other one is recent, because it would wait long for its turn. */
+static uint32_t rare_feature(Archive *a, uint32_t candidates, uint32_t thrift)
+{
+    const Shelf *shelf = &a->shelves[below(&a->walk, a->views)];
+    uint32_t best = NONE;
+    for (uint32_t i = 0; i < candidates && shelf->count; i++) {
+        uint32_t other = any_feature(a, shelf, i % 2);
+        if (best == NONE || wear(&a->features.at[other], thrift) < wear(&a->features.at[best], thrift)) best = other;
+    }
+    return best;
+}
+
+#endif

@@ -1,0 +1,47 @@
+/* Imitation: repeat the end of the run to a kept state, from another state and with other nodes in its parts.
+ *
+ * Random steps seldom complete an exchange such as an election, and hardly ever several in a row. But what has worked
+ * once for some nodes often works again for others.
+ */
+#ifndef IMITATE_H
+#define IMITATE_H
+
+#include "archive.h"
+
+#define LONGEST_SCRIPT 64
+
+typedef struct {
+    Label steps[LONGEST_SCRIPT]; /* those that are left, the next one last */
+    uint32_t count;
+    uint32_t *cast; /* for each node in the steps, the node that plays its part */
+} Script;
+
+/* Choose the steps from one of the costly steps of a run to its end. */
+static void draw_script(Archive *a, Script *script)
+{
+    Walk *walk = &a->walk;
+    const Shelf *shelf = &a->shelves[below(walk, a->views)];
+    if (!shelf->count) return;
+    const Entry *entry = &a->entries.at[a->features.at[any_feature(a, shelf, false)].entry];
+    uint32_t link = entry->trail, costly = 1 + below(walk, entry->cost.spent + 1);
+    for (; link >= walk->task->start_count && costly && script->count < LONGEST_SCRIPT; link = walk->links.at[link].before) {
+        script->steps[script->count++] = walk->links.at[link].label;
+        costly -= walk->links.at[link].label.costly;
+    }
+}
+
+/* Take the next step of the script that is possible. Later messages tend to have greater values, and so come last. */
+static bool imitate(Walk *walk, Script *script)
+{
+    Worker *w = &walk->worker;
+    w->admitted = walk->everyone;
+    w->choice = chance(walk, 75) ? LAST : LIKE;
+    while (script->count) {
+        w->like = script->steps[--script->count];
+        w->like.party = recast(walk, script->cast, w->like.party);
+        if (walk->model->act(w, w->like.action)) return true;
+    }
+    return false;
+}
+
+#endif

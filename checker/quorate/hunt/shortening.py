@@ -1,0 +1,48 @@
+"""Makes the runs of a hunt shorter before they are reported.
+
+Edits of a run seldom remove a whole detour, such as a further crash and the election after it. A new hunt does, if it
+starts from the states of the run and may take fewer costly steps.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.hunt.tactics import Tactic
+from quorate.hunt.walker import Allowance, Trail, Walker
+from quorate.interpret.interpreter import State
+from quorate.native.engine import EVERY
+from quorate.native.library import in_thread
+
+SHRINKING, TIDYING = 1_000_000, 10_000
+"""The effort to shrink a counterexample, and a witness."""
+
+REHUNTING = 150
+"""The most steps of a new hunt, in units of the square of the length of the run: a short run has few rivals."""
+
+
+def tidied(walker: Walker, subject: int, trail: Trail, seed: int) -> tuple[State, ...]:
+    """The states of a run to the subject, without the steps that are easy to delete."""
+    return _shrunk(walker, subject, trail, TIDYING, seed)[1]
+
+
+def shortened(
+    walker: Walker, subject: int, trail: Trail, tactic: Tactic | None, allowance: Allowance
+) -> tuple[State, ...]:
+    """The states of a short run to the subject. New hunts use the tactic that found the trail, if any."""
+    trail, states = _shrunk(walker, subject, trail, SHRINKING, allowance.seed)
+    while tactic is not None:
+        steps = min(allowance.steps, REHUNTING * trail.length**2)
+        walking = walker.novelty(replace(allowance, steps=steps, only=subject), tactic, rival=trail)
+        cheaper = in_thread(walking.run, lambda: None, EVERY, walking.stop).found.get(subject)
+        if cheaper is None:
+            break
+        trail, others = _shrunk(walker, subject, cheaper, SHRINKING, allowance.seed)
+        states = min(states, others, key=len)
+    return states
+
+
+def _shrunk(walker: Walker, subject: int, trail: Trail, effort: int, seed: int) -> tuple[Trail, tuple[State, ...]]:
+    shrinking = walker.shrinking(subject, trail, effort, seed)
+    states = in_thread(shrinking.states, lambda: None, EVERY, shrinking.stop)
+    return shrinking.trail, states
