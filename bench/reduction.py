@@ -79,9 +79,8 @@ def main(names: tuple[str, ...]) -> None:
         directory = Path(scratch)
         measured(SMALLEST, directory)  # compiles the search, which happens once for each installation
         unit = check(directory / "cache", *PLAIN).cpu
-        print(
-            f"T = {unit:.1f} s\n\n{'instance':12} {'reduced states':>14} {'CPU s':>7} {'/ T':>6} {'goal':>5} {'MB':>6}"
-        )
+        print(f"T = {unit:.1f} s\n")
+        print(f"{'instance':12} {'reduced states':>14} {'CPU s':>7} {'/ T':>6} {'goal':>5} {'MB':>6}")
         for case in cases:
             done = measured(case, directory)
             states = "".join(re.findall(r"([\d,]+) reduced states", done.output)[:1])

@@ -12,6 +12,8 @@
 
 #include "components.h"
 
+#define ALL_NODES UINT64_MAX
+
 /* A state with its closures, which are in the worker. */
 typedef struct {
     const Stored *state;
@@ -20,6 +22,7 @@ typedef struct {
     Component *after;  /* the centre after the step */
     uint64_t moving;   /* the bit of the node of the step */
     const Part *part;
+    uint64_t changed;  /* a group without one of these nodes is known to be decided; all bits are set if none is */
     Component *element[MOST_NODES + 1];
 } Check;
 
@@ -203,7 +206,7 @@ static bool check_group(Worker *w, Check *check, uint64_t group)
 /* Check all groups that consist of `group` and `more` of the `others`. */
 static bool check_groups(Worker *w, Check *check, uint64_t group, uint64_t others, uint64_t more)
 {
-    if (!more) return check_group(w, check, group);
+    if (!more) return (check->changed == ALL_NODES || group & check->changed) && check_group(w, check, group);
     for (; (uint64_t)__builtin_popcountll(others) >= more; others &= others - 1)
         if (check_groups(w, check, group | (others & -others), others & (others - 1), more - 1)) return true;
     return false;
@@ -212,6 +215,17 @@ static bool check_groups(Worker *w, Check *check, uint64_t group, uint64_t other
 #define FOR_EACH_OPEN_PART(w, part) \
     for (const Part *part = (w)->task->parts; part < (w)->task->parts + (w)->task->part_count; part++) \
         if (!is_found((w)->search, FIRST_GOAL + part->goal))
+
+/* The nodes whose choices differ from those in the last state of this thread, which is often a similar one. */
+static uint64_t changed_nodes(Worker *w, const Check *check, const Part *part)
+{
+    const Component *centre = check->element[w->centre];
+    if (!w->last_centre || view_of_centre(w, w->last_centre, part) != view_of_centre(w, centre, part)) return ALL_NODES;
+    uint64_t changed = 0, p = (uint64_t)(part - w->task->parts);
+    FOR_EACH_BIT(node, part->nodes)
+        changed |= (uint64_t)(check->closures[node]->choices[p] != w->last_closures[node]->choices[p]) << node;
+    return changed;
+}
 
 /* Begin the checks of a state whose closures are in the worker, with the goals about states. */
 static void check_states(Worker *w, Check *check, const Stored *state)
@@ -223,8 +237,12 @@ static void check_states(Worker *w, Check *check, const Stored *state)
     for (uint32_t node = 0; node < w->centre; node++) check->closures[node] = closure_of(w, node);
     FOR_EACH_OPEN_PART(w, part) {
         check->part = part;
-        if (!part->is_step || !w->task->careful) check_groups(w, check, 0, part->nodes, part->arity);
+        check->changed = part->is_step && w->task->careful ? 0 : changed_nodes(w, check, part);
+        if (check->changed) check_groups(w, check, 0, part->nodes, part->arity);
     }
+    check->changed = ALL_NODES;
+    w->last_centre = check->element[w->centre];
+    memcpy(w->last_closures, check->closures, w->centre * sizeof *check->closures);
 }
 
 static void check_step(Worker *w, Check *check, const Step *step)

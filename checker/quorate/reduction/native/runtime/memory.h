@@ -2,9 +2,12 @@
 #ifndef MEMORY_H
 #define MEMORY_H
 
+#include <sys/mman.h>
+
 #include "search.h"
 
-#define BLOCK_BYTES ((size_t)1 << 18)
+#define SMALL_BLOCK ((size_t)1 << 18)
+#define LARGE_BLOCK ((size_t)1 << 23)
 
 typedef struct Block {
     struct Block *next;
@@ -48,8 +51,12 @@ HOT void unlock(Worker *w)
 static void *new_block(Worker *w, Lifetime lifetime, size_t bytes)
 {
     bytes += sizeof(Block);
-    Block *block = GET(w->search->bytes) + bytes > w->task->most_bytes ? NULL : calloc(1, bytes);
-    if (!block) leave(w, END_MEMORY);
+    if (GET(w->search->bytes) + bytes > w->task->most_bytes) leave(w, END_MEMORY);
+    Block *block = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (block == MAP_FAILED) leave(w, END_MEMORY);
+#ifdef MADV_HUGEPAGE /* most reads go to random places */
+    madvise(block, bytes, MADV_HUGEPAGE);
+#endif
     w->search->bytes += bytes;
     *block = (Block){w->arenas[lifetime].blocks, bytes};
     w->arenas[lifetime].blocks = block;
@@ -60,10 +67,11 @@ static void *new_block(Worker *w, Lifetime lifetime, size_t bytes)
 static void *allocate(Worker *w, Lifetime lifetime, size_t bytes)
 {
     bytes = bytes ? (bytes + 7) & ~(size_t)7 : 8;
-    if (bytes > BLOCK_BYTES / 8) return new_block(w, lifetime, bytes);
     if ((size_t)(w->arenas[lifetime].end - w->arenas[lifetime].next) < bytes) {
-        w->arenas[lifetime].next = new_block(w, lifetime, BLOCK_BYTES);
-        w->arenas[lifetime].end = w->arenas[lifetime].next + BLOCK_BYTES;
+        size_t room = (GET(w->search->bytes) > LARGE_BLOCK * w->task->threads ? LARGE_BLOCK : SMALL_BLOCK) - sizeof(Block);
+        if (bytes > room / 8) return new_block(w, lifetime, bytes);
+        w->arenas[lifetime].next = new_block(w, lifetime, room);
+        w->arenas[lifetime].end = w->arenas[lifetime].next + room;
     }
     w->arenas[lifetime].next += bytes;
     return w->arenas[lifetime].next - bytes;
@@ -80,7 +88,7 @@ static void release(Worker *w, Lifetime lifetime)
     for (Block *block = w->arenas[lifetime].blocks, *next; block; block = next) {
         next = block->next;
         w->search->bytes -= block->bytes;
-        free(block);
+        munmap(block, block->bytes);
     }
     memset(&w->arenas[lifetime], 0, sizeof w->arenas[lifetime]);
 }

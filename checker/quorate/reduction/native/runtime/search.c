@@ -62,7 +62,7 @@ static void begin_round(Worker *w)
     Search *search = w->search;
     for (Worker *each = search->workers; each < search->workers + w->task->threads; each++) {
         release(each, ROUND);
-        each->written[0] = each->written[1] = NULL;
+        each->written[0] = each->written[1] = each->last_centre = NULL;
         each->image_cache = each->hash_cache = NULL;
         memset(each->seen, 0, 8 * search->mark_words);
         SET(each->transitions, 0);

@@ -287,6 +287,8 @@ struct Worker {
     VECTOR(Component *) successors, images, choices[MOST_NODES + 1];
     Words order, numbers, views;
     VECTOR(uint32_t) first;
+    const Component *last_centre;
+    const struct Closure *last_closures[MOST_NODES];
     VECTOR(uint16_t) ties;
     Renamed *image_cache, *hash_cache;
     VECTOR(Waiting) fresh;
