@@ -273,6 +273,11 @@ def test_a_limit_ends_the_search(limit, end):
     assert (result.end, result.combinations) == (end, frozenset())
 
 
+def test_a_violation_is_kept_if_a_limit_ends_the_search():
+    result = searched(ENDLESS, states=100)
+    assert "WinnerIsCurrent" in {problem_of(ENDLESS).goals[found.subject].name for found in result.found if found.run}
+
+
 def test_ctrl_c_ends_the_search():
     with interruptible():
         result = searched(ENDLESS, progress=lambda _: signal.raise_signal(signal.SIGINT), threads=2)

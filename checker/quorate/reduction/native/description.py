@@ -124,11 +124,12 @@ class Description:
 
     def finding(self, subject: int) -> Treatment:
         """How the search treats a subject."""
-        is_probe = subject >= 0 and self.problem.goals[subject].kind == "probe"
+        goal = self.problem.goals[subject] if subject >= 0 else None
         return Treatment(
             Treatment.STOP_ALONE * (subject in self.problem.stop_on)
             | Treatment.STOP_TOGETHER * (subject in self.problem.enough)
-            | Treatment.WITH_RUN * (not is_probe)
+            | Treatment.WITH_RUN * (goal is None or goal.kind != "probe")
+            | Treatment.AT_ONCE * (goal is None or goal.is_violation)
         )
 
 

@@ -36,6 +36,7 @@ class Treatment(IntFlag):
     STOP_ALONE = 1
     STOP_TOGETHER = 2
     WITH_RUN = 4
+    AT_ONCE = 8
 
 
 def _words(names: str) -> list[tuple[str, type[c_uint64]]]:

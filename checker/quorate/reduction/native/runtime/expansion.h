@@ -155,6 +155,7 @@ static void count_product(Worker *w, uint32_t node, const uint64_t *words)
 static void expand(Worker *w, const Stored *state)
 {
     Check check;
+    w->has_learnt = false;
     for (uint32_t node = 0; node <= w->centre; node++) {
         w->louds[node].count = 0;
         find_closure(w, state->components, node, &w->closures[node], &w->louds[node]);

@@ -54,7 +54,7 @@ static void report(Worker *w, uint64_t number, const Stored *state, Component *c
         memcpy(finding->element, element, (w->centre + 1) * sizeof *element);
         finding->step = step ? *step : (Step){0};
         SET(finding->pending, true);
-        if (has_enough(w->search)) SET(w->search->paused, true);
+        if (w->task->findings[number] & AT_ONCE || has_enough(w->search)) SET(w->search->paused, true);
     }
     unlock(w);
 }

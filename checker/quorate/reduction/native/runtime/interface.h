@@ -40,7 +40,9 @@ typedef struct {
 #define NO_KIND UINT32_MAX
 
 enum { EAGER = 1, DEAD = 2, SUBSUMPTION = 4, LAZY = 8 };
-enum { STOP_ALONE = 1, STOP_TOGETHER = 2, WITH_RUN = 4 };
+/* How a finding is treated: it ends the search, alone or with all others of its kind; it needs a run; the search pauses
+ * to confirm it, so that a limit cannot lose it. */
+enum { STOP_ALONE = 1, STOP_TOGETHER = 2, WITH_RUN = 4, AT_ONCE = 8 };
 
 /* A kind of messages. Its set is a list (values.h) or, if `head` is 0, a row of `room` bits. */
 typedef struct {
@@ -72,7 +74,7 @@ typedef struct {
     const Part *parts;
     const uint8_t *renamings; /* a group; the first one changes nothing */
     const uint8_t *sources;   /* for each renaming and each node, the node that gets its name */
-    const uint8_t *findings;  /* for FAULT and each goal, as numbered in model.h: STOP_ALONE, STOP_TOGETHER, WITH_RUN */
+    const uint8_t *findings;  /* for FAULT and each goal, as numbered in model.h: how it is treated */
     uint64_t reductions;
     uint64_t careful; /* keep idle steps, and evaluate step properties on every step */
     uint64_t census;  /* collect the values of the variables in all reachable states */

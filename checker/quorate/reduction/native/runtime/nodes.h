@@ -174,6 +174,7 @@ static void learn_edge(Worker *w, Local *from, Local *to)
         bool is_new;
         Edge *edge = insert(w, EDGES, key, sizeof key, NULL, &is_new);
         if (is_new) edge->next = atomic_exchange(&edge->from->edges, edge);
+        w->has_learnt = true;
     }
 }
 

@@ -163,8 +163,6 @@ typedef struct {
 
 /* A reduced state. It is the result of `step` in the closure of `parent`, after a renaming. */
 typedef struct Stored {
-    struct Stored *_Atomic next; /* with the same variables */
-    uint64_t signature;          /* has all bits of the signatures of the states that it subsumes */
     const struct Stored *parent;
     Step step;
     uint16_t renaming;
@@ -292,6 +290,7 @@ struct Worker {
     VECTOR(uint16_t) ties;
     Renamed *image_cache, *hash_cache;
     VECTOR(Waiting) fresh;
+    bool has_learnt; /* an edge, in this expansion */
 };
 
 struct Search {

@@ -5,8 +5,20 @@
 #include "symmetry.h"
 
 typedef struct {
+    _Atomic uint64_t signature; /* has all bits of the signatures of the states that this one subsumes */
+    Stored *_Atomic state;
+} Maximal;
+
+/* It is changed under a lock. A thread that reads it without the lock may overlook a state. */
+typedef struct {
+    _Atomic uint32_t count;
+    uint32_t room;
+    Maximal items[];
+} Antichain;
+
+typedef struct {
     Entry entry;
-    Stored *_Atomic first;
+    Antichain *_Atomic states;
     /* key */
     uint32_t numbers[];
 } Bucket;
@@ -47,29 +59,51 @@ static bool subsumes(const Worker *w, Component *const *large, Component *const 
 
 static bool is_subsumed(const Worker *w, const Bucket *bucket, Component *const *state)
 {
+    const Antichain *states = GET(bucket->states);
     uint64_t signature = signature_of(w, state);
-    for (const Stored *other = GET(bucket->first); other; other = GET(other->next))
-        if (!(signature & ~other->signature) && subsumes(w, other->components, state)) return true;
+    for (uint32_t i = states ? GET(states->count) : 0; i--;) {
+        const Maximal *other = &states->items[i];
+        if (!(signature & ~GET(other->signature)) && subsumes(w, GET(other->state)->components, state)) return true;
+    }
     return false;
 }
 
-/* Threads that read the list can go on from a state that was removed. */
+HOT void set_maximal(Maximal *place, uint64_t signature, Stored *state)
+{
+    SET(place->signature, signature);
+    SET(place->state, state);
+}
+
 static void remove_subsumed(const Worker *w, Bucket *bucket, Component *const *state)
 {
+    Antichain *states = GET(bucket->states);
     uint64_t signature = signature_of(w, state);
-    Stored *_Atomic *link = &bucket->first;
-    for (Stored *other; (other = GET(*link));) {
-        if (other->signature & ~signature || !subsumes(w, state, other->components)) {
-            link = &other->next;
-            continue;
-        }
-        SET(other->subsumed, true);
-        SET(*link, GET(other->next));
+    for (uint32_t i = states ? GET(states->count) : 0; i--;) {
+        Maximal *other = &states->items[i], *last = &states->items[GET(states->count) - 1];
+        if (GET(other->signature) & ~signature || !subsumes(w, state, GET(other->state)->components)) continue;
+        SET(GET(other->state)->subsumed, true);
+        set_maximal(other, GET(last->signature), GET(last->state));
+        SET(states->count, GET(states->count) - 1);
     }
 }
 
+static void add_maximal(Worker *w, Bucket *bucket, Stored *state)
+{
+    Antichain *states = GET(bucket->states);
+    uint32_t count = states ? GET(states->count) : 0;
+    if (!states || count == states->room) {
+        uint32_t room = count ? 2 * count : 1;
+        size_t bytes = sizeof(Antichain) + count * sizeof(Maximal);
+        states = copied(w, ROUND, states, count ? bytes : 0, sizeof(Antichain) + room * sizeof(Maximal));
+        states->room = room;
+    }
+    set_maximal(&states->items[count], signature_of(w, state->components), state);
+    SET(states->count, count + 1);
+    SET(bucket->states, states);
+}
+
 /* States that are early in the graphs of the nodes come first, and of these the ones with many messages. So a state is
- * seldom expanded before one that subsumes it. */
+ * seldom expanded before one that subsumes it. But new edges often lead to more, and these are best learnt early. */
 static uint64_t priority_of(const Worker *w, Component *const *state)
 {
     uint64_t rank = 0, messages = 0;
@@ -77,7 +111,7 @@ static uint64_t priority_of(const Worker *w, Component *const *state)
         rank += GET(state[node]->local->rank);
         messages += count_bits(state[node]->inbox, 0, 64 * inbox_words(state[node]));
     }
-    return rank << 44 | (messages < 4095 ? 4095 - messages : 0) << 32;
+    return (w->has_learnt ? 0 : rank << 44) | (messages < 4095 ? 4095 - messages : 0) << 32;
 }
 
 /* Store a state and add it to `fresh`, unless a stored state subsumes one of its images. */
@@ -97,16 +131,13 @@ static void store_state(Worker *w, Component *const *state, const Stored *parent
         w->images.count += width;
     }
     Stored *stored = allocate(w, ROUND, sizeof(Stored) + width * sizeof *state);
-    *stored = (Stored){NULL, signature_of(w, w->images.items), parent, step, w->ties.items[0], false};
+    *stored = (Stored){parent, step, w->ties.items[0], false};
     memcpy(stored->components, w->images.items, width * sizeof *state);
     lock(w, &w->search->bucket_locks[bucket->entry.number % BUCKET_LOCKS]);
     bool is_new = true;
     for (size_t at = 0; at < w->images.count && is_new; at += width) is_new = !is_subsumed(w, bucket, w->images.items + at);
     for (size_t at = 0; at < w->images.count && is_new; at += width) remove_subsumed(w, bucket, w->images.items + at);
-    if (is_new) {
-        SET(stored->next, GET(bucket->first));
-        SET(bucket->first, stored);
-    }
+    if (is_new) add_maximal(w, bucket, stored);
     unlock(w);
     if (is_new) PUSH(w, w->fresh, (Waiting){priority_of(w, stored->components), stored});
 }
