@@ -17,10 +17,12 @@ from quorate.explore.liveness.questions import FoundRun, OutOfBudget, Question
 from quorate.explore.problem import Goal, Options, Problem
 from quorate.explore.search import Progress
 from quorate.interpret.closures import Env
+from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.elaborate.build import compare, quantified, use
+from quorate.language.endless import parts
 from quorate.native.build import FAIR_RUNS, BuildError, Work, build
 from quorate.native.compiler.interchangeable_sorts import permuted_sorts
 from quorate.native.compiler.lower.encoding import encoding_of
@@ -37,6 +39,7 @@ from quorate.native.library import (
     Search,
     SearchEnd,
 )
+from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.verdict import Cut
 
@@ -85,12 +88,13 @@ class _Goals:
 
     def of_clause(self, clause: ir.LeadsTo) -> Iterator[_Choice]:
         domains = self.interpreter.instance.worlds[0].domains
-        for values in itertools.product(*(domains.values(_simple(b.type), b.span) for b in clause.binders)):
+        for values in itertools.product(*(domains.values(_simple(domains, b.type), b.span) for b in clause.binders)):
             if self.is_first(clause.binders, values):
                 names = {b.uid: value for b, value in zip(clause.binders, values, strict=True)}
+                literals = [_literal(domains, b.type, names[b.uid], b.span) for b in clause.binders]
                 true = ir.Const(type=ty.Bool(), span=clause.span, value=True)
-                premise = self.add(_for(clause.binders, values, clause.premise or true))
-                yield _Choice(names, premise, self.add(_for(clause.binders, values, clause.goal)))
+                premise = self.add(_for(clause.binders, literals, clause.premise or true))
+                yield _Choice(names, premise, self.add(_for(clause.binders, literals, clause.goal)))
 
     def is_first(self, binders: Sequence[ir.Binder], values: Sequence[int]) -> bool:
         """Whether interchangeable elements occur in order: each new one is the least that did not occur before."""
@@ -104,19 +108,34 @@ class _Goals:
         return True
 
 
-def _simple(type_: ty.Type) -> ty.Type:
-    """The type itself, if its values can be written as constants."""
-    if isinstance(type_, ty.Sort | ty.Order | ty.Enum | ty.Bool | ty.Range):
+def _simple(domains: Domains, type_: ty.Type) -> ty.Type:
+    """The type itself, if its values can be written as constants. Symmetry would rename elements inside of a value."""
+    plain = ty.Order | ty.Enum | ty.Bool | ty.Range | ty.Record | ty.Option
+    if isinstance(type_, ty.Sort) or all(isinstance(part, plain) for part in parts(domains.spec, type_)):
         return type_
     raise Unsupported(f"a clause binds a name of type `{ty.show(type_)}`")
 
 
-def _for(binders: Sequence[ir.Binder], values: Sequence[int], formula: ir.Expr) -> ir.Expr:
+def _literal(domains: Domains, type_: ty.Type, value: Value, span: Span) -> ir.Expr:
+    match type_:
+        case ty.Option() if value is None:
+            return ir.NoneValue(type=type_, span=span)
+        case ty.Option(item):
+            return ir.Lift(_literal(domains, item, value, span), type=type_, span=span)
+        case ty.Record():
+            fields = zip(domains.fields(type_), value, strict=True)
+            return ir.Construct(
+                tuple(_literal(domains, of, each, span) for (_, of), each in fields), type=type_, span=span
+            )
+        case _:
+            return ir.Const(value, type=type_, span=span)
+
+
+def _for(binders: Sequence[ir.Binder], values: Sequence[ir.Expr], formula: ir.Expr) -> ir.Expr:
     """The formula for one choice of the names, and false if the choice is outside of their domains."""
     if not binders:
         return formula
-    chosen = zip(binders, values, strict=True)
-    equal = [compare(use(b), "==", ir.Const(value, type=b.type, span=b.span)) for b, value in chosen]
+    equal = [compare(use(b), "==", value) for b, value in zip(binders, values, strict=True)]
     return quantified("exists", binders, ir.And((*equal, formula), type=ty.Bool(), span=formula.span))
 
 

@@ -78,9 +78,11 @@ class RankingInState:
 
     def starts_false(self, state: State) -> Refutation | None:
         condition, clause = self.claim.ranking.condition, self.claim.clause
-        if condition is None or clause.premise is None or self.true(clause.goal, state):
+        if condition is None or self.true(clause.goal, state) or self.true(condition, state):
             return None
-        if not self.true(clause.premise, state) or self.true(condition, state):
+        if clause.premise is None and not self.interpreter.is_initial(state):
+            return None
+        if not all(self.true(formula, state) for formula in (clause.initially, clause.premise) if formula is not None):
             return None
         return None, self.clause(f"not ({text(condition.span)})", condition)
 

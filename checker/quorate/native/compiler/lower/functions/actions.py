@@ -119,7 +119,8 @@ class _Steps:
         """The steps inside loops for all parameters. No guard comes before the group, which depends on them all: a
         bound that disables the step must know the group. The action `leader` stands for this one in it."""
         if left:
-            if not self.lower.total(left[0].domain):
+            domain = left[0].domain
+            if not self.lower.total(domain.operand if isinstance(domain, ir.Subsets) else domain):
                 raise Unsupported("the choices for a parameter of a fair step can be undefined")
             openings = choices(self.lower, left[0])
             return nested(openings, (c.Attempt(self.in_groups(left[1:], action, leader, tree)),))
