@@ -123,11 +123,14 @@ class _Names:
             case ir.Divide():
                 divisors = frozenset(each for each in self.within(expr.right, env) if each > 0)
                 return _computed(expr.operator, self.within(expr.left, env), divisors) | {0}
+            case ir.Fold(kind="sum", binders=(binder, _), body=ir.Binary(right=term)):
+                inner = {**env, binder.uid: self.bind(binder.type, binder.domain, env)}
+                self.all_of(filter(None, [expr.where]), inner)
+                terms, count = self.within(term, inner) | {0}, self.most(binder.type, inner[binder.uid])
+                return _between(count * min(terms), count * max(terms), expr)
             case ir.Interval():
                 low, high = min(self.within(expr.low, env), default=0), max(self.within(expr.high, env), default=-1)
-                if high - low > _MOST_NAMED:
-                    raise NotInLogic(f"`{expr.span.text}` has too many integers for formulas about an instance")
-                return frozenset(range(low, high + 1))
+                return _between(low, high, expr)
             case ir.Binary(operator="in") | ir.SentMatch():
                 self.found |= self.all_of(children(expr), env)
                 return _NONE
@@ -171,7 +174,9 @@ class _Names:
             case _:
                 assert_never(type_)
         if count > _MOST_NAMED:
-            raise NotInLogic(f"`{ty.show(type_)}` has too many values for `size` in formulas about an instance")
+            raise NotInLogic(
+                f"`{ty.show(type_)}` has too many values for `size` or `sum` in formulas about an instance"
+            )
         return count
 
     def of_type(self, type_: ty.Type) -> Integers:
@@ -185,6 +190,12 @@ class _Names:
                 if high - low > _MOST_NAMED:
                     raise NotInLogic(f"`{ty.show(part)}` has too many integers for formulas about an instance")
                 yield low, high
+
+
+def _between(low: int, high: int, expr: ir.Expr) -> Integers:
+    if high - low > _MOST_NAMED:
+        raise NotInLogic(f"`{expr.span.text}` has too many integers for formulas about an instance")
+    return frozenset(range(low, high + 1))
 
 
 def _computed(sign: str, left: Integers, right: Integers) -> Integers:

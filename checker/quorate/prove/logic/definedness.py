@@ -83,6 +83,8 @@ def _course(expr: Expr, env: Environment, e: SymbolicEvaluator) -> _Course:
             return _each((expr.binder,), None, expr.body, env, e)
         case ir.Extreme():
             return _each((expr.binder,), expr.where, expr.key, env, e).then(_operation(expr, env, e))
+        case ir.Fold(kind="sum", body=ir.Binary(right=term)):
+            return _each(expr.binders[:1], expr.where, term, env, e)
         case ir.Fold() | ir.Closure() | ir.Recursive():
             raise repetition(expr)
         case ir.Call():

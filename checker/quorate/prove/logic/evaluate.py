@@ -489,6 +489,16 @@ class SymbolicEvaluator:
     def key(self, expr: ir.Extreme, env: Environment, value: SymbolicValue) -> SymbolicValue:
         return self.value(expr.key, env.bind(expr.binder.uid, value))
 
+    def summands(self, expr: ir.Fold, env: Environment) -> Iterator[tuple[tuple[Term, ...], Term]]:
+        """For each shape of the elements of a sum: variables, and the term for their values, or 0 if it has none."""
+        assert expr.kind == "sum" and isinstance(expr.body, ir.Binary)
+        for variables, member, inner in self.choices(expr.binders[0], env):
+            where = t.TRUE if expr.where is None else self.truth(expr.where, inner)
+            term, witnesses = self.with_witnesses(partial(self.scalar, expr.body.right, inner))
+            if witnesses:
+                raise NotInLogic("proofs do not support `max` and `min` of a set in a `sum`")
+            yield variables, t.ite(t.and_(member, where), term, t.integer(0))
+
     def sent(self, expr: ir.SentMatch, env: Environment) -> Term:
         """The formula stating that a message with the given fields was sent."""
         message = item_type(self.spec, expr.messages.type)
@@ -526,6 +536,8 @@ def item_type(spec: ir.Spec, type_: ty.Type) -> ty.Type:
 def repetition(expr: ir.Fold | ir.Closure | ir.Recursive | ir.Recur) -> NotInLogic:
     """The refusal of a construct that first-order logic cannot express."""
     match expr:
+        case ir.Fold(kind="sum"):
+            return NotInLogic("proofs for every size do not support `sum`")
         case ir.Fold(kind=kind):
             what = {"for": "`[… for …]`", "forall": "this `forall` statement"}.get(kind, f"`{kind}`")
         case ir.Closure():
