@@ -11,12 +11,24 @@ from quorate.language import ir
 from quorate.source import SpecError
 
 from tests.fuzz.case import CLAIMS, Case, Finding
-from tests.fuzz.checks import export, hunting, interruption, liveness, reduction, renaming, safety, steering, variants
+from tests.fuzz.checks import (
+    export,
+    hunting,
+    interruption,
+    liveness,
+    reduction,
+    renaming,
+    safety,
+    steering,
+    temporal,
+    variants,
+)
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
 from tests.fuzz.protocol_specs import protocol_text
+from tests.fuzz.temporal_specs import temporal_text
 from tests.fuzz.value_specs import values_text
 
 Check = Callable[[Case], Finding | None]
@@ -55,6 +67,15 @@ LIVENESS: Mapping[Check, int] = {
 LINKS: Mapping[Check, int] = {liveness.losses_agree: 1, export.export_agrees: 3, liveness.fair_runs_agree: 5}
 FORMULAS: Mapping[Check, int] = {export.export_agrees: 2, renaming.names_for_tla: 1}
 QUANTIFIERS: Mapping[Check, int] = {renaming.names_for_solvers: 1, interruption.cuts_prove_nothing: 5}
+TEMPORAL: Mapping[Check, int] = {
+    temporal.initial_states_agree: 1,
+    temporal.temporal_forms_agree: 1,
+    liveness.fair_runs_agree: 4,
+    safety.compiled_code_agrees: 3,
+    hunting.hunts_agree: 5,
+    export.export_agrees: 3,
+    reduction.reductions_agree: 17,
+}
 PROTOCOLS: Mapping[Check, int] = {reduction.reductions_agree: 1}
 
 KINDS = {
@@ -65,12 +86,13 @@ KINDS = {
     "links": (links_text, LINKS),
     "formulas": (formulas_text, FORMULAS),
     "quantifiers": (quantifiers_text, QUANTIFIERS),
+    "temporal": (temporal_text, TEMPORAL),
     "protocols": (protocol_text, PROTOCOLS),
 }
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th
 spec."""
 
-CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS, *LINKS)}
+CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS, *LINKS, *TEMPORAL)}
 
 ALIKE = 3
 """The maximum number of similar findings that are shown, because they may have different causes."""
