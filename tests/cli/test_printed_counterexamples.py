@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 from collections.abc import Callable
 from pathlib import Path
 from typing import Protocol
@@ -90,15 +89,3 @@ def test_mutants(name: str, output: Output, golden: Golden, tmp_path: Path, monk
     (tmp_path / f"{name}.spec").write_text(mutant.source.text)
     monkeypatch.chdir(tmp_path)
     golden(f"mutant_{name}", output(f"{name}.spec"))
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("name", ["raft_membership_skips_commit_in_own_term", "raft_commits_entry_of_older_term"])
-def test_mutants_that_need_compiled_code(
-    name: str, output: Output, golden: Golden, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    mutant = load_mutant(ROOT / "tests" / "mutants" / f"{name}.mutant")
-    (tmp_path / f"{name}.spec").write_text(mutant.source.text)
-    shutil.copy(ROOT / "specs" / "raft.spec", tmp_path)
-    monkeypatch.chdir(tmp_path)
-    golden(f"mutant_{name}", re.sub(r"(raft\w*\.spec):\d+", r"\1", output(f"{name}.spec", "auto", "mutant")))

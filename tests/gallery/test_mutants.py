@@ -1,4 +1,5 @@
 """The explorer finds the expected violation of every mutant, after exactly the expected number of steps.
+Mutants that select the reduced search expect no number, because its runs may not be shortest.
 
 A hunt finds each violation too. It must compile a model for each mutant, which takes five minutes for all of them. So
 that test takes only the deepest mutant of each spec, unless the variable `QUORATE_THOROUGH` is set.
@@ -33,13 +34,13 @@ from quorate.verdict import Status
 def test_mutant_is_killed(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec
     (decl,) = spec.instances
-    assert all(isinstance(expected, ir.ExpectViolated) and expected.steps for expected in decl.expected)
+    assert all(isinstance(e, ir.ExpectViolated) and (e.steps or decl.engine == "reduced") for e in decl.expected)
     verdict = check(spec, decl, Options(threads=1), engine=engine("auto"))
     assert [(e.text, e.met) for e in verdict.expectations] == [(e.text, True) for e in verdict.expectations] != []
 
 
 def depth(path: Path) -> int:
-    return max(map(int, re.findall(r"after (\d+) steps?$", path.read_text(encoding="ascii"), re.MULTILINE)))
+    return max(map(int, re.findall(r"after (\d+) steps?$", path.read_text(encoding="ascii"), re.MULTILINE)), default=0)
 
 
 DEEPEST = {load_mutant(path).base: path for path in sorted(MUTANTS, key=depth)}
