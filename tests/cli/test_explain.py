@@ -13,6 +13,7 @@ from quorate.explore.problem import Options
 from quorate.interpret.instance import default_instance
 from quorate.language.elaborate.system.node_faults import KINDS
 from quorate.language.load import load_source
+from quorate.language.syntax.parser import read_source
 from quorate.prove.obligations import plan
 from quorate.source import Diagnostic, Severity, Source, SpecError
 from quorate.verdict import Assurance
@@ -60,11 +61,14 @@ def diagnostics(code: str, text: str) -> tuple[Diagnostic, ...]:
     """Return the diagnostics of a spec: those of the file and, depending on the code, those of exploring or proving
     it."""
     source = Source("page.spec", text)
+    others = {info.removeprefix("spec "): body for info, body in page(code).examples if info.endswith(".spec")}
     try:
         if code.startswith("Q09"):
             plan(load_source(source, network="set").spec)
             return ()
-        loaded = load_source(source)
+        loaded = load_source(
+            source, read=lambda name: Source(name, others[name]) if name in others else read_source(name)
+        )
         if not code.startswith(EXPLORED):
             return loaded.warnings
         decl = loaded.spec.instances[0] if loaded.spec.instances else default_instance(loaded.spec)

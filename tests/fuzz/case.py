@@ -120,7 +120,9 @@ class Case:
     def proof(self) -> Proof:
         with TemporaryDirectory() as directory:
             found = prove(self.spec, replace(PROVING, smt2=Path(directory)))
-            return Proof(found, "".join(path.read_text(encoding="utf-8") for path in sorted(Path(directory).iterdir())))
+            return Proof(
+                found, "".join(path.read_text(encoding="utf-8") for path in sorted(Path(directory).rglob("*.smt2")))
+            )
 
     def prove(self, progress: Callable[[ProofProgress], None] = lambda _: None, **options) -> Verdict:
         """The verdict of another proof, which the interpreter does not test."""

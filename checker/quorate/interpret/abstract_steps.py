@@ -8,6 +8,7 @@ from itertools import islice
 from typing import assert_never
 
 from quorate.interpret.closures import Env
+from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
@@ -19,37 +20,49 @@ _MOST_SHOWN = 3
 
 @frozen
 class AbstractAttempt:
-    """An abstract step with values for its choices, its guards that are false, and its effects that the image lacks."""
+    """An abstract step with values for its choices, its guards that are false, and its effects that the image lacks.
+
+    `distance` has the numbers of parts of the image that only the real step changes, and that only this one changes.
+    """
 
     step: ir.AbstractStep
     names: Env
-    blocked: tuple[ir.Expr, ...] = ()
-    missed: tuple[ir.Expr, ...] = ()
+    blocked: tuple[ir.Expr, ...]
+    missed: tuple[ir.Expr, ...]
+    distance: tuple[int, int]
 
 
 def closest(interpreter: Interpreter, refinement: ir.Refinement, old: State, state: State) -> list[AbstractAttempt]:
-    """The attempts that miss the fewest effects, and of these have the fewest false guards: one for each action."""
-    trying = _Trying(interpreter, old, state)
+    """The attempts with the least distance: for each action, the one with the fewest false guards."""
+    trying = _Trying(interpreter, old, state, [image for _, image in refinement.images])
     attempts = [a for step in refinement.steps for a in islice(trying.attempts(step), _MOST_CHOICES)]
-    fewest = min((len(attempt.missed) for attempt in attempts), default=0)
+    least = min((attempt.distance for attempt in attempts), default=None)
     best: dict[str, AbstractAttempt] = {}
     for attempt in sorted(attempts, key=lambda attempt: len(attempt.blocked)):
-        if len(attempt.missed) == fewest:
+        if attempt.distance == least:
             best.setdefault(attempt.step.name, attempt)
     return [*best.values()][:_MOST_SHOWN]
 
 
 @frozen
 class _Trying:
-    """Goes on after a false guard, to see what the step would do. What is then undefined counts as false."""
+    """Goes on after a false guard, to see what the step would do. A guard that is then undefined is false."""
 
     interpreter: Interpreter
     old: State
     state: State
+    images: Sequence[ir.Expr]
 
     def attempts(self, step: ir.AbstractStep) -> Iterator[AbstractAttempt]:
+        before, after = ([self.interpreter.evaluate(e, state) for e in self.images] for state in (self.old, self.state))
+        start = _parts(tuple(before))
+        real = start ^ _parts(tuple(after))
         for names, blocked in self._choices(step.body, {}, ()):
-            yield AbstractAttempt(step, names, blocked, tuple(e for e in step.effects if not self._holds(e, names)))
+            with suppress(Fault):
+                results = [self._value(result(effect), names) for effect in step.effects]
+                missed = tuple(e for e, one, other in zip(step.effects, results, after, strict=True) if one != other)
+                own = start ^ _parts(tuple(results))
+                yield AbstractAttempt(step, names, blocked, missed, (len(real - own), len(own - real)))
 
     def _choices(
         self, body: Sequence[ir.Let | ir.Pick | ir.Require], names: Env, blocked: tuple[ir.Expr, ...]
@@ -65,7 +78,7 @@ class _Trying:
                         rest, names, blocked if self._holds(condition, names) else (*blocked, condition)
                     )
                 case ir.Let(binder, value):
-                    chosen = self.interpreter.evaluate(value, self.state, dict(names), self.old)
+                    chosen = self._value(value, names)
                     yield from self._choices(rest, {**names, binder.uid: chosen}, blocked)
                 case ir.Pick(binder):
                     for chosen in self.interpreter.choices(binder, self.state, dict(names), self.old):
@@ -75,5 +88,21 @@ class _Trying:
 
     def _holds(self, condition: ir.Expr, names: Env) -> bool:
         with suppress(Fault):
-            return bool(self.interpreter.evaluate(condition, self.state, dict(names), self.old))
+            return bool(self._value(condition, names))
         return False
+
+    def _value(self, expr: ir.Expr, names: Env) -> Value:
+        return self.interpreter.evaluate(expr, self.state, dict(names), self.old)
+
+
+def result(effect: ir.Expr) -> ir.Expr:
+    """The value that an effect of an abstract step gives its variable."""
+    assert isinstance(effect, ir.Binary)
+    return effect.right
+
+
+def _parts(value: Value, at: tuple[int, ...] = ()) -> frozenset[tuple[tuple[int, ...], Value]]:
+    """The scalars and the elements of sets in a value, each with its position."""
+    if isinstance(value, tuple):
+        return frozenset(part for i, item in enumerate(value) for part in _parts(item, (*at, i)))
+    return frozenset((at, item) for item in (value if isinstance(value, frozenset) else (value,)))

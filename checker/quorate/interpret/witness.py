@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import PurePath
 from typing import Any
 
-from quorate.interpret.abstract_steps import AbstractAttempt, closest
+from quorate.interpret.abstract_steps import AbstractAttempt, closest, result
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import Fault
@@ -79,12 +79,11 @@ def _why_not(reasons: _Reasons, refinement: ir.Refinement, attempt: AbstractAtte
         witnesses = (*chosen, *found.witnesses.items())
         return Clause(f"`{step.name}` requires {text(guard.span)}", witnesses, place(guard.span), found.because)
     effect = attempt.missed[0]
-    assert isinstance(effect, ir.Binary)
-    variable, _ = refinement.images[step.effects.index(effect)]
-    if isinstance(effect.right, ir.Old) and effect.right.operand == effect.left:
+    variable, image = refinement.images[step.effects.index(effect)]
+    if result(effect) == ir.Old(image, type=image.type, span=image.span):
         return Clause(f"`{step.name}` does not change {variable}", chosen, place(step.span))
-    result = (f"{variable} afterwards", reasons.shown(effect.right, names))
-    return Clause(f"`{step.name}` gives {variable} another value", (*chosen, result), place(effect.span))
+    given = (f"{variable} afterwards", reasons.shown(result(effect), names))
+    return Clause(f"`{step.name}` gives {variable} another value", (*chosen, given), place(effect.span))
 
 
 def bindings(

@@ -12,6 +12,7 @@ from quorate.language.expanded_size import too_large
 from quorate.language.ir import Expr, Refinement, Spec
 from quorate.language.lint import warnings
 from quorate.language.name_uses import NameUses
+from quorate.language.refinement.abstract_specs import abstract_specs, not_inherited
 from quorate.language.syntax.compose import Reader, compose
 from quorate.language.syntax.parser import parse_expression, read_source
 from quorate.language.syntax.tree import File
@@ -29,7 +30,7 @@ class Loaded:
 
     @property
     def sources(self) -> tuple[Source, ...]:
-        """The sources of the spec and of all specs that it extends."""
+        """The sources of the spec and of all specs that it extends or refines."""
         return (self.spec.source, *self.spec.bases)
 
 
@@ -42,21 +43,34 @@ def load(path: str | Path, network: Literal["declared", "set"] = "declared") -> 
 
 
 def load_source(source: Source, network: Literal["declared", "set"] = "declared", read: Reader = read_source) -> Loaded:
-    """Like `load`, for a source already in memory. `read` returns the sources that it extends."""
-    return load_composed(*compose(source, read), network)
+    """Like `load`, for a source already in memory. `read` returns the sources that it extends or refines."""
+    return load_composed(*compose(source, read), network, read=read)
 
 
 def load_composed(
-    file: File, problems: tuple[Diagnostic, ...], network: Literal["declared", "set"], uses: NameUses | None = None
+    file: File,
+    problems: tuple[Diagnostic, ...],
+    network: Literal["declared", "set"],
+    uses: NameUses | None = None,
+    read: Reader = read_source,
+    refining: tuple[Source, ...] = (),
 ) -> Loaded:
-    """Like `load`, for the result of `compose`. The uses of names are recorded in `uses`, also if there are errors."""
+    """Like `load`, for the result of `compose`. The uses of names are recorded in `uses`, also if there are errors.
+
+    `refining` has the specs whose refinements have led to this one.
+    """
+    path = (*refining, file.source)
+    abstracts, unloaded = abstract_specs(
+        file, path, read, lambda source: load_composed(*compose(source, read), "declared", None, read, path).spec
+    )
     syntax_errors = [each for each in problems if each.severity is Severity.ERROR]
-    spec, errors = elaborate(file, network, uses)
+    spec, errors = elaborate(file, network, uses, abstracts)
     errors += too_large(spec) if spec is not None else ()
-    if spec is None or syntax_errors or errors:
+    if spec is None or syntax_errors or errors or unloaded:
         found = sorted({*syntax_errors, *errors}, key=lambda diagnostic: diagnostic.order)
-        raise SpecError(_with_extension(diagnostic, file) for diagnostic in found)
-    return Loaded(spec, tuple(warning for warning in (*problems, *warnings(spec)) if _is_in(warning, file.source)))
+        raise SpecError((*unloaded, *(_with_extension(diagnostic, file) for diagnostic in found)))
+    remarks = (*problems, *warnings(spec), *not_inherited(spec, abstracts))
+    return Loaded(spec, tuple(warning for warning in remarks if _is_in(warning, file.source)))
 
 
 def reload(spec: Spec, network: Literal["declared", "set"], text: str | None = None) -> Spec:

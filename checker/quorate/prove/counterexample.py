@@ -69,7 +69,8 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
         assumed = [clause for p in plan.spec.properties if p.kind == "assume" for clause in p.clauses]
         at_start = o.kind == "initially" or (not o.action and o.kind == "range")
         state = decoder.state(instance, plan.start if at_start else plan.state)
-        if not interpreter.holds([*assumed, *(plan.spec.initially if o.kind == "initially" else ())], state):
+        assumed += plan.spec.initially if o.kind == "initially" else ()
+        if not interpreter.holds(assumed, state):
             return None
         claim = claims(plan.spec).get(o.about)
         if claim is not None:

@@ -211,7 +211,8 @@ class _Refinement:
         """Whether the property is about states only, and their images need no ghost state."""
         formulas = [part for part in everything(p) if isinstance(part, ir.Read | ir.Call)]
         reads = frozenset[str]().union(*map(self.translation.abstract.reads, formulas))
-        return not p.excluded and reads.isdisjoint(self.mapping.haunted)
+        names_steps = p.excluded or any(clause.taken for clause in p.clauses)
+        return not names_steps and reads.isdisjoint(self.mapping.haunted)
 
 
 def _visible(abstract: ir.Spec, mapped: set[str]) -> ir.Spec:

@@ -133,7 +133,7 @@ class _Relation:
     def _choose(self, binder: ir.Binder) -> None:
         domain = None if binder.domain is None else self._evaluated(binder.domain)
         bare, chosen = replace(binder, domain=None), build.use(binder)
-        member = () if domain is None else (replace(build.compare(chosen, "in", domain), span=domain.span),)
+        member = () if domain is None else (_is_in(chosen, domain),)
         if (solution := next((s for s in self._solutions() if s[0] == binder.uid), None)) is not None:
             self._require(*solution[2])
             self.body.append(ir.Let(bare, solution[1], binder.span))
@@ -180,6 +180,13 @@ class _Relation:
         return not has_range(keys, self.abstract.spec) or (
             binder is not None and binder.type == keys and binder.domain is None
         )
+
+
+def _is_in(chosen: ir.Expr, domain: ir.Expr) -> ir.Expr:
+    """The membership of a choice in its domain, with the text `x in D` if the domain is written there."""
+    first, last = chosen.span, domain.span
+    is_written = first.source is last.source and first.line == last.line and first.column < last.column
+    return replace(build.compare(chosen, "in", domain), span=first.to(last) if is_written else last)
 
 
 def _after(variable: ir.VariableDecl) -> ir.Read:
