@@ -39,23 +39,31 @@ from quorate.prove.transitions import Transition, outside_formulas, placed, tran
 
 
 class InstanceEvaluator(SymbolicEvaluator):
-    """An evaluator that also supports the number of elements of a set, which only an instance defines."""
+    """An evaluator that also supports sums and the size of a set, which only an instance defines."""
 
     def __init__(self, spec: ir.Spec, scope: FiniteScope) -> None:
         super().__init__(spec)
         self.scope = scope
 
     def value(self, expr: ir.Expr, env: Environment) -> SymbolicValue:
-        if not isinstance(expr, ir.Size):
-            return super().value(expr, env)
-        found: list[Term] = []
-        shapes = self.signature.shapes(item_type(self.spec, expr.operand.type))
+        match expr:
+            case ir.Size(operand=whole):
+                shapes = self.signature.shapes(item_type(self.spec, whole.type))
+                members = ((s.variables, self.closed(partial(self.member_of, whole, env, s.value))) for s in shapes)
+                return self.total([(names, t.ite(member, t.integer(1), t.integer(0))) for names, member in members])
+            case ir.Fold(kind="sum"):
+                return self.total([*self.summands(expr, env)])
+            case _:
+                return super().value(expr, env)
+
+    def total(self, summands: Sequence[tuple[tuple[Term, ...], Term]]) -> Term:
+        """The sum of these terms for all values of their variables."""
         self.nothing_whole()
-        for shape in shapes:
-            member = self.closed(partial(self.member_of, expr.operand, env, shape.value))
-            for chosen in itertools.product(*(self.scope.elements(v.sort) for v in shape.variables)):
-                elements = {v.name: _element(v.sort, i) for v, i in zip(shape.variables, chosen, strict=True)}
-                found.append(t.ite(t.substitute(member, elements), t.integer(1), t.integer(0)))
+        found: list[Term] = []
+        for variables, term in summands:
+            for chosen in itertools.product(*(self.scope.elements(v.sort) for v in variables)):
+                elements = {v.name: _element(v.sort, i) for v, i in zip(variables, chosen, strict=True)}
+                found.append(t.substitute(term, elements))
         return _sum(found)
 
     def nothing_whole(self) -> None:
