@@ -1,0 +1,110 @@
+"""Refinements between a random spec and a variant of it, compared with the definition of a refinement."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import chdir, suppress
+from dataclasses import replace
+from itertools import islice
+from pathlib import Path
+from random import Random
+from tempfile import TemporaryDirectory
+
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken
+from quorate.interpret.witness import why_false
+from quorate.language import ir
+from quorate.language.load import abstract_of
+from quorate.source import SpecError
+
+from tests.fuzz.case import Case, Finding
+from tests.fuzz.checks import export, safety
+
+STATES = 40
+"""How many states of the refining spec are compared."""
+
+_CHANGES = (
+    (r"^( +)require .*", r"\1skip"),
+    (r"^( +)\S+ := .*", r"\1skip"),
+    (r"^( +pick .*) where .*", r"\1"),
+    (r"^((?:state|    durable) \w+: (?:Bool|\S+\.\.\S+)) = .*", r"\1 = any"),
+    (r"^( +)(\S+ := .*)", r"\1\2\n\1\2"),
+)
+
+
+def refinements_agree(case: Case) -> Finding | None:
+    """A refinement is violated by exactly those steps and initial states that the abstract spec does not have."""
+    return _with_refinement(case, _by_definition)
+
+
+def refinements_are_properties(case: Case) -> Finding | None:
+    """Native code, the export and the prover agree with the interpreter about a spec with a refinement."""
+    return _with_refinement(case, safety.compiled_code_agrees, export.export_agrees, safety.proofs_hold)
+
+
+def _with_refinement(case: Case, *checks) -> Finding | None:
+    """The first finding about a pair of specs: the case and a variant, in either role."""
+    if case.spec.messages:
+        return None
+    random = Random(case.text)
+    abstract, concrete = random.sample([case.text, _variant(case.text, random)], 2)
+    with TemporaryDirectory() as directory, chdir(directory):
+        Path("abstract.spec").write_text(abstract, encoding="utf-8")
+        refining = Case(concrete.replace("\ninstance ", "\nrefinement Same of abstract\ninstance "))
+        for check in checks if refining.sizes else ():
+            with suppress(SpecError, TimeoutError):  # beyond this engine
+                if (finding := check(refining)) is not None:
+                    return replace(finding, said=f"{finding.said}\nin:\n{refining.text}which refines:\n{abstract}")
+    return None
+
+
+def _variant(text: str, random: Random) -> str:
+    """The spec with one line changed, if it has a suitable line."""
+    found = [(match, new) for old, new in _CHANGES for match in re.finditer(old, text, re.MULTILINE)]
+    if not found:
+        return text
+    match, new = random.choice(found)
+    return text[: match.start()] + match.expand(new) + text[match.end() :]
+
+
+def _by_definition(case: Case) -> Finding | None:
+    """Both specs have the same variables, so the image of a state is the state without its ghost variables."""
+    spec, decl = case.spec, replace(case.decl, limits=())
+    concrete = Interpreter(instantiate(spec, decl))
+    abstract = Interpreter(instantiate(abstract_of(spec, spec.refinements[0]), decl))
+    clauses = {p.name: p.clauses for p in spec.properties}
+
+    for state in islice(concrete.initial(), STATES):
+        with suppress(Fault):
+            starts = (_image(spec, each) for each in abstract.initial())
+            if concrete.holds(clauses["Same.initially"], state) != (_image(spec, state) in starts):
+                return Finding("refinement", "initially", f"`Same.initially` is wrong about {state}")
+    for before, after in _steps(concrete):
+        with suppress(Fault):
+            steps = list(abstract.steps(before))
+            if any(isinstance(step, FailedStep) for step in steps):
+                continue
+            allowed = [before, *(step.state for step in steps if isinstance(step, Taken))]
+            expected = _image(spec, after) in (_image(spec, state) for state in allowed)
+            try:
+                holds = not why_false(concrete, clauses["Same"], after, before)
+            except Fault as fault:
+                return Finding("refinement", "undefined", f"`Same` is undefined from {before} to {after}: {fault}")
+            if holds != expected:
+                return Finding("refinement", "step", f"`Same` is {holds} from {before} to {after}")
+    return None
+
+
+def _image(spec: ir.Spec, state: State) -> State:
+    return (*(value for v, value in zip(spec.variables, state, strict=False) if v.kind != "ghost"), state[-1])
+
+
+def _steps(interpreter: Interpreter) -> Iterator[tuple[State, State]]:
+    """The steps from the first states, breadth first."""
+    states = list(islice(interpreter.initial(), STATES // 4))
+    for state in islice(states, STATES):
+        for after in dict.fromkeys(step.state for step in interpreter.steps(state) if isinstance(step, Taken)):
+            yield state, after
+            states += [after] * (after not in states)
