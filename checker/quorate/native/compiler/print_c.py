@@ -18,6 +18,7 @@ def program_text(
     functions: Sequence[c.Function],
     sorts: Sequence[Permuted],
     footprints: Sequence[GoalFootprint] = (),
+    parts: Sequence[int] = (),
 ) -> tuple[str, tuple[Bound, ...]]:
     """The text of a program, and the bounds that its steps can reach."""
     printer = _Printer()
@@ -31,6 +32,7 @@ def program_text(
         "",
         *printer.arrays(),
         *(_groups(sorts) if sorts else ()),
+        *(_parts(parts) if parts else ()),
         *(_footprints(footprints) if footprints else ()),
         "",
     ]
@@ -54,6 +56,20 @@ def _groups(sorts: Sequence[Permuted]) -> Iterator[str]:
         yield f"static const uint8_t group_{number}[] = {{{elements}}};"
         groups.append(f"{{group_{number}, {len(sort.rows)}}}")
     yield f"static const Group sort_groups[SORTS] = {{{', '.join(groups)}}};"
+
+
+def _parts(masks: Sequence[int]) -> Iterator[str]:
+    """The arrays for the parts of a state with these bits; see parts.h."""
+    pieces: list[str] = []
+    starts = [0]
+    for mask in masks:
+        words = ((at // 64, mask >> at & ((1 << 64) - 1)) for at in range(0, mask.bit_length(), 64))
+        pieces += (f"{{{word}, {_word(bits)}}}" for word, bits in words if bits)
+        starts.append(len(pieces))
+    yield f"#define PARTS {len(masks)}"
+    yield f"#define PIECES {len(pieces)}"
+    yield f"static const uint64_t part_pieces[PIECES][2] = {{{', '.join(pieces)}}};"
+    yield f"static const uint32_t part_starts[PARTS + 1] = {{{', '.join(map(str, starts))}}};"
 
 
 def _footprints(footprints: Sequence[GoalFootprint]) -> Iterator[str]:
