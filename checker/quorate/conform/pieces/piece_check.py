@@ -38,6 +38,7 @@ from quorate.conform.stepping.foldable import Foldable
 from quorate.conform.stepping.folding import Axis, Undecided, same
 from quorate.conform.stepping.single_step import Driver
 from quorate.conform.stepping.trace_values import ElementNames, ValueReader
+from quorate.explore.problem import first_state
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError, did_you_mean
@@ -202,7 +203,7 @@ class _Task:
         reader = ValueReader(spec, survey.names, made.worlds[0].domains)
         resolver = EventResolver(spec, job.trace, reader, survey.earlier.down, survey.earlier.running)
         self.states = list(self.driver.initial())
-        self.matcher = EventMatcher(self.driver, resolver, self.states[0])
+        self.matcher = EventMatcher(self.driver, resolver, first_state(self.driver))
         commuting = Commuting(spec, survey, bool(self.hidden))
         unseen = received_by(spec.actions if survey.gaps else [spec.actions[i] for i in self.hidden])
         self.messages = MessageMatcher(self.matcher, survey, self._all_sent(), unseen)

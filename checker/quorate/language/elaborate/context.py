@@ -102,11 +102,6 @@ class Role:
     queued: dict[str, Span] = field(default_factory=dict)  # kinds of messages that can wait for a sync
     waits: dict[str, s.WaitItem] = field(default_factory=dict)  # the lines `send M after sync`, by kind
 
-    def starts_with_any(self, name: str) -> bool:
-        """Whether the field is declared with `= any`."""
-        fields = (member for member in self.item.members if isinstance(member, s.VariableItem))
-        return any(item.name.text == name and item.initial is None for item in fields)
-
     @property
     def stopped(self) -> ir.Read | None:
         """The variable that records which nodes have stopped, or None if the role has no fault `stop`."""
