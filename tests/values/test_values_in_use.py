@@ -15,10 +15,11 @@ from quorate.interpret.instance import instantiate
 from quorate.language import types as ty
 from quorate.language.load import load_source
 from quorate.native.engine import explore as compiled
+from quorate.prove.instance.induction import prove_instance
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Source, SpecError
-from quorate.verdict import Conforms, Status, show
+from quorate.verdict import Conformance, Conforms, Status, show
 
 from tests.fuzz.case import Case, check_few
 from tests.native.agreeing import both, question_of
@@ -181,6 +182,33 @@ def test_a_mistake_in_these_operations_is_not_proved(name: str, old: str, new: s
     assert statuses(PROVED.replace(old, new))[name] is not Status.HOLDS
 
 
+BANK = """
+spec Bank
+sort Node
+state money: Map[Node, 0..4] = [n in Node -> 2]
+state wire: Seq[0..1, 1..2] = []
+action give(n in Node, k in 1..min(2, money[n]))
+    require wire == []
+    money[n] := money[n] - k
+    wire := [k]
+action take(n in Node, k in wire)
+    money[n] := money[n] + k
+    wire := tail(wire)
+invariant Kept
+    (sum n in Node: money[n]) + (sum k in wire: k) == 2 * size(Node)
+instance i
+    Node = 2
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("received", "kept"), [("+ k", True), ("+ 1", False)])
+def test_a_sum_is_inductive_for_an_instance_if_it_is_kept(received: str, kept: bool) -> None:
+    case = Case(BANK.replace("+ k", received))
+    verdict = prove_instance(case.spec, case.decl, 1, 10.0)
+    assert [result.status is Status.HOLDS for result in verdict.properties if result.name == "Kept"] == [kept]
+
+
 # --- traces -----------------------------------------------------------------------------------------
 
 LIFT = """
@@ -202,7 +230,7 @@ role Node
 UP, DOWN = ({"case": "floor", "n": n} for n in (2, 1))
 
 
-def trace(directory: Path, last: dict[str, Any]) -> Any:
+def trace(directory: Path, last: dict[str, Any], more: str = "") -> Conformance:
     sent = [{"id": i, "type": "Go", "to": "b", "fields": {"place": p}} for i, p in zip("xy", (UP, DOWN), strict=True)]
     events = [
         {"trace": 1, "nodes": {"Node": ["a", "b"]}, "ordered": True, "messages": True},
@@ -211,7 +239,7 @@ def trace(directory: Path, last: dict[str, Any]) -> Any:
         {"node": "b", "action": "on Go", **last},
     ]
     (directory / "t.ndjson").write_text("".join(json.dumps(event) + "\n" for event in events))
-    spec = load_source(Source("lift.spec", LIFT)).spec
+    spec = load_source(Source("lift.spec", LIFT + more)).spec
     return conform(spec, [str(directory / "t.ndjson")], None, ConformanceOptions())
 
 
@@ -222,3 +250,8 @@ def test_a_trace_with_unions_and_many_messages_conforms(tmp_path: Path) -> None:
 @pytest.mark.parametrize("last", [{"received": "y"}, {"received": "x", "set": {"route": [DOWN]}}])
 def test_a_trace_with_another_order_or_field_does_not(tmp_path: Path, last: dict[str, Any]) -> None:
     assert trace(tmp_path, last).answer is Conforms.NO
+
+
+def test_a_trace_of_a_spec_without_an_initial_state_is_an_error(tmp_path: Path) -> None:
+    with pytest.raises(SpecError, match="no initial state"):
+        trace(tmp_path, {"received": "x"}, "initially size(Node) > 2\n")
