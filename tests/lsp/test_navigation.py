@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from catalogue import ROOT, SPECS
-from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
+from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS, DEFAULT_FUNCTIONS
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.keywords import TYPES, VALUES, words
 from quorate.lsp.index import Index
@@ -21,9 +21,10 @@ from quorate.source import Edit, Span
 ALL = [
     pytest.param(path, id=path.stem, marks=() if path.stem == "paxos_liveness" else pytest.mark.slow) for path in SPECS
 ]
-PREDEFINED = {*TYPES, *VALUES - {"self"}, *BUILTIN_FUNCTIONS} | words(
+PREDEFINED = {*TYPES, *VALUES - {"self"}, *BUILTIN_FUNCTIONS, *DEFAULT_FUNCTIONS} | words(
     """next prev moved reaches majority Deadlock on lose heal crashes timeouts partitions messages lossy duplicating
-    reordering fifo breaking synchronous crash stop byzantine partition link fair restart synced queued"""
+    reordering fifo breaking synchronous crash stop byzantine partition link fair restart synced queued any copies
+    initially auto interpreter native reduced"""
 )
 GENERATED = words("self from to stopped crash stop")
 
@@ -64,11 +65,15 @@ def test_each_identifier_has_a_declaration(index: Index) -> None:
 
 
 def test_a_different_name_for_each_declaration_keeps_the_typed_form(index: Index) -> None:
-    """All names change at once. A use that is missed, or assigned to another declaration, changes the result."""
+    """All names change at once. A use that is missed, or assigned to another declaration, changes the result.
+
+    Names that an abstract spec also has stay, because a refinement maps equal names to each other.
+    """
     bases = [Workspace().index(source.name) for source in index.sources[1:]]  # for the parts that are replaced
     names = {start(span): (span, e) for one in (*bases, index) for span, e in one.occurrences.items()}
     own = {span: entity for span, entity in index.occurrences.items() if index.definition(entity) == span}
-    numbers = {entity: number for number, entity in enumerate(own.values())}
+    shared = {entity.name for abstract in index.abstracts.values() for entity in abstract.declarations}
+    numbers = {entity: number for number, entity in enumerate(own.values()) if entity.name not in shared}
     edits = [Edit(span, f"{e.name}_renamed{numbers[e]}") for span, e in names.values() if e in numbers]
     assert edits
     assert typed_form(applied(Workspace(), edits).index(index.source.name)) == typed_form(index)

@@ -6,7 +6,7 @@ import re
 import string
 from collections.abc import Iterable, Iterator
 
-from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
+from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS, DEFAULT_FUNCTIONS
 from quorate.language.name_uses import Alternatives, Entity
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, VALUES, words
 from quorate.language.syntax.parser import block_part, keywords
@@ -19,13 +19,17 @@ from quorate.support.frozen import frozen
 _UNKNOWN = "name_at_the_cursor"
 _LETTERS = string.ascii_letters + string.digits + "_"
 _CLOSING = {"(": ")", "[": "]", "{": "}"}
+_FUNCTIONS = (*BUILTIN_FUNCTIONS, *DEFAULT_FUNCTIONS, "synced", "copies")
 _OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying sum fold reach")
 _OPERATORS = (
     BINARY | CONDITIONAL - {"if"} | words("not is where by for from to of each leads taken extends meets any except")
 )
 
 # Texts that can complete an unfinished line. A line break starts a block.
-_ENDINGS = ("", " := 0", ": true", " = any", " = 1", "\nskip", " then 0 else 0", " else 0", " leads to true", " from A")
+_ENDINGS = (
+    "", " := 0", ": true", " = any", " = 1", "\nskip", " then 0 else 0", " else 0", " leads to true", " from A",
+    ": skipped := 0", ": eventually true", " by {}", " from folded = 0: 0",
+)  # fmt: skip
 
 
 @frozen
@@ -135,7 +139,7 @@ def _others(index: Index, allowed: Alternatives, visible: dict[str, Entity], sta
         return []
     kind = "procedure" if statement else "record"
     called = [name for name, e in visible.items() if e in index.declarations and index.declarations[e].kind == kind]
-    return called if statement else [*called, *BUILTIN_FUNCTIONS, "synced", *sorted(_OPERANDS)]
+    return called if statement else [*called, *_FUNCTIONS, *sorted(_OPERANDS)]
 
 
 def _visible(index: Index, role: str, line: int) -> dict[str, Entity]:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
-from dataclasses import field
-from functools import cached_property, lru_cache
+from contextlib import suppress
+from dataclasses import field, replace
+from functools import cached_property, lru_cache, partial
 from pathlib import Path
 
 from quorate.language import types as t
@@ -12,7 +14,7 @@ from quorate.language.ir import Spec
 from quorate.language.load import load_composed
 from quorate.language.name_uses import Entity, NameUses
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.compose import combine
+from quorate.language.syntax.compose import base_file, chain, combine
 from quorate.language.syntax.parser import parse
 from quorate.lsp.outline import OutlineEntry, flattened, outline
 from quorate.source import Diagnostic, Source, Span, SpecError
@@ -26,12 +28,16 @@ parsed = lru_cache(CACHED)(parse)
 
 @frozen_by_identity
 class Index:
-    """`files` has the syntax tree of the spec, followed by those of its bases. `spec` is None if there are errors."""
+    """`files` has the syntax tree of the spec, followed by those of its bases. `spec` is None if there are errors.
+
+    `needed` has the sources of all these files, and of the specs that they refine.
+    """
 
     files: tuple[s.File, ...]
     diagnostics: tuple[Diagnostic, ...]
     spec: Spec | None = None
     uses: NameUses = field(default_factory=NameUses)
+    needed: tuple[Source, ...] = ()
 
     @property
     def source(self) -> Source:
@@ -61,7 +67,46 @@ class Index:
         roles = {entry.span: Entity("name", entry.span.text) for entry in self.entries if entry.kind == "role"}
         # The elaborator also resolves names that it has generated.
         written = {span: entity for span, entity in self.uses.entities.items() if span.text == entity.name}
-        return written | roles | declared
+        written = {span: entity for span, entity in written.items() if "." not in entity.name}
+        return written | roles | declared | dict(self._refined_names())
+
+    @cached_property
+    def abstracts(self) -> dict[str, Index]:
+        """The declarations of the abstract spec of each refinement, by the name of the refinement."""
+        read, found = partial(_among, self.needed), {}
+        for item in self._refinements:
+            with suppress(SpecError):
+                sources = chain(read(base_file(item.abstract, item.span.source)), read)
+                found[item.name.text] = Index(tuple(parsed(each)[0] for each in sources), (), needed=self.needed)
+        return found
+
+    @cached_property
+    def _refinements(self) -> list[s.RefinementItem]:
+        items = (item for file in reversed(self.files) for item in file.items)
+        declared = (item.item if isinstance(item, s.ReplaceItem) else item for item in items)
+        return [item for item in declared if isinstance(item, s.RefinementItem)]
+
+    def _refined_names(self) -> Iterator[tuple[Span, Entity]]:
+        """The names of abstract specs in mappings and in names of properties, such as `Log.Agreement`."""
+        for item in self._refinements:
+            if (abstract := self.abstracts.get(item.name.text)) is not None:
+                for line in item.lines:
+                    for word, owner in zip(line.target, ("", line.target[0].text), strict=False):
+                        yield from abstract._seen_from_outside(word.span, Entity("name", word.text, owner))
+        for span, entity in self.uses.entities.items():
+            if entity.namespace == "property" and "." in entity.name and span.text == entity.name:
+                first, *parts = _parts(span)
+                yield first, Entity("property", first.text)
+                abstract = self.abstracts.get(first.text)
+                for part in parts:
+                    if abstract is not None:
+                        yield from abstract._seen_from_outside(part, Entity("property", part.text))
+                        abstract = abstract.abstracts.get(part.text)
+
+    def _seen_from_outside(self, use: Span, entity: Entity) -> Iterator[tuple[Span, Entity]]:
+        """A use in another spec and the declaration in this one, with an entity that only these two specs share."""
+        if (entry := self.declarations.get(entity)) is not None:
+            yield from ((span, entity._replace(binder=entry.span)) for span in (use, entry.span))
 
     def at(self, line: int, column: int) -> tuple[Span, Entity] | None:
         """The name at a position of the spec, or directly before it."""
@@ -92,21 +137,38 @@ class Index:
         return found
 
     def _bases(self) -> Iterator[tuple[Span, Entity]]:
-        """The names of files after `extends`, each with the spec in that file."""
+        """The names of files after `extends` and in refinements, each with the spec in that file."""
         head = self.files[0].head
         heads = {Path(file.source.name).stem: file.head for file in self.files[1:]}
         for word in head.extends.bases if head is not None and head.extends is not None else ():
             if (base := heads.get(stem := Path(word.text).name)) is not None:
                 yield word.span, Entity("spec", base.name.text, stem)
+        for item in self._refinements:
+            if (abstract := self.abstracts.get(item.name.text)) is not None and (base := abstract.files[0].head):
+                yield item.abstract.span, Entity("spec", base.name.text, binder=base.name.span)
+
+
+def _parts(name: Span) -> Iterator[Span]:
+    """The words in a name with dots."""
+    for word in re.finditer(r"\w+", name.text):
+        yield replace(name, column=name.column + word.start(), end_column=name.column + word.end())
+
+
+def _among(sources: tuple[Source, ...], name: str) -> Source:
+    """The source with this name. Raises SpecError if there is none."""
+    for source in sources:
+        if source.name == name:
+            return source
+    raise SpecError([Diagnostic("Q0701", f"there is no file `{name}`")])
 
 
 @lru_cache(CACHED)
-def index_of(sources: tuple[Source, ...]) -> Index:
-    """The index of the first source. The others are its bases, the nearest first."""
+def index_of(sources: tuple[Source, ...], needed: tuple[Source, ...]) -> Index:
+    """The index of the first source. The others are its bases, the nearest first. For `needed`, see `Index`."""
     results, uses = [parsed(source) for source in sources], NameUses()
     files = tuple(file for file, _ in results)
     try:
-        loaded = load_composed(*combine(results[::-1]), "declared", uses)
+        loaded = load_composed(*combine(results[::-1]), "declared", uses, partial(_among, needed))
     except SpecError as error:
-        return Index(files, error.diagnostics, None, uses)
-    return Index(files, loaded.warnings, loaded.spec, uses)
+        return Index(files, error.diagnostics, None, uses, needed)
+    return Index(files, loaded.warnings, loaded.spec, uses, needed)

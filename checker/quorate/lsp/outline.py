@@ -78,8 +78,9 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
         case s.SortItem() | s.OrderItem() | s.QuorumItem() | s.ConstantItem():
             return _named(keyword, item, item.name, item)
         case s.EnumItem(span, name, values):
-            members = (OutlineEntry("value", v.text, Entity("name", v.text), v.span, span, v.span) for v in values)
-            return _named(keyword, item, name, item, members=members)
+            cases = (OutlineEntry("value", v.text, Entity("name", v.text), v.span, span, v.span) for v in values)
+            members = (_named("field", f, f.name, f, owner=name.text) for own in item.fields for f in own)
+            return _named(keyword, item, name, item, members=(*cases, *members))
         case s.RecordItem(_, name, fields) | s.MessageItem(_, name, fields):
             members = (_named("field", field, field.name, field, owner=name.text) for field in fields)
             return _named(keyword, item, name, item, members=members)
@@ -91,10 +92,12 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _named(kind, item, name, (name, *parameters)[-1], "name" if kind == "procedure" else "step", role)
         case s.PropertyItem():
             return _named(item.kind, item, item.name, item.name, "property") if item.name is not None else None
-        case s.LivenessItem(_, name) | s.RefinementItem(_, name):
+        case s.LivenessItem(_, name):
             return _named(keyword, item, name, name, "property")
+        case s.RefinementItem(_, name, abstract):
+            return _named(keyword, item, name, abstract, "property")
         case s.InitiallyItem(_, name):
-            return _unnamed(keyword, item, name.span) if name is not None else None
+            return _named(keyword, item, name, name, "property", keyword) if name is not None else None
         case s.RoleItem(_, name):
             return _unnamed(keyword, item, name.span, _entries(item.members, name.text))
         case s.HandlerItem():

@@ -32,8 +32,8 @@ _ICONS = {
         "Variable": "state ghost local",
         "Field": "field durable volatile",
         "Function": "define procedure",
-        "Method": "action timeout on extend after",
-        "Property": "invariant lemma step reachable terminal assume liveness proof",
+        "Method": "action timeout on extend after initially",
+        "Property": "invariant lemma step reachable terminal assume liveness proof refinement",
         "Keyword": "keyword",
     }.items()
     for kind in kinds.split()

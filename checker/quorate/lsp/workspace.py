@@ -10,8 +10,8 @@ from functools import lru_cache
 from pathlib import Path
 
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.compose import base_file, chain
-from quorate.language.syntax.parser import parse_head, read_source, source_of
+from quorate.language.syntax.compose import base_file, chain, with_abstract_specs
+from quorate.language.syntax.parser import parse_head, parse_refinements, read_source, source_of
 from quorate.lsp.index import Index, index_of, parsed
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix
 from quorate.support.frozen import frozen
@@ -20,6 +20,7 @@ _shared = lru_cache(256)(Source)
 """The same object for the same name and text. Sources are compared by identity, also as keys of caches."""
 
 _head = lru_cache(256)(parse_head)
+_refinements = lru_cache(256)(parse_refinements)
 
 
 @frozen
@@ -49,13 +50,14 @@ class Workspace:
         except SpecError as error:
             return Index((s.File(Source(name, ""), ()),), error.diagnostics)
         try:
-            return index_of(chain(source, self.read))
+            sources = chain(source, self.read)
+            return index_of(sources, with_abstract_specs(sources, self.read))
         except SpecError as error:
             file, problems = parsed(source)
             return Index((file,), (*error.diagnostics, *problems))
 
     def with_extensions(self, names: Iterable[str]) -> set[str]:
-        """These specs, and all that extend one of them, directly or not."""
+        """These specs, and all that extend or refine one of them, directly or not."""
         found: set[str] = set()
         bases: dict[str, set[str]] = {}
         more = set(names)
@@ -85,4 +87,4 @@ class Workspace:
         except SpecError:
             return set()
         words = head.extends.bases if head is not None and head.extends is not None else ()
-        return {base_file(word, source) for word in words}
+        return {base_file(word, source) for word in (*words, *(item.abstract for item in _refinements(source)))}
