@@ -397,7 +397,7 @@ class BoundName:
 
 
 @frozen
-class Recursion:
+class OpenDefinition:
     """A definition with a measure, while its body is elaborated. `head` has the measure in place of the body."""
 
     definition: Definition
@@ -419,7 +419,7 @@ class Scope:
     old: bool = False
     inside_old: bool = False
     copies: int = 1
-    recursive: Recursion | None = None
+    recursive: OpenDefinition | None = None
 
     def bind(self, name: str, expr: ir.Expr | None, span: Span) -> Scope:
         return replace(self, names={**self.names, name: BoundName(expr, span)})

@@ -14,8 +14,8 @@ from quorate.language.elaborate.context import (
     Failed,
     Member,
     NeedsType,
+    OpenDefinition,
     Procedure,
-    Recursion,
     Role,
     Scope,
     TypeName,
@@ -481,7 +481,7 @@ def _recursive(
     if not isinstance(measure.type, t.Int | t.Order):
         ex.mismatch(measure, "Int", conversion(measure.type, t.Int(), brief(measure.span)))
     head = ir.DefinitionDecl(definition.qualified, definition.span, inner, value_of(result), measure)
-    body = ex.check(item.body, result, replace(scope, recursive=Recursion(definition, head)))
+    body = ex.check(item.body, result, replace(scope, recursive=OpenDefinition(definition, head)))
     outer = tuple(ex.symbols.fresh(binder.name, binder.type, binder.span) for binder in inner)
     arguments = tuple(local(binder, binder.span) for binder in outer)
     return outer, ir.Recursive(arguments, inner, measure, body, type=head.type, span=item.body.span)

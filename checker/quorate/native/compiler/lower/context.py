@@ -25,7 +25,7 @@ class Escape:
 
 
 @frozen
-class Unrolling:
+class RecursionLevel:
     """A level of a recursion that is unrolled. Its measure is at most `most`. `calls` counts those of all levels."""
 
     of: ir.Recursive
@@ -48,7 +48,7 @@ class Lowering(ABC):
     old: c.Name | None = None
     names: dict[int, Lowered] = field(default_factory=dict)
     kept: dict[object, Lowered] = field(default_factory=dict)
-    unrolling: Unrolling | None = None
+    unrolling: RecursionLevel | None = None
 
     @abstractmethod
     def value(self, expr: ir.Expr) -> Lowered:

@@ -14,7 +14,7 @@ from quorate.language import types as ty
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.choices import Opening, choices, items, nested
-from quorate.native.compiler.lower.context import Lowering, Unrolling
+from quorate.native.compiler.lower.context import Lowering, RecursionLevel
 from quorate.native.compiler.lower.integers import limits, signed
 from quorate.native.compiler.lower.membership import has_item
 from quorate.native.compiler.lower.values import (
@@ -157,7 +157,7 @@ def unrolled(lower: Lowering, expr: ir.Recursive | ir.Recur) -> Lowered:
     """A copy of the body for this call. The greatest value of the measure limits the depth."""
     lets, arguments = all_named([lower.value(each) for each in expr.arguments], "argument")
     if isinstance(expr, ir.Recursive):
-        level = Unrolling(expr, math.inf, 0, itertools.count(1))
+        level = RecursionLevel(expr, math.inf, 0, itertools.count(1))
         return after(lets, _at(lower, level, arguments).value(expr.body))
     outer = lower.unrolling
     assert outer is not None
@@ -173,7 +173,7 @@ def unrolled(lower: Lowering, expr: ir.Recursive | ir.Recur) -> Lowered:
     return after([*lets, *let_limit, *let_measure], lower.checked(less, inner.value(level.of.body)))
 
 
-def _at(lower: Lowering, level: Unrolling, arguments: list[Lowered]) -> Lowering:
+def _at(lower: Lowering, level: RecursionLevel, arguments: list[Lowered]) -> Lowering:
     """The context of one copy of the body."""
     names = {binder.uid: value for binder, value in zip(level.of.binders, arguments, strict=True)}
     return replace(lower, names={**lower.names, **names}, kept={}, unrolling=level)
