@@ -15,6 +15,7 @@ nav:
       - docs/language/layout.md
       - docs/language/types.md
       - docs/language/steps.md
+      - docs/language/initial-states.md
       - docs/language/roles.md
       - docs/language/messages.md
       - docs/language/faults.md
