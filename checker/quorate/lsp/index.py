@@ -23,6 +23,8 @@ from quorate.support.frozen import frozen_by_identity
 CACHED = 32
 """The number of syntax trees and of indexes that are kept."""
 
+_NAMES = (s.Word, s.Name)
+
 parsed = lru_cache(CACHED)(parse)
 
 
@@ -93,6 +95,9 @@ class Index:
                 for line in item.lines:
                     for word, owner in zip(line.target, ("", line.target[0].text), strict=False):
                         yield from abstract._seen_from_outside(word.span, Entity("name", word.text, owner))
+                for span in (each.span.of_word(each.text) for each in s.walk(item.lines) if isinstance(each, _NAMES)):
+                    if (copied := self.uses.entities.get(span)) is not None and copied not in self.declarations:
+                        yield from abstract._seen_from_outside(span, copied)
         for span, entity in self.uses.entities.items():
             if entity.namespace == "property" and "." in entity.name and span.text == entity.name:
                 first, *parts = _parts(span)
