@@ -41,7 +41,7 @@ by `python -m specs`.
 
 def gallery() -> str:
     """The whole page, as Markdown."""
-    directories = (".", "real", "bugs", "naive")
+    directories = (".", "classic", "refinement", "real", "bugs", "naive")
     files = [path for directory in directories for path in sorted((SPECS / directory).glob("*.spec"))]
     specs = [(path, load(path).spec) for path in files]
     table = ["| protocol | description | explored | proved for every size | mutants |", "|---|---|---|---|---|"]
