@@ -12,8 +12,9 @@ from quorate import engines
 from quorate.cli import run
 from quorate.explore.check import check
 from quorate.explore.problem import Options
-from quorate.explore.search import Growth, Progress
+from quorate.explore.search import End, Growth, Progress
 from quorate.native.build import find_compiler
+from quorate.native.engine import nothing
 from quorate.report.formats.json import read_document
 from quorate.verdict import Assurance, Outcome, Status
 
@@ -115,10 +116,9 @@ def test_an_option_that_cannot_work_is_refused(option: str, reason: str, tmp_pat
 
 def test_a_violation_counts_only_within_the_limit_on_messages() -> None:
     spec = quorate.loads(WRONG)
-    within, beyond = (spec.check(engine="reduced", sizes={"messages": most}) for most in (4, 3))
-    assert within.outcome is Outcome.VIOLATED and "without the limit messages <= 4" in " ".join(within.notes)
-    assert (beyond.outcome, beyond.violations) == (Outcome.UNKNOWN, ())
-    assert "OneVote does not fit the declared network and limits" in beyond.reason
+    within, beyond = (spec.check(engine="reduced", sizes={"messages": most}, stop_at_first=False) for most in (4, 3))
+    assert [result(verdict, "OneVote").status for verdict in (within, beyond)] == [Status.VIOLATED, Status.HOLDS]
+    assert "without the limit messages <= 4" in " ".join(within.notes)
 
 
 QUEUE = """spec Queue
@@ -147,12 +147,16 @@ instance one
 """
 
 
-def test_a_violation_counts_only_if_it_is_possible_with_queues() -> None:
+def test_a_violation_counts_only_if_it_is_possible_with_queues(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The plain search, which would settle such a small instance, gives up here."""
+    monkeypatch.setattr("quorate.reduction.engine.plain_search", lambda problem, *_: nothing(problem, End.STATES))
     verdict = quorate.loads(QUEUE).check(engine="reduced", stop_at_first=False)
     statuses = {p.name: p.status for p in verdict.properties}
     assert statuses == {"Sorted": Status.UNKNOWN, "Sent": Status.HOLDS, "Low": Status.VIOLATED}
     received = [step.received for step in result(verdict, "Low").trace.steps if step.received]
     assert [dict(message.fields)["value"] for message in received] == [1, 2, 3]
+    stopped = quorate.loads(QUEUE.replace("n.last < 3", "true")).check(engine="reduced")
+    assert stopped.outcome is Outcome.UNKNOWN and "Sorted does not fit the declared network" in stopped.reason
 
 
 def test_rounds_are_refused() -> None:

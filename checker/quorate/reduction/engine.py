@@ -9,11 +9,15 @@ from dataclasses import replace
 from quorate.explore.engine import ReducedAnswer, ReducedProgress, Unavailable
 from quorate.explore.problem import Options, Problem
 from quorate.explore.search import End, Found, OnProgress, Progress
+from quorate.native.engine import explore as plain_search
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions, Searched
 from quorate.reduction.runs import as_declared, run_of, sliced
 from quorate.reduction.split import obstacles, split
 from quorate.reduction.widening import differences, widened, with_repeated_lies, with_smaller_ghosts
+
+MOST_PLAIN = 5_000_000
+"""The most states of the plain search for findings that could not be replayed, a few seconds of work."""
 
 
 def explore(
@@ -40,7 +44,20 @@ def explore(
     answer = attempt(lenient := with_repeated_lies(wider))
     if answer.unconfirmed and lenient is not wider:  # a repeated lie may violate a step property
         answer = attempt(wider)
+    if answer.unconfirmed and answer.end in (End.COMPLETE, End.FOUND):
+        answer = _settled(problem, options.after(time.monotonic() - start), progress, answer)
     return replace(answer, seconds=time.monotonic() - start)
+
+
+def _settled(problem: Problem, options: Options, progress: OnProgress, answer: ReducedAnswer) -> ReducedAnswer:
+    """The answer after a short plain search of the declared problem for the findings that could not be replayed."""
+    question = replace(problem, deadlock=False, stop_on=frozenset(), enough=answer.unconfirmed, exact=False)
+    plain = plain_search(question, replace(options, states=MOST_PLAIN), progress)
+    found = {each.subject: each for each in (*answer.found, *plain.found)}
+    absent = plain.end is End.COMPLETE and answer.end is End.COMPLETE
+    end = End.INTERRUPTED if plain.end is End.INTERRUPTED else answer.end
+    unconfirmed = frozenset() if absent else answer.unconfirmed - found.keys()
+    return replace(answer, end=end, found=tuple(found.values()), unconfirmed=unconfirmed)
 
 
 def _answer(problem: Problem, wider: Problem, searched: Searched) -> ReducedAnswer:
