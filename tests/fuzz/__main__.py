@@ -13,6 +13,7 @@ from pathlib import Path
 from tests.fuzz.campaign import CHECKS, KINDS, Campaign
 from tests.fuzz.case import Finding
 from tests.fuzz.planted import FAULTS, planted
+from tests.fuzz.planted_reductions import REDUCTION_FAULTS, planted_reduction
 from tests.fuzz.shrink import shrunk
 from tests.fuzz.solvers import solving_here
 
@@ -28,12 +29,13 @@ def main() -> int:
     parser.add_argument("--output", type=Path, default=Path("fuzz.spec"), help="where a failing spec is written")
     parser.add_argument("--tries", type=int, default=300, help="how many smaller versions of it are tried")
     parser.add_argument("--go-on", action="store_true", help="go on after a finding, and look for other kinds")
-    parser.add_argument("--plant", choices=FAULTS, help="look for this fault, which the checker has meanwhile")
+    plants = {**dict.fromkeys(FAULTS, planted), **dict.fromkeys(REDUCTION_FAULTS, planted_reduction)}
+    parser.add_argument("--plant", choices=plants, help="look for this fault, which the checker has meanwhile")
     chosen = parser.parse_args()
     if chosen.seconds is None and chosen.specs is None:
         parser.error("give `--seconds` or `--specs`")
     campaign = Campaign(chosen.seed, chosen.check)
-    with solving_here(), planted(chosen.plant) if chosen.plant else nullcontext():
+    with solving_here(), plants[chosen.plant](chosen.plant) if chosen.plant else nullcontext():
         run(campaign, chosen)
     print(campaign.table(), file=sys.stderr)
     return 1 if campaign.findings else 0

@@ -22,7 +22,7 @@ NETWORKS = (*[SET] * 12, "lossy, reordering", "reordering", "fifo", "fifo, break
 
 def protocol_text(seed: int, number: int) -> str:
     """The text of a spec with one instance."""
-    return _Writer(Random(f"protocol {seed} {number}")).spec()
+    return _Writer(Random(f"protocol {seed} {number}")).spec(audited=number % 3 == 1)
 
 
 class _Writer:
@@ -46,7 +46,7 @@ class _Writer:
     def chance(self, probability: float = 0.5) -> bool:
         return self.random.random() < probability
 
-    def spec(self) -> str:
+    def spec(self, *, audited: bool) -> str:
         lines = ["spec Random", "sort Node", "order Round from zero", "quorum Majority of Node"]
         lines += [f"enum Mode = {', '.join(MODES)}", "constant special: Node"][: 1 + (special := self.chance(0.15))]
         lines += [f"message {k}(round: Round) from Node{' to Node' * (k in self.addressed)}" for k in self.kinds]
@@ -55,7 +55,7 @@ class _Writer:
         lines += ["ghost best: Map[Node, Round] = [n in Node -> zero]", "role Node", *indented(self.role(special))]
         for name in ("meet", "mend")[: self.pick([1, 2]) if self.reads or self.shares else 0]:
             lines += self.outside(name)
-        lines += self.ghosts() + self.properties() + self.instance()
+        lines += self.ghosts() + self.properties() + (self.audit() if audited else []) + self.instance()
         return "\n".join(lines) + "\n"
 
     def instance(self) -> list[str]:
@@ -170,6 +170,17 @@ class _Writer:
         else:
             lines += self.random.sample(effects, self.pick([1, 1, 2]))
         return [f"action {name}(a, b in Node)", *indented(lines)]
+
+    def audit(self) -> list[str]:
+        """Messages that no node receives, which a step and a property read."""
+        report = [f"require {self.about('a.', ['zero'], ['a'])}", "send Log(a.round) from a"]
+        report += [f"a.mode := {self.pick(MODES)}"] * self.chance(0.7)
+        lines = ["message Log(round: Round) from Node", "action report(a in Node)", *indented(report)]
+        if self.chance():
+            seen = f"{'not ' * (self.network == SET and self.chance(0.7))}sent Log({self.pick(['_', 'a.round'])})"
+            lines += ["action inspect(a in Node)", *indented([f"require {seen}", "a.heard := {a}"])]
+        witness = f"sent Log(r) from b and {self.about('a.', ['r'], ['a', 'b'])}"
+        return [*lines, "reachable Logged", f"    exists a, b in Node, r in Round: {witness}"]
 
     def ghosts(self) -> list[str]:
         step = self.pick(["start", *(f"on {kind}" for kind in self.handled)])

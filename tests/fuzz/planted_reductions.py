@@ -1,0 +1,59 @@
+"""Planted faults in the reduced search: one in each reduction, and one in the analysis that they rely on."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from unittest.mock import patch
+
+from quorate.reduction import polarity
+from quorate.reduction.native import library
+
+
+@dataclass(frozen=True)
+class Fault:
+    """Replacements in a file of the runtime. `number` is a random protocol of seed 0 that shows the fault."""
+
+    number: int
+    file: str = ""
+    edits: tuple[tuple[str, str], ...] = ()
+
+
+REDUCTION_FAULTS = {
+    "eager_exact_messages": Fault(12, "nodes.h", ((" && !step->sent->exact;", ";"),)),
+    "dead_only_for_now": Fault(26, "classes.h", (("classes = meet(w, classes, edge->to->latest);", "(void)0;"),)),
+    "subsumption_ignores_inboxes": Fault(
+        26, "store.h", (("few->inbox[i] & ~many->inbox[i]", "false"), ("return signature;", "return 0 * signature;"))
+    ),
+    "lazy_visible_sends": Fault(
+        16, "components.h", (("!has_slot(state[node], slot))", "!has_slot(state[node], slot) && node != w->centre)"),)
+    ),
+    "symmetry_keeps_the_centre": Fault(
+        36, "symmetry.h", (("image[node] = component_", "image[node] = node == w->centre ? state[node] : component_"),)
+    ),
+    "negation_is_monotone": Fault(31),
+}
+
+
+@contextmanager
+def planted_reduction(name: str) -> Iterator[None]:
+    """Plant a fault for the duration of a `with` statement."""
+    fault = REDUCTION_FAULTS[name]
+    if not fault.file:
+        with patch.object(polarity._Place, "negated", lambda place, really=True: place):
+            yield
+        return
+    with TemporaryDirectory() as directory:
+        copy = Path(shutil.copytree(library.SOURCES, Path(directory) / "runtime"))
+        text = (copy / fault.file).read_text(encoding="utf-8")
+        for right, wrong in fault.edits:
+            if text.count(right) != 1:
+                raise ValueError(f"`{right}` must occur once in {fault.file}")
+            text = text.replace(right, wrong)
+        (copy / fault.file).write_text(text, encoding="utf-8")
+        with patch.object(library, "SOURCES", copy):
+            yield

@@ -1,0 +1,92 @@
+"""The reduced search agrees with the plain one: on random protocols, on the gallery, and on mutants.
+
+With `QUORATE_THOROUGH`, this takes all specs and mutants, and not only a few.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from catalogue import PROTOCOLS, THOROUGH, loaded
+from mutants import MUTANTS, load_mutant
+from quorate.engines import engine
+from quorate.explore.check import check
+from quorate.explore.engine import Unavailable
+from quorate.explore.problem import Options
+from quorate.explore.search import End
+from quorate.language import ir
+from quorate.language.load import load_source
+from quorate.native.build import find_compiler
+from quorate.reduction.native.task import Reductions
+from quorate.reduction.widening import widened
+
+from tests.fuzz.campaign import Campaign
+from tests.fuzz.case import Case
+from tests.fuzz.checks.reduction import EACH, disagreement, question, searches
+from tests.fuzz.planted_reductions import REDUCTION_FAULTS, planted_reduction
+from tests.fuzz.protocol_specs import protocol_text
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(find_compiler() is None, reason="no C compiler")]
+
+NUMBERS = sorted({fault.number for fault in REDUCTION_FAULTS.values()})
+
+
+@pytest.mark.parametrize("number", range(40) if THOROUGH else NUMBERS)
+def test_random_protocols_agree(number: int) -> None:
+    campaign = Campaign(0)
+    assert campaign.compare(number, "protocols") is None
+    assert campaign.checked["reductions_agree"] > campaign.unsupported["reductions_agree"]
+
+
+def test_random_protocols_exercise_each_reduction() -> None:
+    case = Case(protocol_text(0, REDUCTION_FAULTS["dead_only_for_now"].number))
+    results = searches(widened(question(case.spec, case.decl)), (Reductions.NONE, *EACH))
+    assert all(result.end is End.COMPLETE for result in results.values())
+    assert [each for each in EACH if results[each].stored >= results[Reductions.NONE].stored] == []
+
+
+@pytest.mark.parametrize("name", REDUCTION_FAULTS)
+def test_a_planted_fault_is_found(name: str) -> None:
+    with planted_reduction(name):
+        found = Campaign(0).compare(REDUCTION_FAULTS[name].number, "protocols")
+    how = f"`python -m tests.fuzz --plant {name} --kind protocols --seconds 600` finds another"
+    assert found and found[0].what.startswith(("misses", "invents")), f"this spec does not show the fault. {how}"
+
+
+def few(paths: list[Path], names: set[str]) -> list[object]:
+    return [pytest.param(path, id=path.stem) for path in paths if THOROUGH or path.stem in names]
+
+
+SAFETY = [path for path in PROTOCOLS if "\nliveness " not in path.read_text(encoding="ascii")]
+
+
+@pytest.mark.parametrize("path", few(SAFETY, {"election", "paxos_proposers", "two_phase_commit"}))
+def test_the_gallery_agrees(path: Path) -> None:
+    """Lemmas are left out, because they make most messages exact."""
+    spec = loaded(path).spec
+    decl = spec.instances[0]
+    only = tuple(p.name for p in spec.properties if p.kind != "lemma" and p.name in (decl.only or [p.name]))
+    try:
+        asked = widened(question(spec, replace(decl, only=only, expected=())))
+    except Unavailable as reason:
+        pytest.skip(str(reason))
+    assert disagreement(asked, searches(asked, (Reductions.NONE, *EACH, Reductions.ALL), most=10_000)) is None
+
+
+SOME_MUTANTS = {"paxos_ignores_votes", "sharded_store_accepts_duplicates", "zab_delivers_on_propose"}
+
+
+@pytest.mark.parametrize("path", few(list(MUTANTS), SOME_MUTANTS))
+def test_a_mutant_is_caught(path: Path) -> None:
+    spec = load_source(load_mutant(path).source).spec
+    (decl,) = spec.instances
+    wanted = {expected.name for expected in decl.expected if isinstance(expected, ir.ExpectViolated)}
+    if not wanted <= {p.name for p in spec.properties} or (spec.network and spec.network.synchronous):
+        pytest.skip("the reduced search checks neither deadlocks, nor liveness, nor rounds")
+    verdict = check(spec, decl, Options(threads=1, states=1_000_000), engine=engine("reduced"))
+    if verdict.cut and dict(decl.limits).get("messages"):
+        pytest.skip("the instance is too large without its limit on messages")
+    undefined = any(p.kind == "undefined" for p in verdict.violations)  # it can come first, and ends the search
+    assert undefined or all(expectation.met for expectation in verdict.expectations), verdict.reason
