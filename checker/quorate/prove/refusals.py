@@ -16,7 +16,7 @@ from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
 
 Part: TypeAlias = ir.Property | ir.Liveness | Path | ir.VariableDecl | ir.Expr
-"""What a proof can leave out: a property, a path of a step, an initial value, or a formula of `initially`."""
+"""A part that a proof can leave out: a property, a path, an initial value, or a formula of `initially`."""
 
 
 @frozen

@@ -151,7 +151,7 @@ class _Relation:
                 yield from self._solved(_after(variable), self.updates[variable.name].value, ())
 
     def _solved(self, known: ir.Expr, value: ir.Expr, given: tuple[ir.Expr, ...]) -> Iterator[_Solution]:
-        """What follows for the choices from `known == value`. `known` is defined if the `given` conditions are true."""
+        """The choices that `known == value` determines. `known` is defined if the `given` conditions are true."""
 
         def field(name: str, part: ir.Expr) -> Iterator[_Solution]:
             return self._solved(ir.FieldOf(known, name, type=t.erased(part.type), span=known.span), part, given)
