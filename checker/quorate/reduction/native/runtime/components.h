@@ -201,7 +201,8 @@ static const Moves *new_moves(Worker *w, Component *from)
     FOR_EACH_SLOT(slot, from) undefined |= add_moves(w, from, slot);
     Moves *moves = allocate(w, ROUND, sizeof(Moves) + w->moves.count * sizeof(Move));
     *moves = (Moves){.need_count = (uint32_t)w->needs.count, .undefined = undefined};
-    if (w->needs.count) moves->needs = copied(w, ROUND, w->needs.items, w->needs.count * sizeof(Need), w->needs.count * sizeof(Need));
+    size_t need_bytes = w->needs.count * sizeof(Need);
+    if (need_bytes) moves->needs = copied(w, ROUND, w->needs.items, need_bytes, need_bytes);
     FOR_EACH_ITEM(move, w->moves) {
         moves->moves[moves->count++] = *move;
         moves->exact |= move->sent->exact;

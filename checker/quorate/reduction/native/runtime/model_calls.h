@@ -2,7 +2,7 @@
 #ifndef MODEL_CALLS_H
 #define MODEL_CALLS_H
 
-#include "table.h"
+#include "containers/table.h"
 
 /* A mark says what happened in some steps. The first marks are the actions that were taken. The others follow. */
 HOT uint32_t mark_of_bound(const Task *task, uint32_t bound)
@@ -33,7 +33,8 @@ HOT Message *message_at(const Search *search, uint64_t node, uint64_t slot)
 #define FOR_EACH_SLOT(slot, component) FOR_EACH_BIT_IN_ROW(slot, (component)->inbox, 0, 64 * inbox_words(component))
 
 /* for (each message of a batch), as a pointer to the message */
-#define FOR_EACH_MESSAGE(m, batch) for (Message *const *m = (batch)->messages; m < (batch)->messages + batch_size(batch); m++)
+#define FOR_EACH_MESSAGE(m, batch) \
+    for (Message *const *m = (batch)->messages; m < (batch)->messages + batch_size(batch); m++)
 
 /* --- from components to packed states ------------------------------------------------------------------------------- */
 

@@ -6,11 +6,12 @@
  */
 #include "alone.h"
 #include "classes.h"
-#include "queue.h"
+#include "containers/queue.h"
 #include "runs.h"
 
 #define STACK_BYTES ((size_t)64 << 20) /* generated code has whole states on its stack */
 #define FIRST_PAUSE 4                  /* expanded states */
+#define FEW_STATES 64                  /* one thread expands these */
 #define GUESS_WORK 512                 /* for each expanded state */
 #define GUESS_SIZE 32768               /* local states, in addition to twice the known ones */
 
@@ -49,9 +50,9 @@ static void prepare(Worker *w)
     const Task *task = w->task;
     for (Worker *each = search->workers; each < search->workers + task->threads; each++) {
         uint64_t **states[] = {&each->alone, &each->whole[0], &each->whole[1], &each->renamed};
-        for (size_t i = 0; i < 4; i++) *states[i] = allocate(w, LASTING, 8 * task->state_words + 128);
-        each->marks = allocate(w, LASTING, 8 * search->mark_words + 128); /* 128: no two threads share a cache line */
-        each->seen = allocate(w, LASTING, 8 * search->mark_words + 128);
+        for (size_t i = 0; i < 4; i++) *states[i] = allocate(w, PRIVATE, 8 * task->state_words);
+        each->marks = allocate(w, PRIVATE, 8 * search->mark_words);
+        each->seen = allocate(w, PRIVATE, 8 * search->mark_words + CACHE_LINES); /* apart from the next thread's */
     }
     search->no_messages = intern(w, BATCHES, NULL, 0);
     for (uint32_t node = 0; node <= w->centre; node++) add_slot(w, node, NULL);
@@ -137,7 +138,7 @@ static bool run_round(Search *search)
     if (!run(search, begin_round, 1)) return false;
     for (;;) {
         SET(search->paused, false);
-        if (!run(search, explore, search->pause_at > 64 ? task->threads : 1)) return false;
+        if (!run(search, explore, search->pause_at > FEW_STATES ? task->threads : 1)) return false;
         if (search->expanded >= search->pause_at) search->pause_at *= 2;
         if (search->rounds > 1 && confirmed_edges != count_of(search, EDGES)) {
             analysed = knowledge(search);
@@ -186,7 +187,7 @@ static const size_t key_positions[TABLES] = {
 static void *zeroed(size_t bytes)
 {
     void *memory;
-    return posix_memalign(&memory, 128, bytes) ? NULL : memset(memory, 0, bytes);
+    return posix_memalign(&memory, CACHE_LINES, bytes) ? NULL : memset(memory, 0, bytes);
 }
 
 Search *reduced_new(const Task *task)

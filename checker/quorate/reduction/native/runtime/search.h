@@ -18,7 +18,8 @@
 #define GET(place) atomic_load_explicit(&(place), memory_order_acquire)
 #define SET(place, value) atomic_store_explicit(&(place), value, memory_order_release)
 #define BIT(i) (UINT64_C(1) << (i))
-#define APART __attribute__((aligned(128))) /* in cache lines of its own */
+#define CACHE_LINES 128 /* bytes that a processor fetches together */
+#define APART __attribute__((aligned(CACHE_LINES)))
 
 /* The beginning of each interned value. Values of one table are numbered from 0. */
 typedef struct {
@@ -186,7 +187,8 @@ typedef struct {
 
 /* --- the search and its threads ------------------------------------------------------------------------------------- */
 
-typedef enum { LASTING, ROUND, LIFETIMES } Lifetime;
+/* PRIVATE memory lasts, too. It is for what one thread keeps changing, which must not share cache lines with the rest. */
+typedef enum { LASTING, ROUND, PRIVATE, LIFETIMES } Lifetime;
 
 #define SHARDS 16
 #define BUCKET_LOCKS 64

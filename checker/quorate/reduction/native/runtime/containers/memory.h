@@ -4,7 +4,7 @@
 
 #include <sys/mman.h>
 
-#include "search.h"
+#include "../search.h"
 
 #define SMALL_BLOCK ((size_t)1 << 18)
 #define LARGE_BLOCK ((size_t)1 << 23)
@@ -68,7 +68,8 @@ static void *allocate(Worker *w, Lifetime lifetime, size_t bytes)
 {
     bytes = bytes ? (bytes + 7) & ~(size_t)7 : 8;
     if ((size_t)(w->arenas[lifetime].end - w->arenas[lifetime].next) < bytes) {
-        size_t room = (GET(w->search->bytes) > LARGE_BLOCK * w->task->threads ? LARGE_BLOCK : SMALL_BLOCK) - sizeof(Block);
+        bool is_large = lifetime != PRIVATE && GET(w->search->bytes) > LARGE_BLOCK * w->task->threads;
+        size_t room = (is_large ? LARGE_BLOCK : SMALL_BLOCK) - sizeof(Block);
         if (bytes > room / 8) return new_block(w, lifetime, bytes);
         w->arenas[lifetime].next = new_block(w, lifetime, room);
         w->arenas[lifetime].end = w->arenas[lifetime].next + room;
@@ -99,7 +100,7 @@ static void release(Worker *w, Lifetime lifetime)
     do { \
         size_t needed_ = (vector).count + (more), each_ = sizeof *(vector).items; \
         if (needed_ <= (vector).room) break; \
-        (vector).items = copied(w, LASTING, (vector).items, (vector).count * each_, (2 * needed_ + 6) * each_); \
+        (vector).items = copied(w, PRIVATE, (vector).items, (vector).count * each_, (2 * needed_ + 6) * each_); \
         (vector).room = 2 * needed_ + 6; \
     } while (0)
 
@@ -166,7 +167,7 @@ HOT bool stamp(Worker *w, Stamps *stamps, uint32_t number)
 {
     if (number >= stamps->room) {
         size_t room = 2 * (size_t)number + 64;
-        stamps->at = copied(w, LASTING, stamps->at, stamps->room * sizeof *stamps->at, room * sizeof *stamps->at);
+        stamps->at = copied(w, PRIVATE, stamps->at, stamps->room * sizeof *stamps->at, room * sizeof *stamps->at);
         stamps->room = room;
     }
     if (stamps->at[number] == stamps->now) return false;
