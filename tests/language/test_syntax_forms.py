@@ -89,6 +89,12 @@ def test_temporal_forms() -> None:
     ]
 
 
+def test_a_definition_named_always_can_be_called_with_a_space() -> None:
+    text = "spec S\nstate b: Bool = true\ndefine always(x in Bool) = x\nliveness L\n    eventually always (b)\n"
+    file, errors = parse(Source("s.spec", text))
+    assert (file.items[-1].lines[0].operator, errors) == ("eventually", ())
+
+
 def test_fairness_of_a_choice() -> None:
     fair = item("forall p in P where c: strongly fair any put(p, _) or get where e")
     assert (fair.strong, len(fair.steps), fair.condition, fair.where) == (True, 2, expression("c"), expression("e"))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from quorate.language.syntax.keywords import BINARY, words
@@ -55,12 +56,18 @@ def _operand_follows(symbols: Sequence[Leaf]) -> bool:
 
 
 def _formula_follows(symbols: Sequence[Leaf]) -> bool:
-    """Whether the second symbol begins a formula. A parenthesis without a space before it belongs to a call."""
+    """Whether the second symbol begins a formula.
+
+    A parenthesis belongs to a call if there is no space before it, or if the file defines the first symbol.
+    """
     word, following = symbols[:2]
     match following.text:
         case "not":
             return symbols[2].text != "in"
         case "(":
-            return (following.span.line, following.span.column) != (word.span.end_line, word.span.end_column)
+            apart = (following.span.line, following.span.column) != (word.span.end_line, word.span.end_column)
+            return apart and not re.search(
+                rf"^(replace +)?define +{word.text} *\(", word.span.source.text, re.MULTILINE
+            )
         case _:
             return following.text == "{" or following.type == "number" or _operand_follows(symbols)
