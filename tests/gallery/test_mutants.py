@@ -131,6 +131,18 @@ GUARDS_WITHOUT_MUTANT = {
         "require c.stage == preparing and not c.stopped",
         "require (c.stopped or not c.reaches(p)) and not p.stopped and not p.alone",
     },
+    # Without these guards, an operation is undefined or a queue overflows. An eviction only delays a read.
+    "alternating_bit": {"require frames != []", "require acks != []"},
+    "readers_writers": {"require Request(p, access) not in queue"},
+    "memory": {"require phase[p] == busy"},
+    "write_through_cache": {
+        "require phase == busy and buffer is read and cache[buffer.address] != none",
+        "require not missed or a != buffer.address",
+        "require p.buffer is read and not p.missed and p.cache[p.buffer.address] == none",
+        "require length(queue) < room",
+        "require p.buffer is write and length(queue) < room",
+        "require queue != []",
+    },
     "peterson": {
         "require phase[p] == climbing",
         "require phase[p] == announcing",
