@@ -11,6 +11,17 @@ from quorate.language.refinement import elaboration, steps
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.solvers import solving_here
 
+COUNTER = """\
+spec Random
+sort Node
+state n: 0..20 = 0
+action add
+    require n < {}
+    n := n + 1
+instance i
+    Node = 1
+"""
+
 
 def finds(check: str, specs: int) -> bool:
     campaign = Campaign(7, [check])
@@ -24,10 +35,9 @@ def test_random_refinements_agree(check: str, specs: int) -> None:
     assert not finds(check, specs)
 
 
-@pytest.mark.slow
 def test_the_comparison_finds_guards_that_are_ignored(monkeypatch: pytest.MonkeyPatch) -> None:
     def unguarded(step: ir.AbstractStep) -> ir.Expr:
         return steps.formula(replace(step, body=tuple(each for each in step.body if not isinstance(each, ir.Require))))
 
     monkeypatch.setattr(elaboration, "formula", unguarded)
-    assert finds("refinements_agree", 100)
+    assert any(Campaign(0).examine(COUNTER.format(most), "refinements_agree") for most in range(1, 20))
