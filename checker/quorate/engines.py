@@ -33,7 +33,7 @@ PATIENCE = 10_000_000
 starts again in compiled code."""
 
 MOMENT = 1_000_000
-"""The states, about one second of work, after which `auto` gives up a plain search in favour of the reduced one."""
+"""The states, a few seconds of work, after which `auto` gives up a plain search in favour of the reduced one."""
 
 SLOW = 2.0
 """The seconds of a plain search after which the reduced one is suggested, if only the deadlock check prevents it."""
