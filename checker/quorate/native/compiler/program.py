@@ -96,7 +96,8 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     }
     title = f"{spec.name}, instance {decl.name}: generated, do not edit."
     lasting = [i for i, goal in enumerate(problem.goals) if goal.kind in ("invariant", "lemma")]
-    text, bounds = program_text([title, *fields], macros, functions, sorts, footprints(encoding, touch, lasting))
+    prints, parts = footprints(encoding, touch, lasting), symmetry.memoised_parts(encoding, sorts)
+    text, bounds = program_text([title, *fields], macros, functions, sorts, prints, parts)
     if len(bounds) > MOST_BOUNDS:
         raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
     unreduced = tuple(why_unreduced(encoding, sorts)) if symmetric and not fairness else ()

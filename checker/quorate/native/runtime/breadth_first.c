@@ -6,6 +6,7 @@
 typedef struct {
     Candidate batch[BATCH];
     Memo memo;
+    PartMemo parts;
 } Local;
 
 /* --- findings ------------------------------------------------------------------------------------------------------ */
@@ -90,7 +91,7 @@ static void emit(Worker *w, uint32_t action, uint64_t touched, const State *next
     w->taken[action]++;
     w->steps++;
     check_step(w, touched & w->search->sought, (const State *)w->state, action, next);
-    if (push(w, touched, next, link_of(action, w->parent))) flush(w);
+    if (push_with(w, &((Local *)w->batch)->parts, touched, next, link_of(action, w->parent))) flush(w);
 }
 
 static inline void emit_initial(Worker *w, const State *state)

@@ -9,6 +9,7 @@
 #define SYMMETRY_H
 
 #include "model.h"
+#include "parts.h"
 
 #define MAX_CELLS (SORTS * MAX_ELEMENTS / 2)
 
@@ -35,20 +36,21 @@ typedef struct {
     uint8_t least[SORTS][MAX_ELEMENTS]; /* and the order of colours that each row to try must produce */
 } Arrangement;
 
-/* Whether the element at a position has the same colour as another one. */
-static inline bool tied(const uint8_t *colour, const uint8_t *at, uint32_t place, uint32_t size)
+static inline bool all_differ(const uint8_t *colour, const uint8_t *at, uint32_t size)
 {
-    return (place > 0 && colour[at[place - 1]] == colour[at[place]])
-           || (place + 1 < size && colour[at[place + 1]] == colour[at[place]]);
+    for (uint32_t i = 0; i < size; i++)
+        if (colour[at[i]] != i) return false;
+    return true;
 }
 
 /* Split the cells of a sort by the keys of their elements. Returns the new number of cells. */
-static inline uint32_t split_by_keys(const State *s, Colours *colours, uint32_t sort, Ordering *order)
+static inline uint32_t split_by_keys(PartMemo *memo, const State *s, Colours *colours, uint32_t sort, Ordering *order)
 {
     uint64_t keys[MAX_ELEMENTS];
     uint8_t *colour = colours->of[sort], *at = order->at;
     uint32_t size = sort_sizes[sort], cells = 0;
-    for (uint32_t i = 0; i < size; i++) keys[at[i]] = tied(colour, at, i, size) ? element_key(s, colours, sort, at[i]) : 0;
+    if (all_differ(colour, at, size)) return size;
+    keys_of(memo, s, colours, sort, keys);
     for (uint32_t i = 1; i < size; i++) {
         uint8_t e = at[i];
         uint32_t j = i;
@@ -70,7 +72,7 @@ static inline uint32_t split_by_keys(const State *s, Colours *colours, uint32_t 
 }
 
 /* Order the elements of all sorts by key. Repeat this as long as new colours distinguish more elements. */
-static inline void refine(const State *s, Colours *colours, Ordering orders[SORTS])
+static inline void refine(PartMemo *memo, const State *s, Colours *colours, Ordering orders[SORTS])
 {
     uint32_t cells = SORTS, elements = 0;
     for (uint32_t sort = 0; sort < SORTS; sort++) {
@@ -83,7 +85,7 @@ static inline void refine(const State *s, Colours *colours, Ordering orders[SORT
     for (uint32_t before = 0; cells > before && cells < elements;) {
         before = cells;
         cells = 0;
-        for (uint32_t sort = 0; sort < SORTS; sort++) cells += split_by_keys(s, colours, sort, &orders[sort]);
+        for (uint32_t sort = 0; sort < SORTS; sort++) cells += split_by_keys(memo, s, colours, sort, &orders[sort]);
     }
 }
 
@@ -93,37 +95,37 @@ static inline void identity(Renaming *to)
         for (uint32_t e = 0; e < sort_sizes[sort]; e++) to->of[sort][e] = (uint8_t)e;
 }
 
-/* Like `permute`. Most steps from a canonical state do not change the order of elements. */
-static inline void rename_elements(const State *s, const Renaming *to, State *image)
+/* Like `permute`, but quick if no element moves. */
+static inline void rename_elements(PartMemo *memo, const State *s, const Renaming *to, State *image)
 {
     uint32_t moved = 0;
     for (uint32_t sort = 0; sort < SORTS; sort++)
         for (uint32_t e = 0; e < sort_sizes[sort]; e++) moved |= to->of[sort][e] ^ e;
     if (moved)
-        permute(s, to, image);
+        image_of(memo, s, to, image);
     else
         *image = *s;
 }
 
-static inline bool interchangeable(const State *s, uint32_t sort, uint8_t e, uint8_t f)
+static inline bool interchangeable(PartMemo *memo, const State *s, uint32_t sort, uint8_t e, uint8_t f)
 {
     Renaming to;
     State image;
     identity(&to);
     to.of[sort][e] = f;
     to.of[sort][f] = e;
-    permute(s, &to, &image);
+    image_of(memo, s, &to, &image);
     return compare_states(s, &image) == 0;
 }
 
 /* Label the elements of a cell by equivalence class, and sort them by label. Returns the number of classes. */
-static inline uint32_t label(const State *s, Cell *cell, const uint8_t *elements)
+static inline uint32_t label(PartMemo *memo, const State *s, Cell *cell, const uint8_t *elements)
 {
     uint8_t class[MAX_ELEMENTS], first[MAX_ELEMENTS];
     uint32_t classes = 0, placed = 0;
     for (uint32_t i = 0; i < cell->size; i++) {
         uint32_t c = 0;
-        while (c < classes && !interchangeable(s, cell->sort, first[c], elements[i])) c++;
+        while (c < classes && !interchangeable(memo, s, cell->sort, first[c], elements[i])) c++;
         if (c == classes) first[classes++] = elements[i];
         class[i] = (uint8_t)c;
     }
@@ -142,7 +144,8 @@ static inline void place(const Cell *cell, Renaming *to)
 }
 
 /* Put the elements of a sort in order, and group them into cells by colour. The sort must allow all permutations. */
-static inline void start_cells(const State *s, const Colours *colours, uint32_t sort, const uint8_t *at, Arrangement *a)
+static inline void
+start_cells(PartMemo *memo, const State *s, const Colours *colours, uint32_t sort, const uint8_t *at, Arrangement *a)
 {
     const uint8_t *colour = colours->of[sort];
     for (uint32_t i = 0, end; i < sort_sizes[sort]; i = end) {
@@ -151,7 +154,7 @@ static inline void start_cells(const State *s, const Colours *colours, uint32_t 
         if (end == i + 1) continue;
         Cell *cell = &a->cells[a->cell_count];
         *cell = (Cell){.sort = (uint8_t)sort, .first = (uint8_t)i, .size = (uint8_t)(end - i)};
-        if (label(s, cell, at + i) == 1) continue;
+        if (label(memo, s, cell, at + i) == 1) continue;
         place(cell, &a->to);
         a->cell_count++;
     }
@@ -235,30 +238,67 @@ static inline bool next_arrangement(const Colours *colours, Arrangement *a)
     return false;
 }
 
-/* `used`, unless it is NULL, receives a renaming that leads to the canonical state. */
-static __attribute__((noinline)) void canonical_by(const State *s, State *least, Renaming *used)
+static __attribute__((noinline)) void least_image(PartMemo *memo, const State *s, State *least, Renaming *used)
 {
     Colours colours;
     Ordering orders[SORTS];
     Arrangement a;
     State image;
-    refine(s, &colours, orders);
+    refine(memo, s, &colours, orders);
     a.cell_count = 0;
     for (uint32_t sort = 0; sort < SORTS; sort++) {
         if (sort_groups[sort].rows) {
             start_rows(&colours, sort, &a);
         } else {
-            start_cells(s, &colours, sort, orders[sort].at, &a);
+            start_cells(memo, s, &colours, sort, orders[sort].at, &a);
         }
     }
-    rename_elements(s, &a.to, least);
+    rename_elements(memo, s, &a.to, least);
     if (used) *used = a.to;
     while (next_arrangement(&colours, &a)) {
-        rename_elements(s, &a.to, &image);
+        rename_elements(memo, s, &a.to, &image);
         if (compare_states(&image, least) >= 0) continue;
         *least = image;
         if (used) *used = a.to;
     }
+}
+
+/* `used`, unless it is NULL, receives a renaming that leads to the canonical state. */
+static inline void canonical_by(const State *s, State *least, Renaming *used)
+{
+    least_image(NULL, s, least, used);
+}
+
+/* The renaming that `least_image` uses if the first keys all differ, as they do in most states. False if they do not. */
+HOT bool order_at_once(PartMemo *memo, const State *s, Renaming *to)
+{
+    for (uint32_t sort = 0; sort < SORTS; sort++) {
+        if (sort_groups[sort].rows) return false;
+        for (uint32_t e = 0; e < sort_sizes[sort]; e++) to->of[sort][e] = 0;
+    }
+    for (uint32_t sort = 0; sort < SORTS; sort++) {
+        uint64_t keys[MAX_ELEMENTS];
+        uint32_t size = sort_sizes[sort], ordered = 0;
+        keys_of(memo, s, to, sort, keys);
+        for (uint32_t e = 0; e < size; e++) {
+            uint32_t place = 0;
+            for (uint32_t f = 0; f < size; f++) place += keys[f] < keys[e];
+            to->of[sort][e] = (uint8_t)place;
+            ordered += place;
+        }
+        if (ordered != size * (size - 1) / 2) return false;
+    }
+    return true;
+}
+
+/* The same state as that of `canonical_by`. The memo can be NULL. */
+static __attribute__((noinline, unused)) void canonical(PartMemo *memo, const State *s, State *least)
+{
+    Renaming to;
+    if (memo && order_at_once(memo, s, &to))
+        image_of(memo, s, &to, least);
+    else
+        least_image(memo, s, least, NULL);
 }
 
 /* The canonical form of a packed state, for library.py. */

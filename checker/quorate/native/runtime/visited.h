@@ -5,6 +5,7 @@
 #ifndef VISITED_H
 #define VISITED_H
 
+#include "parts.h"
 #include "search.h"
 #include "symmetry.h"
 
@@ -289,11 +290,11 @@ HOT void locate(const Search *search, Candidate *c)
 }
 
 /* Add a successor of `w->state`, or an initial state, to the batch. Returns true if the batch is full. */
-HOT bool push(Worker *w, uint64_t touched, const State *next, Link link)
+HOT bool push_with(Worker *w, PartMemo *memo UNUSED, uint64_t touched, const State *next, Link link)
 {
     Candidate *c = (Candidate *)w->batch + w->pending;
 #ifdef SORTS
-    canonical_by(next, &c->state, NULL);
+    canonical(memo, next, &c->state);
     if (w->state && compare_states(w->state, &c->state) == 0) return false;
 #else
     FOR_EACH_WORD(i, c->state.w[i] = next->w[i]); /* a wider load would wait until the step's writes are complete */
@@ -302,6 +303,12 @@ HOT bool push(Worker *w, uint64_t touched, const State *next, Link link)
     c->touched = touched;
     locate(w->search, c);
     return ++w->pending == BATCH;
+}
+
+/* The same without a memo. */
+HOT bool push(Worker *w, uint64_t touched, const State *next, Link link)
+{
+    return push_with(w, NULL, touched, next, link);
 }
 
 /* Empty the batch, and return the number of its candidates, which are then ready for `settle`. */

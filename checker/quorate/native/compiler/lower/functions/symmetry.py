@@ -6,7 +6,9 @@ The key of an element is the same for all renamings of a state, see "Symmetry" i
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from functools import cached_property
+from functools import cached_property, reduce
+from operator import add
+from typing import TypeAlias
 
 from quorate.language import types as ty
 from quorate.native.compiler import code_tree as c
@@ -26,34 +28,92 @@ from quorate.native.compiler.lower.values import (
     of_code,
     put,
 )
+from quorate.native.compiler.state_packing import Field
 from quorate.support.frozen import frozen
 
 STATE_READ, RENAMING, RENAMED = c.Name("s", c.STATE), c.Name("to", "const Renaming *"), c.Name("out", c.IMAGE)
 COLOURS, ELEMENT, SORT = c.Name("colours", "const Colours *"), c.Name("e", "uint32_t"), c.Name("sort", "uint32_t")
 """Parameters; see "Symmetry" in model.h."""
 
+PART, SUM = c.Name("part", "uint32_t"), c.Name("sum", c.WORD)
+"""Further parameters; see parts.h."""
+
+_PART_BITS = 64  # small variables share a part up to this size
+_MOST_ELEMENTS, _MOST_WORDS = 15, 256  # for the memo of parts
+
+Part: TypeAlias = tuple[Field, ...]
+
 
 def functions(encoding: Encoding, sorts: tuple[Permuted, ...]) -> Iterator[c.Function]:
-    """The functions `permute` and `element_key`, and those that they call."""
-    numbers = {sort.name: number for number, sort in enumerate(sorts)}
-    yield permute_function(encoding, sorts)
-    keys = [_Key(encoding, numbers, sort).function() for sort in sorts]
-    yield from keys
-    each = [
-        c.When(c.operation("==", SORT, i), (c.Return(c.operation(key.name, *key.parameters)),))
-        for i, key in enumerate(keys)
+    """The functions `permute` and `element_key`, and those for the parts of a state that they call."""
+    numbers, parts = _numbers(sorts), _parts(encoding, sorts)
+    renaming = _Renaming(encoding, numbers)
+    renamings = [c.When(_is(PART, k), renaming.of(part)) for k, part in enumerate(parts)]
+    yield c.Function("permute_part", "void", (STATE_READ, RENAMING, RENAMED, PART), tuple(renamings))
+    out = c.Name("out", "State *restrict")  # an IMAGE would be passed on as a row
+    calls = (c.Do(c.operation("permute_part", STATE_READ, RENAMING, out, k)) for k in range(len(parts)))
+    copy = c.Do(c.operation("memcpy", out, STATE_READ, 8 * encoding.layout.state_words))
+    yield c.Function("permute", "void", (STATE_READ, RENAMING, out), (copy, *calls))
+
+    read = (STATE_READ, COLOURS, SORT, ELEMENT)
+    keys = [
+        c.When(c.both(_is(SORT, i), _is(PART, k)), (c.Return(_Key(encoding, numbers, sort).of(part)),))
+        for i, sort in enumerate(sorts)
+        for k, part in enumerate(parts)
     ]
-    yield c.Function("element_key", c.WORD, (STATE_READ, COLOURS, SORT, ELEMENT), (*each, c.Return(c.ZERO)))
+    yield c.Function("part_key", c.WORD, (*read, PART), (*keys, c.Return(c.ZERO)))
+    first = [  # canonical states order the elements by their keys
+        c.When(_is(SORT, i), (c.Return(c.Select(c.operation("<", ELEMENT, sort.fixed), ELEMENT, SUM | 1 << 63)),))
+        for i, sort in enumerate(sorts)
+        if sort.fixed
+    ]
+    yield c.Function("whole_key", c.WORD, (SORT, ELEMENT, SUM), (*first, c.Return(SUM)))
+    total = reduce(add, (c.operation("part_key", *read, k) for k in range(len(parts))), c.term(0))
+    yield c.Function("element_key", c.WORD, read, (c.Return(c.operation("whole_key", SORT, ELEMENT, total)),))
+
+
+def memoised_parts(encoding: Encoding, sorts: tuple[Permuted, ...]) -> list[int]:
+    """The bits of each part, or none if a memo would not help or has no room for them."""
+    parts = _parts(encoding, sorts)
+    if len(parts) < 2 or sum(sort.size for sort in sorts) > _MOST_ELEMENTS or encoding.layout.state_words > _MOST_WORDS:
+        return []
+    return [sum((1 << sh.bits(field.shape)) - 1 << field.at for field in part) for part in parts]
+
+
+def _parts(encoding: Encoding, sorts: tuple[Permuted, ...]) -> list[Part]:
+    """The fields that contain elements of the sorts, in groups. A set of messages has a part of its own."""
+    messages = {variable.name for variable in encoding.analysis.spec.variables if variable.holds_messages}
+    parts: list[Part] = []
+    room = 0
+    for field in encoding.layout.fields:
+        if mentions(encoding, field.shape, set(_numbers(sorts))):
+            needed = _PART_BITS if field.name in messages else sh.bits(field.shape)
+            if needed > room or not parts:
+                parts.append(())
+                room = _PART_BITS
+            parts[-1] += (field,)
+            room -= needed
+    return parts
+
+
+def _numbers(sorts: tuple[Permuted, ...]) -> dict[str, int]:
+    return {sort.name: number for number, sort in enumerate(sorts)}
+
+
+def _is(parameter: c.Name, number: int) -> c.Term:
+    return c.operation("==", parameter, number)
 
 
 def permute_function(encoding: Encoding, sorts: tuple[Permuted, ...]) -> c.Function:
-    """The function `permute`, which renames the elements in a state."""
-    return _Renaming(encoding, {sort.name: number for number, sort in enumerate(sorts)}).function()
+    """The function `permute` by itself, which renames the elements in a state."""
+    copy = c.Put(RENAMED, c.ZERO, 64 * encoding.layout.state_words, c.Part(STATE_READ, c.ZERO))
+    changes = _Renaming(encoding, _numbers(sorts)).of(encoding.layout.fields)
+    return c.Function("permute", "void", (STATE_READ, RENAMING, RENAMED), (copy, *changes))
 
 
 def group_function(encoding: Encoding, sorts: tuple[Permuted, ...]) -> c.Function:
     """The function `permute_group`, which renames the parameters in the number of a fairness group."""
-    renaming = _Renaming(encoding, {sort.name: number for number, sort in enumerate(sorts)})
+    renaming = _Renaming(encoding, _numbers(sorts))
     action, group = c.Name("action", "uint32_t"), c.Name("group", c.WORD)
     each = [
         c.When(c.operation("==", action, number), renaming.renamed_group(group, shapes))
@@ -81,14 +141,13 @@ class _Walk:
 
 @frozen
 class _Renaming(_Walk):
-    def function(self) -> c.Function:
-        width = 64 * self.encoding.layout.state_words
-        body: list[c.Put] = [c.Put(RENAMED, c.ZERO, width, c.Part(STATE_READ, c.ZERO))]
-        for field in self.encoding.layout.fields:
-            if self.holds(field.shape):
-                value = self.renamed(self.encoding.read(field.name, STATE_READ))
-                body.append(put(RENAMED, field.at, value, blank=False))
-        return c.Function("permute", "void", (STATE_READ, RENAMING, RENAMED), tuple(body))
+    def of(self, fields: Iterable[Field]) -> tuple[c.Put, ...]:
+        """The statements that rename the elements in some fields."""
+        return tuple(
+            put(RENAMED, field.at, self.renamed(self.encoding.read(field.name, STATE_READ)), blank=False)
+            for field in fields
+            if self.holds(field.shape)
+        )
 
     def renamed(self, value: Lowered) -> Lowered:
         """The value with all elements renamed."""
@@ -145,7 +204,7 @@ def _kind_of(value: Lowered, kinds: tuple[sh.Tuple, ...]) -> c.Term:
 
 @frozen
 class _Key(_Walk):
-    """The function that computes the key of an element of one sort. All renamings of a state have the same keys."""
+    """The key of an element of one sort. All renamings of a state have the same keys."""
 
     sort: Permuted
 
@@ -153,14 +212,13 @@ class _Key(_Walk):
     def element(self) -> sh.Finite:
         return sh.Finite(ty.Sort(self.sort.name), self.sort.size)
 
-    def function(self) -> c.Function:
+    def of(self, part: Part) -> c.Term:
+        """The share of some fields in the key."""
         key: c.Term = c.ZERO
         for salt, field in enumerate(self.encoding.layout.fields, 1):
-            if self.sees(field.shape):
+            if field in part and self.sees(field.shape):
                 key = key + mix(self.view(self.encoding.read(field.name, STATE_READ)), salt)
-        if self.sort.fixed:  # canonical states order the elements by their keys
-            key = c.Select(c.operation("<", ELEMENT, self.sort.fixed), ELEMENT, key | 1 << 63)
-        return c.Function(c.identifier("key", self.sort.name), c.WORD, (STATE_READ, COLOURS, ELEMENT), (c.Return(key),))
+        return key
 
     def sees(self, shape: sh.Shape) -> bool:
         """Whether values of the shape contain elements of the sort, and so can distinguish its elements."""
