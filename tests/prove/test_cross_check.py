@@ -17,8 +17,8 @@ def unsound(monkeypatch):
     """Plant a false proof: every obligation counts as trivially true."""
     planned = prover.planned
 
-    def trivial(of):
-        plan = planned(of)
+    def trivial(*given):
+        plan = planned(*given)
         return replace(plan, obligations=tuple(replace(o, decided="form") for o in plan.obligations))
 
     monkeypatch.setattr(prover, "planned", trivial)
