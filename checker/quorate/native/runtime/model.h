@@ -187,6 +187,7 @@ static inline int compare_states(const State *a, const State *b)
  *     static void permute(const State *s, const Renaming *to, State *out);
  *     // Only with FAIRNESS: the fairness group of an action after the same renaming of its parameters.
  *     static uint64_t permute_group(uint32_t action, uint64_t group, const Renaming *to);
+ *     // Optional: PARTS, with which keys and images are remembered; see parts.h.
  *
  * symmetry.h partitions the elements of each sort into cells with equal keys. It splits cells further as long as the
  * new colours lead to different keys. Then it takes the least image over the renamings that order the cells by key and
