@@ -30,6 +30,7 @@ nav:
   - Use:
       - docs/debugger.md
       - docs/proofs.md
+      - docs/refinement.md
       - docs/html-reports.md
       - docs/hunting.md
       - docs/steering.md
