@@ -11,6 +11,7 @@ CHECKER = Path(__file__).parents[2] / "checker" / "quorate"
 OPEN_ON_PURPOSE = {
     "display.py: from_value",  # hands the other types to a function that refuses unknown ones
     "encoding.py: fitting",  # the same
+    "encoding.py: least_shape",  # the same
     "instances.py: _value",  # hands the other types to the type checker
     "overrides.py: _value",  # None refuses the value
     "overrides.py: _wanted",  # words the refusal

@@ -127,8 +127,10 @@ def _literal(domains: Domains, type_: ty.Type, value: Value, span: Span) -> ir.E
             return ir.Construct(
                 tuple(_literal(domains, of, each, span) for (_, of), each in fields), type=type_, span=span
             )
-        case _:
+        case ty.Sort() | ty.Order() | ty.Enum() | ty.Bool() | ty.Range():
             return ir.Const(value, type=type_, span=span)
+        case _:
+            raise Unsupported(f"a clause binds a name with a part of type `{ty.show(type_)}`")
 
 
 def _for(binders: Sequence[ir.Binder], values: Sequence[ir.Expr], formula: ir.Expr) -> ir.Expr:
