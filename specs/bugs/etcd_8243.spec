@@ -90,3 +90,4 @@ instance repaired
     timeouts <= 4
     crashes <= 1
     allow deadlock
+    expect states 743198 up to symmetry
