@@ -7,8 +7,10 @@ starts from the states of the run and may take fewer costly steps.
 from __future__ import annotations
 
 from dataclasses import replace
+from random import Random
 
-from quorate.hunt.tactics import Tactic
+from quorate.hunt.structures import Ending
+from quorate.hunt.tactics import Tactic, usual_tactic
 from quorate.hunt.walker import Allowance, Trail, Walker
 from quorate.interpret.interpreter import State
 from quorate.native.engine import EVERY
@@ -27,18 +29,25 @@ def tidied(walker: Walker, subject: int, trail: Trail, seed: int) -> tuple[State
 
 
 def shortened(
-    walker: Walker, subject: int, trail: Trail, tactic: Tactic | None, allowance: Allowance
+    walker: Walker, subject: int, trail: Trail, successful: Tactic | None, allowance: Allowance
 ) -> tuple[State, ...]:
-    """The states of a short run to the subject. New hunts use the tactic that found the trail, if any."""
+    """The states of a short run to the subject. Without the tactic that found the trail, there are no new hunts."""
     trail, states = _shrunk(walker, subject, trail, SHRINKING, allowance.seed)
-    while tactic is not None:
-        steps = min(allowance.steps, REHUNTING * trail.length**2)
-        walking = walker.novelty(replace(allowance, steps=steps, only=subject), tactic, rival=trail)
-        cheaper = in_thread(walking.run, lambda: None, EVERY, walking.stop).found.get(subject)
-        if cheaper is None:
-            break
-        trail, others = _shrunk(walker, subject, cheaper, SHRINKING, allowance.seed)
-        states = min(states, others, key=len)
+    if successful is None:
+        return states
+    chance = Random(allowance.seed)
+    for each in (successful, usual_tactic(walker.terrain, chance)):
+        while True:
+            steps = min(allowance.steps, REHUNTING * trail.length**2)
+            again = replace(allowance, seed=chance.getrandbits(64), steps=steps, only=subject)
+            walking = walker.novelty(again, each, rival=trail)
+            tally = in_thread(walking.run, lambda: None, EVERY, walking.stop)
+            if tally.ending is Ending.STOPPED:
+                return states
+            if subject not in tally.found:
+                break
+            trail, others = _shrunk(walker, subject, tally.found[subject], SHRINKING, allowance.seed)
+            states = min(states, others, key=len)
     return states
 
 

@@ -165,3 +165,8 @@ def tactic(viewing: Viewing, terrain: Terrain, chance: Random) -> Tactic:
         imitation=chance.choice((50, 80, 90)),
         trimming=chance.choice((0, 1, 1, 1, 2)),
     )
+
+
+def usual_tactic(terrain: Terrain, chance: Random) -> Tactic:
+    """A tactic with the views that find the most bugs."""
+    return tactic(_of_goals, terrain, chance)

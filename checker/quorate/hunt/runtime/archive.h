@@ -84,7 +84,8 @@ static void show(Archive *a, uint32_t view, uint64_t hash)
     Walk *walk = &a->walk;
     Slot *slot = slot_of(walk, &a->numbers, scrambled(hash + view));
     if (!slot->value) {
-        APPEND(walk, a->features, (Feature){.hash = hash, .view = view, .cost = {UINT32_MAX, UINT32_MAX}, .entry = NONE});
+        Cost dearest = {UINT32_MAX, UINT32_MAX};
+        APPEND(walk, a->features, (Feature){.hash = hash, .view = view, .cost = dearest, .entry = NONE});
         slot->value = (uint32_t)a->features.count;
     }
     Feature *feature = &a->features.at[slot->value - 1];

@@ -1,4 +1,4 @@
-/* The features of the current state. features.py describes the fields of nodes as leaves: small parts of a packed state.
+/* The features of the current state. features.py describes fields as leaves: small parts of the packed state.
  *
  * A hash is the sum of its leaves, so a step costs only as much as the leaves that it changes.
  */

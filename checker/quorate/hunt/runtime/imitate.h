@@ -24,9 +24,10 @@ static void draw_script(Archive *a, Script *script)
     if (!shelf->count) return;
     const Entry *entry = &a->entries.at[a->features.at[any_feature(a, shelf, false)].entry];
     uint32_t link = entry->trail, costly = 1 + below(walk, entry->cost.spent + 1);
-    for (; link >= walk->task->start_count && costly && script->count < LONGEST_SCRIPT; link = walk->links.at[link].before) {
+    while (link >= walk->task->start_count && costly && script->count < LONGEST_SCRIPT) {
         script->steps[script->count++] = walk->links.at[link].label;
         costly -= walk->links.at[link].label.costly;
+        link = walk->links.at[link].before;
     }
 }
 
