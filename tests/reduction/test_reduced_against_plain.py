@@ -21,6 +21,7 @@ from quorate.language.load import load_source
 from quorate.native.build import find_compiler
 from quorate.reduction.native.task import Reductions
 from quorate.reduction.widening import widened
+from quorate.verdict import Status
 
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.case import Case
@@ -88,5 +89,5 @@ def test_a_mutant_is_caught(path: Path) -> None:
     verdict = check(spec, decl, Options(threads=1, states=1_000_000), engine=engine("reduced"))
     if verdict.cut and dict(decl.limits).get("messages"):
         pytest.skip("the instance is too large without its limit on messages")
-    undefined = any(p.kind == "undefined" for p in verdict.violations)  # it can come first, and ends the search
-    assert undefined or all(expectation.met for expectation in verdict.expectations), verdict.reason
+    # Another violation can come first, and ends the search.
+    assert any(result.status is Status.VIOLATED for result in verdict.properties), verdict.reason

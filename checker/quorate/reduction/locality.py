@@ -15,7 +15,7 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class Access:
+class MapAccess:
     """A read or write of a variable by an action. `at` is the position of the parameter that is its key, if any."""
 
     action: ir.ActionDecl
@@ -33,7 +33,7 @@ class Locality:
 
     local: frozenset[str]
     owners: tuple[int | None, ...]
-    foreign: tuple[Access, ...]
+    foreign: tuple[MapAccess, ...]
 
 
 def locality(spec: ir.Spec) -> Locality:
@@ -42,7 +42,7 @@ def locality(spec: ir.Spec) -> Locality:
     maps = {v.name: v for v in spec.variables if isinstance(v.type, ty.Map) and v.type.key in roles}
     accesses = [_Walk(analysis, maps, action).run() for action in spec.actions]
     owners = [_owner(action, found) for action, found in zip(spec.actions, accesses, strict=True)]
-    foreign: dict[str, Access] = {}
+    foreign: dict[str, MapAccess] = {}
     for owner, found in zip(owners, accesses, strict=True):
         for access in found:
             if owner is None or access.at != owner:
@@ -55,7 +55,7 @@ def locality(spec: ir.Spec) -> Locality:
     return Locality(local, tuple(needed), tuple(foreign.values()))
 
 
-def _owner(action: ir.ActionDecl, accesses: Sequence[Access]) -> int | None:
+def _owner(action: ir.ActionDecl, accesses: Sequence[MapAccess]) -> int | None:
     """The node of an action. Outside of roles, it is the parameter that keeps the most variables local."""
     if action.role is not None:
         return 0
@@ -76,9 +76,9 @@ class _Walk:
     def __init__(self, analysis: Analysis, maps: Mapping[str, ir.VariableDecl], action: ir.ActionDecl) -> None:
         self.analysis, self.maps, self.action = analysis, maps, action
         self.seen: set[tuple[str, frozenset[tuple[int, int]]]] = set()
-        self.found: list[Access] = []
+        self.found: list[MapAccess] = []
 
-    def run(self) -> list[Access]:
+    def run(self) -> list[MapAccess]:
         action = self.action
         names = {binder.uid: at for at, binder in enumerate(action.parameters)}
         self.exprs((binder.domain for binder in action.parameters), names)
@@ -87,7 +87,7 @@ class _Walk:
 
     def access(self, name: str, at: int | None, span: Span) -> None:
         if name in self.maps:
-            self.found.append(Access(self.action, self.maps[name], at, span))
+            self.found.append(MapAccess(self.action, self.maps[name], at, span))
 
     def body(self, body: Iterable[ir.Statement], names: _Names) -> None:
         for statement in body:

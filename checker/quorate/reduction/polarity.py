@@ -34,7 +34,7 @@ class Cause(Enum):
 
 
 @frozen
-class Use:
+class SentUse:
     """A place that reads the sent messages of a kind, other than the parameter of a handler.
 
     `pattern` has a literal or None for each field that a message must have to matter there; it is empty if all matter.
@@ -48,9 +48,9 @@ class Use:
     span: Span
 
 
-def uses_of_sent(spec: ir.Spec, goals: Iterable[Goal]) -> tuple[Use, ...]:
+def uses_of_sent(spec: ir.Spec, goals: Iterable[Goal]) -> tuple[SentUse, ...]:
     """The uses of `sent` in a spec that is specialised for an instance."""
-    analysis, uses = Analysis(spec), list[Use]()
+    analysis, uses = Analysis(spec), list[SentUse]()
     for action in spec.actions:
         uses += _Walk(analysis, action).action(action)
     for goal in goals:
@@ -58,9 +58,9 @@ def uses_of_sent(spec: ir.Spec, goals: Iterable[Goal]) -> tuple[Use, ...]:
     return tuple(uses)
 
 
-def exact_kinds(uses: Iterable[Use]) -> dict[str, Use]:
+def exact_kinds(uses: Iterable[SentUse]) -> dict[str, SentUse]:
     """The exact kinds, each with the first use that makes it so."""
-    found: dict[str, Use] = {}
+    found: dict[str, SentUse] = {}
     for use in uses:
         if use.cause is not None:
             found.setdefault(use.kind, use)
@@ -110,9 +110,9 @@ class _Walk:
         self.analysis, self.spec, self.owner = analysis, analysis.spec, owner
         self.kinds = {v.name: v.message for v in self.spec.variables if v.kind == "sent" and v.message is not None}
         self.seen: set[tuple[str, _Place | None]] = set()
-        self.uses: list[Use] = []
+        self.uses: list[SentUse] = []
 
-    def action(self, action: ir.ActionDecl) -> list[Use]:
+    def action(self, action: ir.ActionDecl) -> list[SentUse]:
         for binder in action.parameters:
             if binder.domain is not None and not self.is_inbox(action, binder):
                 self.expr(binder.domain, _GUARD.part())
@@ -122,7 +122,7 @@ class _Walk:
     def is_inbox(self, action: ir.ActionDecl, binder: ir.Binder) -> bool:
         return action.handles and binder is action.parameters[-1] and isinstance(binder.domain, ir.Read)
 
-    def goal(self, goal: Goal) -> list[Use]:
+    def goal(self, goal: Goal) -> list[SentUse]:
         place = _Place(not goal.is_violation, Cause.PROPERTY, settles=not goal.is_violation)
         if goal.kind == "step":
             place = _Place(None, Cause.STEP_PROPERTY)
@@ -169,7 +169,9 @@ class _Walk:
         if variable in self.kinds:
             literals = tuple(field if _is_literal(field) else None for field in fields)
             pattern = literals if any(literals) else ()
-            self.uses.append(Use(self.kinds[variable], pattern, None if place.rises else place.cause, self.owner, span))
+            self.uses.append(
+                SentUse(self.kinds[variable], pattern, None if place.rises else place.cause, self.owner, span)
+            )
 
     def reads_sent(self, expr: ir.Expr) -> bool:
         return not self.analysis.reads(expr).isdisjoint(self.kinds)

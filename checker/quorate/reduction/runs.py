@@ -26,7 +26,7 @@ _Shows: TypeAlias = Callable[[Sequence[State]], bool]
 
 
 @frozen
-class Run:
+class StepSequence:
     """A start state, and steps from it."""
 
     start: State
@@ -37,7 +37,7 @@ class Run:
         return (self.start, *(step.state for step in self.steps))
 
 
-def run_of(interpreter: Interpreter, states: Sequence[State]) -> Run:
+def run_of(interpreter: Interpreter, states: Sequence[State]) -> StepSequence:
     """The run with these states. Raises NotARun."""
     steps = []
     for number, (before, after) in enumerate(pairwise(states), start=1):
@@ -45,7 +45,7 @@ def run_of(interpreter: Interpreter, states: Sequence[State]) -> Run:
         if step is None:
             raise NotARun(f"no step leads from state {number - 1} to state {number}")
         steps.append(step)
-    return Run(states[0], tuple(steps))
+    return StepSequence(states[0], tuple(steps))
 
 
 def _steps(interpreter: Interpreter, state: State) -> Iterator[Taken]:
@@ -74,17 +74,17 @@ def _shows(problem: Problem, subject: int) -> _Shows:
 # --- slicing ----------------------------------------------------------------------------------------
 
 
-def sliced(problem: Problem, subject: int, run: Run) -> Run:
+def sliced(problem: Problem, subject: int, run: StepSequence) -> StepSequence:
     """The run without the steps that its finding does not need. Raises NotARun if it does not show the finding.
 
     No single step can then be left out, with those that this disables, and neither can all steps of a node.
     """
     interpreter, shows = problem.interpreter, _shows(problem, subject)
 
-    def without(run: Run, dropped: Sequence[int]) -> Run:
+    def without(run: StepSequence, dropped: Sequence[int]) -> StepSequence:
         first = dropped[0]
         rest = (step for i, step in enumerate(run.steps) if i > first and i not in dropped)
-        shorter = Run(run.start, (*run.steps[:first], *_repeated(interpreter, run.states[first], rest)))
+        shorter = StepSequence(run.start, (*run.steps[:first], *_repeated(interpreter, run.states[first], rest)))
         return shorter if shows(shorter.states[-2:]) else run
 
     if not shows(run.states[-2:]):
@@ -97,7 +97,7 @@ def sliced(problem: Problem, subject: int, run: Run) -> Run:
             own = [i for i, step in enumerate(run.steps) if _node(interpreter, step) == node]
             run = without(run, own) if own else run
         states = run.states
-        run = Run(run.start, run.steps[: next(n for n in count() if shows(states[max(0, n - 1) : n + 1]))])
+        run = StepSequence(run.start, run.steps[: next(n for n in count() if shows(states[max(0, n - 1) : n + 1]))])
         if len(run.steps) == length:
             return run
 
@@ -133,7 +133,7 @@ def _after(interpreter: Interpreter, state: State, step: Taken) -> State | None:
 # --- the declared network ---------------------------------------------------------------------------
 
 
-def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) -> Run | None:
+def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: StepSequence) -> StepSequence | None:
     """A run of the declared problem that shows the finding of a run of the widened one, or None if none is found.
 
     The search follows the steps of the guide. It may leave one out, or take others first: above all those that
@@ -144,7 +144,7 @@ def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) 
     if (start := next(_starts(problem, wider, guide.start), None)) is None:
         return None
     order = count()
-    todo: list[tuple[int, int, int, Run]] = [(0, 0, 0, Run(start, ()))]
+    todo: list[tuple[int, int, int, StepSequence]] = [(0, 0, 0, StepSequence(start, ()))]
     seen: set[tuple[int, tuple[State, ...]]] = set()
     while todo and len(seen) < MOST_TRIES:
         cost, _, done, run = heapq.heappop(todo)
@@ -163,7 +163,7 @@ def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) 
             clears = action.kind == "lose" or (action.receives and label[1][:1] == wanted[done][1][:1])
             same = follows and _values(step) == _values(guide.steps[done])
             price = -3 if same else -2 if follows else 1 if clears else 3
-            heapq.heappush(todo, (cost + price, -next(order), done + follows, Run(start, (*run.steps, step))))
+            heapq.heappush(todo, (cost + price, -next(order), done + follows, StepSequence(start, (*run.steps, step))))
     return None
 
 

@@ -9,7 +9,7 @@ from quorate.interpret.replay import text
 from quorate.language import ir
 from quorate.reduction.locality import locality
 from quorate.reduction.native.task import Observed, Split
-from quorate.reduction.polarity import Cause, Use, exact_kinds, uses_of_sent
+from quorate.reduction.polarity import Cause, SentUse, exact_kinds, uses_of_sent
 from quorate.source import Span
 
 
@@ -56,7 +56,7 @@ def obstacles(problem: Problem) -> Iterator[str]:
         )
 
 
-def _exact(use: Use) -> str:
+def _exact(use: SentUse) -> str:
     assert use.cause is not None
     why, advice = _ADVICE[use.cause]
     match use.owner:
