@@ -82,6 +82,15 @@ def test_position_is_the_index_of_the_key(type_: ty.Type) -> None:
     assert [place(value) for value in values] == list(range(len(values)))
 
 
+@given(types)
+@settings(max_examples=100)
+def test_a_domain_has_only_its_own_values(type_: ty.Type) -> None:
+    smaller = Domains(SPEC, {"Node": 3, "Name": 1, "Rank": 2}, FAMILIES, bounds)
+    if DOMAINS.size(type_) <= 2000:
+        values = {*DOMAINS.values(type_, SPEC.span), *smaller.values(type_, SPEC.span)}
+        assert {value for value in values if smaller.has(type_, value)} == set(smaller.values(type_, SPEC.span))
+
+
 def test_key_outside_its_range_has_no_position() -> None:
     assert DOMAINS.position(ty.Range(integer(2), integer(4)), SPEC.span)(5) is None
 

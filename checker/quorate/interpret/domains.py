@@ -145,6 +145,39 @@ class Domains:
             case _:
                 assert_never(type_)
 
+    def has(self, type_: ty.Type, value: Value) -> bool:
+        """Whether the type contains the value, decided without listing its values."""
+        match type_:
+            case ty.Range():
+                low, high = self.bounds(type_)
+                return value in range(low, high + 1)
+            case ty.Bool() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+                return value in range(self.size(type_))
+            case ty.Record() if union := ty.union(self.spec, type_):
+                layouts = dict(enumerate(ty.case_layouts(union)))
+                return value[0] in layouts and all(
+                    part is None if item is None else self.has(item, part)
+                    for item, part in zip(layouts[value[0]], value[1:], strict=True)
+                )
+            case ty.Record() | ty.Message():
+                return all(self.has(item, part) for (_, item), part in zip(self.fields(type_), value, strict=True))
+            case ty.Option(item):
+                return value is None or self.has(item, value)
+            case ty.Map(key, item):
+                return len(value) == self.size(key) and all(self.has(item, part) for part in value)
+            case ty.Set(item):
+                return all(self.has(item, part) for part in value)
+            case ty.Seq(_, item):
+                return len(value) <= self.longest(type_) and all(self.has(item, part) for part in value)
+            case ty.Bag(item):
+                return all(self.has(item, part) for part, _ in value)
+            case ty.Queue():
+                return all(self.has(ty.Message(kind), part) for kind, part in value)
+            case ty.Int():
+                return True
+            case _:
+                assert_never(type_)
+
     def members(self, name: str) -> tuple[tuple[int, ...], ...]:
         """The elements of each member of a quorum family, in order."""
         return tuple(tuple(sorted(member)) for member in self.families[name])

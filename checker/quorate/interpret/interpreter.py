@@ -216,8 +216,7 @@ class Machine:
 
     def is_initial(self, state: State) -> bool:
         for variable, value, given in zip(self.spec.variables, state, self._given(state[-1]), strict=False):
-            outside = self.domains.outside(variable.type)
-            if (variable.initial is not None and value != given) or (outside and outside(value)):
+            if not (self.domains.has(variable.type, value) if variable.initial is None else value == given):
                 return False
         return all(self.clause(formula)(state, {}) for formula in self.spec.initially)
 
