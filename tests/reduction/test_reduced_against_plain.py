@@ -21,7 +21,7 @@ from quorate.language.load import load_source
 from quorate.native.build import find_compiler
 from quorate.reduction.native.task import Reductions
 from quorate.reduction.widening import widened
-from quorate.verdict import Status
+from quorate.verdict import Assurance, Status
 
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.case import Case
@@ -76,6 +76,9 @@ def test_the_gallery_agrees(path: Path) -> None:
     assert disagreement(asked, searches(asked, (Reductions.NONE, *EACH, Reductions.ALL), most=10_000)) is None
 
 
+BEYOND = {"raft_pysyncobj_sends_entries_without_leading", "zab_election_keeps_old_votes"}
+"""Without their limit on messages, the search finds a run that exceeds it, or has too many states."""
+
 SOME_MUTANTS = {"paxos_ignores_votes", "sharded_store_accepts_duplicates", "zab_delivers_on_propose"}
 
 
@@ -87,7 +90,7 @@ def test_a_mutant_is_caught(path: Path) -> None:
     if not wanted <= {p.name for p in spec.properties} or (spec.network and spec.network.synchronous):
         pytest.skip("the reduced search checks neither deadlocks, nor liveness, nor rounds")
     verdict = check(spec, decl, Options(threads=1, states=1_000_000), engine=engine("reduced"))
-    if verdict.cut and dict(decl.limits).get("messages"):
-        pytest.skip("the instance is too large without its limit on messages")
+    if verdict.assurance is Assurance.INCONCLUSIVE and path.stem in BEYOND:
+        pytest.skip(verdict.reason)
     # Another violation can come first, and ends the search.
     assert any(result.status is Status.VIOLATED for result in verdict.properties), verdict.reason
