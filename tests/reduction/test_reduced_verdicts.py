@@ -159,6 +159,13 @@ def test_a_violation_counts_only_if_it_is_possible_with_queues(monkeypatch: pyte
     assert stopped.outcome is Outcome.UNKNOWN and "Sorted does not fit the declared network" in stopped.reason
 
 
+def test_a_hunt_looks_for_a_violation_that_cannot_be_replayed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("quorate.reduction.engine.plain_search", lambda problem, *_: nothing(problem, End.STATES))
+    monkeypatch.setattr("quorate.reduction.engine.as_declared", lambda *_: None)
+    verdict = quorate.loads(QUEUE).check(engine="reduced", stop_at_first=False)
+    assert [result(verdict, name).status for name in ("Low", "Sorted")] == [Status.VIOLATED, Status.UNKNOWN]
+
+
 def test_rounds_are_refused() -> None:
     with pytest.raises(quorate.SpecError, match="does not support a `synchronous` network"):
         quorate.load(Path(__file__).parents[2] / "specs" / "byzantine_generals.spec").check("three", engine="reduced")

@@ -31,7 +31,7 @@ MAY_IMPORT = {
     "explore": SEMANTICS,
     "native": SEMANTICS | {"explore"},
     "hunt": SEMANTICS | {"explore", "native", "steering"},
-    "reduction": SEMANTICS | {"explore", "native"},
+    "reduction": SEMANTICS | {"explore", "native", "hunt"},
     "engines": SEMANTICS | {"explore", "native", "reduction"},
     "prove": SEMANTICS | {"explore"},
     "conform": SEMANTICS | {"explore"},

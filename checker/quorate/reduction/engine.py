@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from quorate.explore.engine import ReducedAnswer, ReducedProgress, Unavailable
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import End, Found, OnProgress, Progress
+from quorate.explore.search import Answer, End, Found, OnProgress, Progress
 from quorate.native.engine import explore as plain_search
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions, Searched
@@ -18,6 +18,9 @@ from quorate.reduction.widening import differences, widened, with_repeated_lies,
 
 MOST_PLAIN = 5_000_000
 """The most states of the plain search for findings that could not be replayed, a few seconds of work."""
+
+MOST_ROUNDS = 20
+"""The most rounds of the hunt for those that are still open after it."""
 
 
 def explore(
@@ -44,15 +47,27 @@ def explore(
     answer = attempt(lenient := with_repeated_lies(wider))
     if answer.unconfirmed and lenient is not wider:  # a repeated lie may violate a step property
         answer = attempt(wider)
-    if answer.unconfirmed and answer.end in (End.COMPLETE, End.FOUND):
-        answer = _settled(problem, options.after(time.monotonic() - start), progress, answer)
+    for settle in (_short_search, _short_hunt):
+        if answer.unconfirmed and answer.end in (End.COMPLETE, End.FOUND):
+            question = replace(problem, deadlock=False, stop_on=frozenset(), enough=answer.unconfirmed, exact=False)
+            answer = _settled(answer, settle(question, options.after(time.monotonic() - start), progress))
     return replace(answer, seconds=time.monotonic() - start)
 
 
-def _settled(problem: Problem, options: Options, progress: OnProgress, answer: ReducedAnswer) -> ReducedAnswer:
-    """The answer after a short plain search of the declared problem for the findings that could not be replayed."""
-    question = replace(problem, deadlock=False, stop_on=frozenset(), enough=answer.unconfirmed, exact=False)
-    plain = plain_search(question, replace(options, states=MOST_PLAIN), progress)
+def _short_search(question: Problem, options: Options, progress: OnProgress) -> Answer:
+    return plain_search(question, replace(options, states=MOST_PLAIN), progress)
+
+
+def _short_hunt(question: Problem, options: Options, progress: OnProgress) -> Answer:
+    """A hunt can confirm a finding, but never shows that there is none."""
+    from quorate.hunt import rounds  # few searches need it
+
+    hunted = rounds.search(question, rounds.Hunt(rounds=MOST_ROUNDS), options, progress)
+    return replace(hunted, end=End.STATES) if hunted.end is End.COMPLETE else hunted
+
+
+def _settled(answer: ReducedAnswer, plain: Answer) -> ReducedAnswer:
+    """The answer with the result of a search of the declared problem for the findings that could not be replayed."""
     found = {each.subject: each for each in (*answer.found, *plain.found)}
     absent = plain.end is End.COMPLETE and answer.end is End.COMPLETE
     end = End.INTERRUPTED if plain.end is End.INTERRUPTED else answer.end
