@@ -123,6 +123,12 @@ def test_each_property_of_each_instance_is_a_test(project: Path) -> None:
     assert not (project / ".cache" / "verdicts").is_dir() or not list((project / ".cache" / "verdicts").glob("*.lock"))
 
 
+def test_an_instance_for_the_reduced_search_has_no_test_for_deadlocks(project: Path) -> None:
+    (project / "light.spec").write_text(LIGHT.replace("instance broken", "instance broken\n    engine reduced"))
+    ran = run(project, "--collect-only", "-q")
+    assert set(ITEMS) - set(ran.stdout.splitlines()) == {"light.spec::broken::Deadlock"}
+
+
 def test_a_violation_shows_the_counterexample_and_no_traceback(project: Path) -> None:
     ran = run(project, "-q", "--junitxml=o.xml")
     assert ran.returncode == 1

@@ -126,7 +126,7 @@ def _names(spec: ir.Spec, job: Job) -> dict[str, int]:
         return {p.name: p.span.line for p in spec.claims if p.kind in checked} | {WHOLE: spec.span.line}
     decl = find_instance(spec, job.name)
     lines = {p.name: p.span.line for p in spec.claims if decl.only is None or p.name in decl.only}
-    if not decl.allow_deadlock and (decl.only is None or "Deadlock" in decl.only):
+    if not decl.allow_deadlock and (decl.engine != "reduced" if decl.only is None else "Deadlock" in decl.only):
         lines["Deadlock"] = decl.span.line
     if decl.is_hunted:  # a hunt decides only what it looks for
         sought = {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)}
