@@ -166,6 +166,12 @@ def test_a_hunt_looks_for_a_violation_that_cannot_be_replayed(monkeypatch: pytes
     assert [result(verdict, name).status for name in ("Low", "Sorted")] == [Status.VIOLATED, Status.UNKNOWN]
 
 
+def test_a_deadlock_check_that_the_instance_names_is_undecided() -> None:
+    verdict = quorate.loads(QUEUE + "    check Sent, Deadlock\n").check(engine="reduced")
+    assert verdict.outcome is Outcome.UNKNOWN
+    assert [(p.name, p.status) for p in verdict.properties] == [("Sent", Status.HOLDS), ("Deadlock", Status.UNKNOWN)]
+
+
 def test_rounds_are_refused() -> None:
     with pytest.raises(quorate.SpecError, match="does not support a `synchronous` network"):
         quorate.load(Path(__file__).parents[2] / "specs" / "byzantine_generals.spec").check("three", engine="reduced")

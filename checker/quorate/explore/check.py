@@ -17,6 +17,7 @@ from quorate.explore.liveness.state_space import SearchBudget
 from quorate.explore.problem import Goal, Options, Problem, problem
 from quorate.explore.reference import INTERPRETER
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, OnProgress
+from quorate.explore.unchecked import with_unchecked_deadlock
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
@@ -55,6 +56,8 @@ def check(
             question, answer = replace(question, deadlock=False), replace(answer, notes=(unchecked, *answer.notes))
         found = _liveness_results(spec, decl, engine, answer, options.after(answer.seconds), progress)
         verdict = to_verdict(question, answer, extent(answer, options), found)
+    if wanted.deadlock and not question.deadlock and decl.only is not None:
+        verdict = with_unchecked_deadlock(verdict)
     return replace(verdict, notes=(*notes(spec, decl), *answer.notes, *found.notes))
 
 

@@ -18,9 +18,18 @@ def with_unchecked_liveness(verdict: Verdict, spec: ir.Spec) -> Verdict:
     open_ = tuple(
         PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span), message="not checked") for p in spec.liveness
     )
+    return _with_open(verdict, open_, f"only an exhaustive search checks liveness: {', '.join(p.name for p in open_)}")
+
+
+def with_unchecked_deadlock(verdict: Verdict) -> Verdict:
+    """The verdict with the absence of deadlocks as undecided, for an instance whose `check` line names `Deadlock`."""
+    open_ = PropertyResult("Deadlock", "deadlock", Status.UNKNOWN, message="not checked")
+    return _with_open(verdict, (open_,), "the instance names `Deadlock`, which this engine does not check")
+
+
+def _with_open(verdict: Verdict, open_: tuple[PropertyResult, ...], reason: str) -> Verdict:
     verdict = replace(verdict, properties=(*verdict.properties, *open_))
     as_expected = verdict.assurance is Assurance.VIOLATED and not verdict.failures
     if verdict.assurance not in _COMPLETE and not as_expected:
         return verdict
-    reason = f"only an exhaustive search checks liveness: {', '.join(p.name for p in open_)}"
     return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
