@@ -122,7 +122,7 @@ def _so_far(verdict: Verdict) -> str:
     if verdict.seed is not None:
         return f"in {count(census.transitions, 'random step')}"
     if census.reduced:
-        return f"among {_states(verdict)}, {census.frontier:,} of them not yet explored"
+        return f"among {_states(verdict)}" + f", {census.frontier:,} of them not yet explored" * bool(census.frontier)
     waiting = f", {count(census.frontier, 'state')} not yet explored" if census.frontier else ""
     if not census.states:  # bounded model checking counts none
         return f"to depth {census.depth:,}"
