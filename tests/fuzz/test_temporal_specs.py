@@ -20,6 +20,7 @@ def compare(seed: int, numbers: range, *checks: str) -> None:
     assert all(campaign.checked[check] - campaign.unsupported[check] >= 2 for check in checks)
 
 
+@pytest.mark.slow
 def test_initial_states_and_fair_runs_have_their_direct_definitions() -> None:
     compare(1, range(0, 30, 2), "initial_states_agree", "temporal_forms_agree")
 
