@@ -31,6 +31,7 @@ VERBS = {
     "show": "Print a saved verdict or trace again.",
     "explain": "Explain an error code, or print a page of the manual.",
 }
+_EDITING = ("lint", "fmt", "lsp", "parse")
 
 
 class Verbs(click.Group):
@@ -42,7 +43,8 @@ class Verbs(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         if cmd_name not in VERBS:
             return None
-        command = importlib.import_module(f"quorate.cli.commands.{cmd_name}").command
+        module = f"editing.{cmd_name}" if cmd_name in _EDITING else cmd_name
+        command = importlib.import_module(f"quorate.cli.commands.{module}").command
         assert isinstance(command, click.Command)
         return command
 

@@ -11,9 +11,9 @@ import operator
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Final, TypeAlias, assert_never
 
-from quorate.interpret import bags_and_queues, iteration, partial_operations
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import MOST_VALUES, Domains, Value, shown_size, too_many
+from quorate.interpret.operations import bags_and_queues, iteration, partial_operations
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis

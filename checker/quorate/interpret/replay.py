@@ -10,10 +10,10 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import chain, pairwise
 from math import comb
 
-from quorate.interpret.bags_and_queues import without
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.operations.bags_and_queues import without
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.endless import reached

@@ -10,9 +10,9 @@ from typing import Final, TypeAlias
 from quorate.conform.match.event_matching import EventMatcher, SentMessages
 from quorate.conform.resolve.places import Selector, put
 from quorate.conform.stepping.single_step import Done
-from quorate.interpret.bags_and_queues import without
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
+from quorate.interpret.operations.bags_and_queues import without
 from quorate.interpret.replay import consumed
 from quorate.language import ir
 from quorate.language import types as ty

@@ -10,8 +10,8 @@ from quorate.conform.match.trace_instance import Earlier, Survey
 from quorate.conform.match.transit import GONE, AwaitedMessages, Copy
 from quorate.conform.pieces.portable_values import Exporter, Importer
 from quorate.conform.read.events import EventSource
-from quorate.interpret.bags_and_queues import without
 from quorate.interpret.domains import Value
+from quorate.interpret.operations.bags_and_queues import without
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.support.frozen import frozen
