@@ -69,9 +69,12 @@ def _digest(value: object) -> str:
 
 
 def _plain(value: object) -> object:
-    """Nested lists that do not depend on the names of classes and fields, or on the order of a set."""
+    """Nested lists that do not depend on the names of classes and fields, or on the order of a set.
+
+    Fields that are not compared are left out. Any other new field of a shape would invalidate all checkpoints.
+    """
     if is_dataclass(value):
-        return [_plain(getattr(value, field.name)) for field in fields(value)]
+        return [_plain(getattr(value, field.name)) for field in fields(value) if field.compare]
     if isinstance(value, frozenset):
         return sorted(map(_plain, value), key=ascii)
     return list(map(_plain, value)) if isinstance(value, tuple | list) else value
