@@ -105,7 +105,7 @@ FAULTS = {
     ),
     "goal": fault(
         "names_for_solvers",
-        83,
+        62,
         (smtlib_names._symbol, '("fact", origin.name, origin.occurrence, number)', "(origin.name, number)"),
         kind="quantifiers",
     ),
