@@ -28,13 +28,14 @@ def cuts_prove_nothing(case: Case) -> Finding | None:
     if not case.has_proofs:
         return None
     whole, random = case.proof.verdict, Random(case.text)
-    places = range(1, len(whole.obligations))
+    stated = sum(o.kind != "refused" for o in whole.obligations)  # the others never get a result
+    places = range(1, stated)
     cuts = sorted({*random.sample(places, min(CUTS - 1, len(places))), *places[-1:]})
     with TemporaryDirectory() as cache, patch.dict(os.environ, QUORATE_CACHE=cache):
         for count in cuts:
             by = random.choice(("interrupt", "time"))
             found, had = _cut(case, count, by)
-            was_cut = len(had) < len(whole.obligations)
+            was_cut = len(had) < stated
             if was_cut and (wrong := _claims_too_much(found, had) or _contradicts(found, whole)):
                 return Finding("cut", wrong, f"prove, cut by {by} after {len(had)} obligations: {wrong}")
         if cuts and (wrong := _contradicts(case.prove(cache=True), whole)):
