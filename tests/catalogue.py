@@ -10,7 +10,9 @@ import os
 import re
 from collections.abc import Iterable, Set
 from functools import cache
+from itertools import count
 from pathlib import Path
+from typing import Any
 
 import pytest
 from quorate.language.ir import InstanceDecl, Spec
@@ -39,12 +41,18 @@ QUICK = frozenset(
 """Small specs that together use most of the language. Long tests run for these by default, and for all specs in CI."""
 
 THOROUGH = bool(os.environ.get("QUORATE_THOROUGH"))
-"""Whether random tests take all their seeds, which takes too long for each change."""
+"""Whether tests take all their seeds and cases, which takes too long for each change."""
 
 
 def seeds(every: range, usual: int) -> range:
     """Return the first seeds, or all of them for a thorough run."""
     return every if THOROUGH else every[:usual]
+
+
+def sample(number: int, cases: Iterable[Any]) -> list[object]:
+    """Return test parameters with only one in `number` of the slow ones, or with all for a thorough run."""
+    slow = count()
+    return [case for case in cases if THOROUGH or not case.marks or next(slow) % number == 0]
 
 
 def one_in(number: int, values: Iterable[object]) -> list[object]:

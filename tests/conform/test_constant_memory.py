@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pytest
+from catalogue import THOROUGH
 from checking import HEAD, journal, share, store, text, write
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.language.ir import Spec
@@ -33,12 +34,13 @@ def growth(spec: Spec, lines: Iterable[str], path: Path, first: int, last: int, 
     return sizes[last] - sizes[first]
 
 
-def test_memory_does_not_grow_from_100_000_to_a_million_events(tmp_path: Path) -> None:
+def test_memory_does_not_grow_after_100_000_events(tmp_path: Path) -> None:
     """To save time, the spec is small, and most events change nothing once the window is full of entries."""
+    last = 1_000_000 if THOROUGH else 300_000
 
     def lines() -> Iterator[str]:
         yield text([HEAD])
-        for i in range(1, 29_420):
+        for i in range(1, 20_020 + (last - 60_000) // 100):
             yield text([write(i), share(i), store(i)]) + '{"node": "a", "action": "tick"}\n' * (97 * (i > 20_000))
 
-    assert growth(journal(), lines(), tmp_path / "log.gz", 100_000, 1_000_000, 20_000) < 5000
+    assert growth(journal(), lines(), tmp_path / "log.gz", 100_000, last, 20_000) < 5000

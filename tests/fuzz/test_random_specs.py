@@ -40,7 +40,7 @@ def test_engines_agree() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(range(1, 9), 3))
+@pytest.mark.parametrize("seed", seeds(range(1, 9), 2))
 def test_engines_agree_on_many_specs(seed: int) -> None:
     compare(seed, specs=30)
 

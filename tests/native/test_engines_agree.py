@@ -1,4 +1,4 @@
-"""Compiled code and the interpreter have the same results on all specs of the project, and on small ones of edge cases.
+"""Compiled code and the interpreter have the same results on the specs of the project, and on small ones of edge cases.
 
 For large instances, the two are compared up to a depth that depends on the number of states, not on time.
 """
@@ -12,7 +12,7 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-from catalogue import BUGS, SPECS, instance, names, spec_of
+from catalogue import BUGS, SPECS, instance, names, sample, spec_of
 from pages import BLOCKS, read
 from quorate.explore.problem import Options
 from quorate.explore.reference import explore as interpreted
@@ -97,7 +97,8 @@ def test_little_specs(source: Source, name: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("source", "name"), instances(map(read_source, COMPARED), quick=lambda _, source: Path(source.name).stem == "paxos")
+    ("source", "name"),
+    sample(2, instances(map(read_source, COMPARED), quick=lambda _, source: Path(source.name).stem == "paxos")),
 )
 def test_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from textwrap import indent
 
 import pytest
-from catalogue import one_in
+from catalogue import one_in, sample
 from quorate.explore.problem import Options
 from quorate.explore.reference import explore as interpreted
 from quorate.native.build import find_compiler
@@ -242,7 +242,7 @@ def condition_cases() -> list[object]:
     return cases
 
 
-@pytest.mark.parametrize(("place", "condition"), condition_cases())
+@pytest.mark.parametrize(("place", "condition"), sample(3, condition_cases()))
 def test_conditions(place: str, condition: str) -> None:
     agree(place.format(condition) + INSTANCE + "    allow deadlock\n")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from catalogue import by_spec
+from catalogue import by_spec, sample
 from mutants import MUTANTS, is_proved, load_mutant
 from proving import changed, refutations
 from quorate.language.load import load, load_source
@@ -21,7 +21,7 @@ UNSUPPORTED = {"raft_elects_with_half_of_votes"}
 BROKEN = [path for path in MUTANTS if path.stem not in UNSUPPORTED and is_proved(load_mutant(path).base)]
 
 
-@pytest.mark.parametrize("path", by_spec(BROKEN))
+@pytest.mark.parametrize("path", sample(3, by_spec(BROKEN)))
 def test_mutant_is_not_proved(path: Path) -> None:
     """Only the obligations that the mutation changes are tried. The others are proved for the original spec."""
     mutant = load_mutant(path)

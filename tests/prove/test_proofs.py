@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 
 import pytest
-from catalogue import one_in, seeds
+from catalogue import one_in, sample, seeds
 from proving import SPECS, until_refuted, verdict, without_lemma
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.verdict import Assurance
@@ -51,7 +51,7 @@ def test_proof_succeeds_with_every_seed(name: str, seed: int) -> None:
     assert verdict(TEXTS[name], seed=seed).assurance is Assurance.PROVED
 
 
-@pytest.mark.parametrize(("name", "lemma"), one_in(50, LEMMAS[::-1]))
+@pytest.mark.parametrize(("name", "lemma"), sample(2, one_in(50, LEMMAS[::-1])))
 def test_missing_lemma_gives_a_small_counterexample(name: str, lemma: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """Every lemma is needed. Without it, a few solver requests find a state that only this lemma excludes."""
     requests: list[object] = []
