@@ -252,6 +252,11 @@ def test_conditions_of_final_states(condition: str) -> None:
     agree(f"\nterminal\n    {condition}\n" + INSTANCE)
 
 
+@pytest.mark.parametrize("guard", ["false", "opt != none"])
+def test_a_guard_does_not_hide_an_undefined_domain(guard: str) -> None:
+    agree(f"\naction go(a in Node, b in {{the opt}})\n    require {guard}\n" + INSTANCE + "    allow deadlock\n")
+
+
 def effect_cases() -> list[object]:
     cases = []
     for i, effect in enumerate(EFFECTS):

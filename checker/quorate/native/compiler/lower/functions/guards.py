@@ -108,7 +108,9 @@ def schedule(
     slot_of = {binder.uid: i for i, binder in enumerate(parameters, 1)}
     slots: list[list[Item]] = [[] for _ in range(len(parameters) + 1)]
     certain = max((i for i, none in enumerate(empty, 1) if none), default=0)
-    latest, floor = 0, 0
+    # No guard comes before a domain that may be undefined, because it would hide this.
+    partial = (i for i, b in enumerate(parameters, 1) if b.domain is not None and not analysis.total(b.domain))
+    latest = floor = max(partial, default=0)
     for item in items:
         needs = max((slot_of.get(uid, 0) for uid in _needs(item)), default=0)
         if isinstance(item, Choose):
