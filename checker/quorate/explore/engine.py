@@ -19,7 +19,7 @@ class Unavailable(Exception):
 
 @frozen
 class ReducedAnswer(Answer):
-    """The result of a search in which one state stands for many. `taken` and `bounds` only tell some from none.
+    """The result of a search in which one state represents many. `taken` and `bounds` count only zero or one.
 
     `unconfirmed` has the subjects that were found with more runs than the instance has, and could not be replayed.
     """
