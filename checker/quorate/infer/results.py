@@ -24,7 +24,7 @@ class RepairOptions:
 
 @frozen
 class RepairProgress:
-    """What the search does. `lemmas`: the clauses that it uses at present. `subject`: the obligation that it works on."""
+    """What the search does. `lemmas`: the clauses that it uses at present. `subject`: its current obligation."""
 
     stage: Literal["checking", "exploring", "searching", "reducing", "proving"]
     counterexamples: int = 0
