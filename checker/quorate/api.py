@@ -176,17 +176,25 @@ class Spec:
         return simulate(self.typed, self._instance(instance, sizes), chosen, Options(timeout=timeout), sampler=sample)
 
     def prove(
-        self, *, timeout: float = 20.0, total: float | None = None, seed: int = 0, jobs: int | None = None
+        self,
+        *,
+        timeout: float = 20.0,
+        total: float | None = None,
+        seed: int = 0,
+        jobs: int | None = None,
+        only: Sequence[str] = (),
     ) -> Verdict:
         """Proves the invariants, lemmas and step properties for every size.
 
-        `timeout` is the time for each obligation, `total` for all of them, in seconds. Raises SpecError if the spec
-        uses constructs that proofs do not support.
+        `timeout` is the time for each obligation, `total` for all of them, in seconds. With `only`, it tries the
+        obligations that match these patterns, and proves no property. Raises SpecError if the spec uses constructs that
+        proofs do not support.
         """
         from quorate.prove.prove import prove
         from quorate.prove.solver.discharge import ProofOptions
 
-        return prove(self.typed, ProofOptions(timeout, total=total, seed=seed, jobs=jobs or cores()))
+        patterns = (only,) if isinstance(only, str) else tuple(only)
+        return prove(self.typed, ProofOptions(timeout, total=total, seed=seed, jobs=jobs or cores(), only=patterns))
 
     def _instance(self, name: str | None, sizes: Mapping[str, object] | None) -> ir.InstanceDecl:
         from quorate.interpret.instance import default_instance, find_instance

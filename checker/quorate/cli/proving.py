@@ -78,7 +78,7 @@ class ProofRequest:
 def _prove(loaded: Loaded, request: ProofRequest, console: Console) -> Verdict:
     """Proves a spec and prints the verdict. If the same files were proved before, the verdict comes from the cache."""
     solver = request.solver
-    special = request.instance or solver["smt2"] or solver["recheck"] or solver["profile"]
+    special = request.instance or solver["only"] or solver["smt2"] or solver["recheck"] or solver["profile"]
     reusable = solver["cache"] and not special
     cache = VerdictCache.default() if reusable else VerdictCache(None)
     key = cache.key("prove", digests(loaded.sources), solver["seed"]) if reusable else ""
@@ -129,11 +129,13 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
     return verdict
 
 
-def list_obligations(loaded: Loaded, console: Console) -> None:
+def list_obligations(loaded: Loaded, only: tuple[str, ...], console: Console) -> None:
     """Prints the obligations, one on each line. Those that need no solver include how they are decided."""
     from quorate.prove.prove import planned
+    from quorate.prove.selection import selected
 
-    for o in planned(loaded.spec).obligations:
+    plan = planned(loaded.spec)
+    for o in (selected(plan, only) if only else plan).obligations:
         console.out(f"{o.kind:<9} {o.name}{f' ({o.decided})' if o.decided else ''}")
 
 

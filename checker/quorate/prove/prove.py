@@ -23,6 +23,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.obligations import ProofPlan, numbered, plan, stated
 from quorate.prove.proof_graph import proof_graph, proved
 from quorate.prove.refusals import Refusal, UntranslatablePart
+from quorate.prove.selection import as_part, selected
 from quorate.prove.solver.cache import Hint, HintCache, seal
 from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
 from quorate.prove.solver.second_solver import files, opinions
@@ -65,6 +66,8 @@ def prove(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgres
     with options.profile.phase("obligations"):
         obligations = planned(spec, known.proved)
     cache = HintCache(directory() if options.cache else None)
+    if options.only:
+        return _part(selected(obligations, options.only), options, cache, progress, start)
     discharger = Discharger(obligations, options, cache)
     try:
         premises = _premises(obligations, discharger, cache)
@@ -81,12 +84,30 @@ def prove(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgres
             from quorate.prove.liveness.vacuity import with_vacuity  # most proofs do not need the search
 
             found = with_vacuity(spec, found)
-    if options.smt2 is not None:
-        _write(options.smt2, results)
-    if options.recheck:
-        found = _rechecked(found, results, options)
+    found = _for_other_solvers(found, results, options)
     notes = (*known.notes, *_network_notes(spec), *_ranking_notes(spec, found, options, obligations.refused.keys()))
     return replace(found, notes=(*found.notes, *notes))
+
+
+def _part(
+    plan: ProofPlan, options: ProofOptions, cache: HintCache, progress: Callable[[ProofProgress], None], start: float
+) -> Verdict:
+    """The verdict about some obligations. It calls no property proved, so it needs none of the tests of a proof."""
+    brief = replace(options.budget, explore=options.budget.explore / 10)
+    discharger = Discharger(plan, replace(options, budget=brief), cache)
+    try:
+        results = _run(discharger, plan, progress, lambda: None)
+    finally:
+        cache.save()
+    found = as_part(verdict(plan, Vacuity(), results, options, time.monotonic() - start), options.only)
+    return _for_other_solvers(_cut_short(found, discharger.cut), results, options)
+
+
+def _for_other_solvers(found: Verdict, results: tuple[Discharged, ...], options: ProofOptions) -> Verdict:
+    """The verdict, after the proved obligations are written to files and checked again, if the options say so."""
+    if options.smt2 is not None:
+        _write(options.smt2, results)
+    return _rechecked(found, results, options) if options.recheck else found
 
 
 def _abstract_proof(
@@ -94,7 +115,7 @@ def _abstract_proof(
 ) -> Verdict:
     """The verdict about an abstract spec, without the properties if a second solver may have contradicted them."""
     smt2 = None if options.smt2 is None else options.smt2 / abstract.name
-    found = prove(abstract, replace(_with_time_left(options, start), smt2=smt2), progress)
+    found = prove(abstract, replace(_with_time_left(options, start), smt2=smt2, only=()), progress)
     if found.cut == "interrupted":
         raise KeyboardInterrupt
     return replace(found, properties=()) if options.recheck and found.assurance is not Assurance.PROVED else found

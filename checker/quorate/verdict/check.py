@@ -129,12 +129,14 @@ class Verdict:
 
     @property
     def outcome(self) -> Outcome:
-        """The outcome. Bounded and sampled verdicts pass, because the user requested the bound or sample."""
+        """The outcome. A verdict about a bound, a sample or some obligations passes, because the user requested it."""
         if self.failures or any(e.met is False for e in self.expectations):
             return Outcome.VIOLATED
         if self.cut == "interrupted":
             return Outcome.INTERRUPTED
-        if not self.properties:
+        if self.assurance is Assurance.SELECTED:
+            return Outcome.PASSED
+        if not self.properties and not self.obligations:
             return Outcome.NOTHING
         undecided = any(p.status is Status.UNKNOWN for p in self.properties)
         # Random walks leave properties that hold undecided.

@@ -25,6 +25,7 @@ class Assurance(Enum):
     EXHAUSTIVE = "exhaustive for this instance"
     INDUCTIVE = "inductive for this instance"
     PROVED = "proved for every size"
+    SELECTED = "selected obligations only"
     INCONCLUSIVE = "inconclusive"
 
 

@@ -25,6 +25,12 @@ from quorate.explore.resource_limits import ResourceGuard
     metavar="K",
     help="Use k-induction: assume the property in the last K states.",
 )
+@click.option(
+    "--only",
+    multiple=True,
+    metavar="PATTERN",
+    help="Try only the obligations of a property, or of 'PROPERTY by STEP'. * matches any text. Can be repeated.",
+)
 @click.option("--list", "listing", is_flag=True, help="Print the proof obligations without proving them.")
 @click.option(
     "--timeout",
@@ -71,10 +77,12 @@ def command(
         return Exit.USAGE
     if listing:
         for _, loaded in found.loaded:
-            list_obligations(loaded, console)
+            list_obligations(loaded, solver["only"], console)
         return Exit.OK
     if k > 1 and instance is None:
         raise usage("Q0713", "`--k` needs `--instance`", "k-induction is available only for a finite instance")
+    if solver["only"] and instance is not None:
+        raise usage("Q0713", "`--only` cannot be used with `--instance`", "it selects a part of a proof for every size")
     request = ProofRequest(solver, instance, k, full, not formats.fill_stdout)
     results = list(proof_results(found, request, console))
     code = worst(of_outcome(result.outcome) for result in results)

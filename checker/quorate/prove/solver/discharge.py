@@ -42,7 +42,7 @@ class ProofOptions:
 
     `explore`: seconds for exploring the instances first. `total`: seconds for all obligations together. `smt2`: a
     directory for the text of the proved obligations. `recheck`: check the proof with cvc5 too. `profile`: gets the time
-    of each phase.
+    of each phase. `only`: patterns for the obligations to try, instead of all (see `selection`).
     """
 
     timeout: float = 20.0
@@ -53,6 +53,7 @@ class ProofOptions:
     cache: bool = True
     smt2: Path | None = None
     recheck: bool = False
+    only: tuple[str, ...] = ()
     budget: Budget = field(default_factory=Budget)
     profile: Profile = field(default_factory=Profile, repr=False, compare=False)
 

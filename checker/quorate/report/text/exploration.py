@@ -16,6 +16,8 @@ from quorate.verdict import Assurance, Clause, Expectation, Place, PropertyResul
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
 _LIMITS = ("crashes", "timeouts", "partitions", "messages")
 
+PART_OF_A_PROOF: Cell = ("the selected obligations hold; this is not a proof of the spec", "warn")
+
 
 def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, witness: frozenset[str] = frozenset()) -> str:
     """The complete report: violations with their traces, the verdict line, tables, and statistics.
@@ -86,6 +88,8 @@ def answer(verdict: Verdict) -> Cell:
             return "holds: inductive for this instance", "good"
         case Assurance.PROVED:
             return "holds: proved for every size", "good"
+        case Assurance.SELECTED:
+            return PART_OF_A_PROOF
 
 
 def qualified(success: str, verdict: Verdict) -> Cell:

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.report.text.exploration import labelled, qualified, render_result
+from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, qualified, render_result
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, Look, printable, seconds, sentence, table, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
@@ -55,6 +55,8 @@ def answer(verdict: Verdict) -> Cell:
             return qualified("holds: proved for every size", verdict)
         case Assurance.INDUCTIVE:
             return "holds: inductive for this instance", "good"
+        case Assurance.SELECTED:
+            return PART_OF_A_PROOF
         case Assurance.VIOLATED:
             names = ", ".join(p.name for p in verdict.violations)
             return printable(f"violated: {names}, in a run from an initial state"), "bad"
