@@ -296,6 +296,10 @@ class Signature:
         """The formula stating that `body` holds for a value of the type, possibly outside its ranges."""
         return t.or_(*(t.exists(s.variables, body(s.value)) for s in self.shapes(type_)))
 
+    def count(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
+        """The number of values of the type for which `body` holds."""
+        raise NotInLogic("proofs for every size do not support the size of a set")
+
     def every_key(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The formula stating that `body` holds for all keys of a map, which are within their ranges."""
         return self.every(type_, lambda k: t.implies(self.well_typed(type_, k), body(k)))
