@@ -1,0 +1,37 @@
+"""The results of a search for clauses."""
+
+from __future__ import annotations
+
+from dataclasses import field
+
+from quorate.language import ir
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Conjecture:
+    """A clause that is true in all sampled states. It is defined in every state, and simpler if its `price` is lower.
+
+    `formula` is a `forall` over an `Or` of literals, or the `Or` alone. A literal that is partial comes after those
+    that guard it. `key` is equal for clauses that differ only in the names of variables and the order of literals.
+    """
+
+    key: str
+    formula: ir.Expr = field(compare=False, repr=False)
+    price: float = field(compare=False)
+
+
+@frozen
+class Exclusion:
+    """A clause that is false in a state. `also` has the positions of the other given states in which it is false."""
+
+    conjecture: Conjecture
+    also: frozenset[int]
+
+
+@frozen
+class Exclusions:
+    """The clauses that a search found, the best first. `exhausted`: more effort would not find others."""
+
+    found: tuple[Exclusion, ...]
+    exhausted: bool
