@@ -6,7 +6,7 @@ Goals and facts are formulas over one symbolic state. This module does not call 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import field, replace
 from typing import Literal
@@ -103,16 +103,22 @@ def stated(spec: ir.Spec) -> tuple[ir.Property, ...]:
     return tuple(p for p in spec.properties if p.kind in ("invariant", "lemma"))
 
 
-def plan(spec: ir.Spec, inherited: AbstractSet[str] = frozenset(), refusals: Sequence[Refusal] = ()) -> ProofPlan:
+def plan(
+    spec: ir.Spec,
+    inherited: AbstractSet[str] = frozenset(),
+    refusals: Sequence[Refusal] = (),
+    wanted: Callable[[ir.Property], bool] = lambda _: True,
+) -> ProofPlan:
     """The obligations of a spec whose network has the form that proofs use (`prove.growing`).
 
-    The `inherited` invariants are proved in an abstract spec. The parts in `refusals` are left out. Raises SpecError
-    with Q0901 (no property to prove) or Q0902 (an unsupported construct in another part).
+    The `inherited` invariants are proved in an abstract spec. The parts in `refusals` are left out. Only the
+    `wanted` properties need their obligations. Raises SpecError with Q0901 (no property to prove) or Q0902 (an
+    unsupported construct in another part).
     """
     if not stated(spec) and not any(p.kind in ("step", "liveness") for p in spec.claims):
         hint = "add an `invariant`, a `lemma`, a `step` property or a `liveness` property"
         raise SpecError([Diagnostic("Q0901", "the spec has no property to prove", spec.span, hint)])
-    return _Planner(spec, inherited, refusals).plan()
+    return _Planner(spec, inherited, refusals, wanted).plan()
 
 
 def numbered(plan: ProofPlan) -> ProofPlan:
@@ -127,8 +133,14 @@ def numbered(plan: ProofPlan) -> ProofPlan:
 
 
 class _Planner:
-    def __init__(self, spec: ir.Spec, inherited: AbstractSet[str], refusals: Sequence[Refusal]) -> None:
-        self.spec, self.left_out = spec, [refusal.part for refusal in refusals]
+    def __init__(
+        self,
+        spec: ir.Spec,
+        inherited: AbstractSet[str],
+        refusals: Sequence[Refusal],
+        wanted: Callable[[ir.Property], bool],
+    ) -> None:
+        self.spec, self.wanted, self.left_out = spec, wanted, [refusal.part for refusal in refusals]
         self.e = SymbolicEvaluator(spec)
         self.refused = unprovable(self.e.analysis, refusals)
         self.starts = {start_of(r.name) for r in spec.refinements}  # they only have to be true initially
@@ -293,7 +305,7 @@ class _Planner:
 
     def initial_obligations(self) -> None:
         env = Environment({}, self.start.__getitem__)
-        for p in self.properties:
+        for p in filter(self.wanted, self.properties):
             for i, clause in enumerate(p.clauses if self.is_inductive(p) or p.name in self.starts else ()):
                 with translating(p), placed(clause.span):
                     goal = self.e.truth(clause, env)
@@ -312,7 +324,7 @@ class _Planner:
         # the step is enabled only if these conditions hold, which the obligations above prove
         givens += tuple(Assumption(f"condition {i}", c.formula, c.owner) for i, c in enumerate(step.checks, start=1))
         named = {p.name: p.premises for p in self.spec.step_proofs if p.action == path.action}
-        for p in self.properties:
+        for p in filter(self.wanted, self.properties):
             if p.kind != "step" and not self.is_inductive(p):
                 continue
             start = tuple(self.starts & {start_of(p.name)})
@@ -383,7 +395,7 @@ class _Planner:
         known = [f for f in self.invariants if _is_settled(f.formula)]
         for p in self.stated:
             for i, clause in enumerate(p.clauses):
-                if not self.e.analysis.total(clause):
+                if self.wanted(p) and not self.e.analysis.total(clause):
                     with translating(p), placed(clause.span):
                         condition = has_value(clause, self.here, self.e)
                     name = f"{clause_name(p, i)} is defined"
