@@ -53,8 +53,9 @@ def symbols(all_sorts):
         *(s.Element(*fields) for fields in product(numbers, all_sorts)),
         *(s.Skolem(*fields) for fields in product(origins, numbers)),
         *map(s.Membership, all_sorts),
+        *(s.Choice(*fields) for fields in product(WORDS, numbers, (None, *numbers))),
         *map(s.Free, numbers),
-        *(s.LogicVariable(*fields) for fields in product("vuxa", numbers)),
+        *(s.LogicVariable(*fields) for fields in product("vuxap", numbers)),
     ]
 
 

@@ -194,8 +194,14 @@ class _Taking:
 
     def local(self, value: ir.Expr) -> SymbolicValue:
         result, witnesses = outside_formulas(self.e, value, self.env)
-        self.facts += [Assumption("witness", w.definition, DEFINEDNESS) for w in witnesses]
+        self.facts += [Assumption("witness", self.is_witness(w), DEFINEDNESS) for w in witnesses]
         return result
+
+    def is_witness(self, w: Witness) -> Term:
+        """The definition of a witness, in the form with which it equals those of other mentions."""
+        own = tuple(self.e.signature.fresh(v.sort) for v in w.variables)
+        definition = t.substitute(w.definition, {v.name: x for v, x in zip(w.variables, own, strict=True)})
+        return t.the(own, definition, t.and_(*map(t.eq, w.variables, own))) if own else definition
 
 
 def _rests_on(formula: Term) -> str:

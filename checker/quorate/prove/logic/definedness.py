@@ -200,7 +200,9 @@ def _extreme_exists(expr: ir.Extreme, env: Environment, e: SymbolicEvaluator) ->
 
         return e.over("forall", plain, env, same)
 
-    found = [e.over("exists", plain, env, member), e.over("forall", plain, env, unique)]
+    found = [_unless_named(e.over("exists", plain, env, member))]
+    if not (isinstance(expr.key, ir.Local) and expr.key.uid == binder.uid):  # different elements are different keys
+        found.append(e.over("forall", plain, env, unique))
     key = expr.key.type.item if isinstance(expr.key.type, ty.Option) else expr.key.type
     if isinstance(key, ty.Int | ty.Range):
 
@@ -209,6 +211,16 @@ def _extreme_exists(expr: ir.Extreme, env: Environment, e: SymbolicEvaluator) ->
 
         found.append(e.signature.some(key, bounded))
     return t.and_(*found)
+
+
+def _unless_named(some: Term) -> Term:
+    """The formula, or true if it names its element: `exists j: j == zero or …` would bring a needless unknown."""
+    if some.op != "exists" or len(some.bound) != 1:
+        return some
+    (variable,), (body,) = some.bound, some.args
+    equations = [case.args for case in (body.args if body.op == "or" else (body,)) if case.op == "eq"]
+    is_named = any(a == variable and variable.name not in b.free for x, y in equations for a, b in ((x, y), (y, x)))
+    return t.TRUE if is_named else some
 
 
 def _not_last(value: Term) -> Term:

@@ -192,6 +192,18 @@ class Skolem:
 
 
 @frozen
+class Choice:
+    """The function for one of the `width` variables of a definition, or the predicate that its values satisfy it.
+
+    `definition` identifies the definition, apart from the terms that are the arguments (see `witnesses`).
+    """
+
+    definition: str
+    width: int
+    variable: int | None
+
+
+@frozen
 class Free:
     """A constant in place of a variable that is free in the formulas of a query."""
 
@@ -206,14 +218,15 @@ class Auxiliary:
     sort: Sort
 
 
-Symbol: TypeAlias = Uninterpreted | BuiltIn | Element | Membership | Skolem | Free | Auxiliary
+Symbol: TypeAlias = Uninterpreted | BuiltIn | Element | Membership | Skolem | Choice | Free | Auxiliary
 
 
 class LogicVariable(NamedTuple):
     """A logical variable. Each stage numbers its variables in a series of its own. A tuple, since it is hashed often.
 
     `v`: the translation of expressions. `u`: the conversion to clauses. `x`: the canonical form. `a`: axioms.
+    `p`: the parameters of a choice.
     """
 
-    series: Literal["v", "u", "x", "a"]
+    series: Literal["v", "u", "x", "a", "p"]
     number: int

@@ -8,6 +8,7 @@ marked terms.
 
 from __future__ import annotations
 
+import hashlib
 import itertools
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -31,6 +32,7 @@ from quorate.prove.logic.symbols import (
     show_sort,
 )
 from quorate.prove.logic.terms import Name, Term
+from quorate.prove.logic.witnesses import Chosen, with_choices
 from quorate.prove.solver.smtlib_names import name, sort_name
 from quorate.support.frozen import frozen
 
@@ -150,14 +152,28 @@ class _Text:
     sorts: dict[str, Sort] = field(default_factory=dict)
 
     def piece(self, origin: Origin, formula: Term) -> _Piece:
-        parts = normal_forms.clauses(formula, origin)
+        formula, choices = with_choices(formula, self.identity)
+        closed = [t.implies(c.exists, c.definition) for c in choices if not c.variables]
+        parts = normal_forms.clauses(t.and_(formula, *closed), origin)
         terms = {x: self.term(x) for x in self.interesting(parts)}
         copies = []
         if self.style.marks:
             copies = [p for p in parts if self.style.generous and _is_short(origin, p)]
             parts = tuple(map(self.marked, parts))
         lines = (*(self.term(t.renamed(p)) for p in parts), *(self.everywhere(t.renamed(p)) for p in copies))
-        return _Piece(lines, terms, self.symbols, self.sorts)
+        meanings = [self.meaning(choice) for choice in choices if choice.variables]
+        return _Piece((*lines, *meanings), terms, self.symbols, self.sorts)
+
+    def identity(self, formula: Term) -> str:
+        return hashlib.sha256(self.term(formula).encode()).hexdigest()[:32]
+
+    def meaning(self, choice: Chosen) -> str:
+        """The definition of a choice, which the solver takes up for the terms with which the choice is mentioned."""
+        body = normal_forms.negation_normal(choice.definition)
+        if self.style.marks:
+            marked = [x for x in choice.values if self.style.witnesses and not isinstance(x.sort, _Interpreted)]
+            body = t.and_(self.marked(body), *map(self.mark, marked))
+        return self._quantifier(t.forall(choice.variables, t.renamed(t.implies(choice.exists, body))), [choice.exists])
 
     def comparable(self, a: Term, b: Term) -> bool:
         return a.sort == b.sort and a.sort in self.vocabulary.orders and not (a.args or b.args)

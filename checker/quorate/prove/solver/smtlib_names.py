@@ -64,6 +64,8 @@ def _symbol(symbol: s.Symbol | s.LogicVariable) -> _Words:
             return "in", *_sort(family)
         case s.Skolem(origin, number):
             return ("fact", origin.name, origin.occurrence, number) if isinstance(origin, s.Fact) else ("goal", number)
+        case s.Choice(definition, width, variable):
+            return "choice", definition, width, variable
         case s.Free(number):
             return "witness", number
         case _:
