@@ -18,6 +18,8 @@ from quorate.ci.jobs import Job
 from quorate.ci.plan import plan
 from quorate.ci.run_job import perform
 from quorate.ci.settings import find_settings
+from quorate.engines import engine
+from quorate.explore.capabilities import Preserves
 from quorate.explore.expectations import expectations
 from quorate.interpret.instance import find_instance
 from quorate.language import ir
@@ -126,7 +128,8 @@ def _names(spec: ir.Spec, job: Job) -> dict[str, int]:
         return {p.name: p.span.line for p in spec.claims if p.kind in checked} | {WHOLE: spec.span.line}
     decl = find_instance(spec, job.name)
     lines = {p.name: p.span.line for p in spec.claims if decl.only is None or p.name in decl.only}
-    if not decl.allow_deadlock and (decl.engine != "reduced" if decl.only is None else "Deadlock" in decl.only):
+    finds_deadlocks = Preserves.DEADLOCKS in engine(decl.engine or "auto").preserves
+    if not decl.allow_deadlock and (finds_deadlocks if decl.only is None else "Deadlock" in decl.only):
         lines["Deadlock"] = decl.span.line
     if decl.is_hunted:  # a hunt decides only what it looks for
         sought = {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)}

@@ -34,6 +34,7 @@ MAY_IMPORT = {
     "reduction": SEMANTICS | {"explore", "native", "hunt"},
     "engines": SEMANTICS | {"explore", "native", "reduction"},
     "prove": SEMANTICS | {"explore"},
+    "infer": SEMANTICS | {"explore", "engines", "native", "hunt", "reduction", "prove", "formatting"},
     "conform": SEMANTICS | {"explore"},
     "scenarios": SEMANTICS | {"explore", "conform", "prove"},
     "export": SEMANTICS,
@@ -45,13 +46,13 @@ MAY_IMPORT = {
     "history": {"source", "verdict"},
     "report": {"source", "verdict", "explain"},
     "playground": CHECKING,
-    "api": CHECKING | {"steering"},
+    "api": CHECKING | {"steering", "infer"},
     "ci": CHECKING,
     "pytest_items": CHECKING | {"ci"},
     "pytest_plugin": {"source", "api", "ci", "pytest_items"},
     "cli": CHECKING
     | {"native", "conform", "scenarios", "debugger", "history", "explain", "ci", "formatting", "export", "lsp"}
-    | {"bundle", "installation", "steering"},
+    | {"bundle", "installation", "steering", "infer"},
 }
 EVERYWHERE = ("support", "bounds", "files")
 OUTSIDE = {
