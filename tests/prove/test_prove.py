@@ -21,9 +21,10 @@ from quorate.prove.obligations import plan
 from quorate.prove.prove import growing, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import Hint, HintCache
-from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.process.worker_pool import CannotStart, Child, end_idle_solvers
 from quorate.prove.solver.queries import QuerySession
+from quorate.prove.solver.results import Discharged
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 

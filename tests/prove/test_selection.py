@@ -8,7 +8,6 @@ import pytest
 from proving import spec, verdict
 from quorate.cli import run
 from quorate.prove.prove import planned
-from quorate.prove.selection import selected
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status
 
@@ -39,13 +38,13 @@ lemma Calm
     ],
 )
 def test_patterns_select_properties_clauses_and_steps(patterns, labels):
-    assert [o.name for o in selected(planned(spec(POKED)), patterns).obligations] == labels
+    assert [o.name for o in planned(spec(POKED), only=patterns).obligations] == labels
 
 
 @pytest.mark.parametrize(("pattern", "meant"), [("Claen", "`Clean`"), ("Clean by pokes", "`poke`")])
 def test_each_pattern_must_select_something(pattern, meant):
     with pytest.raises(SpecError) as raised:
-        selected(planned(spec(POKED)), ["Calm", pattern])
+        planned(spec(POKED), only=["Calm", pattern])
     (error,) = raised.value.diagnostics
     assert error.code == "Q0904" and meant in error.hint
 

@@ -19,6 +19,7 @@ from quorate.verdict import (
     BagValue,
     Census,
     Clause,
+    Diagnosis,
     Expectation,
     InductionFailure,
     MapValue,
@@ -105,6 +106,8 @@ def everything() -> Verdict:
         "why",
         ("plain",),
         failure,
+        Diagnosis(2.0),
+        True,
     )
     return Verdict(
         "S", "i", "native", Assurance.INCONCLUSIVE, (result,), (("n", "3"),), census, (expectation,), "time", 9, 0.5,

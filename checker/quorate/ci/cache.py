@@ -12,12 +12,12 @@ from pathlib import Path
 from typing import Any
 
 from quorate.ci.jobs import Outline
-from quorate.report.formats.json import verdict_from_json, verdict_to_json
+from quorate.report.formats.json import encode, obligation_from_json, verdict_from_json, verdict_to_json
 from quorate.source import Diagnostic, Severity
 from quorate.support.cache_directory import Untrusted, directory, trusted
 from quorate.support.digests import digest, program_digest
 from quorate.support.store import Store
-from quorate.verdict import Assurance, Outcome, Place, Verdict
+from quorate.verdict import Assurance, ObligationResult, Outcome, Place, Verdict
 
 
 def is_answer(verdict: Verdict) -> bool:
@@ -62,6 +62,14 @@ class VerdictCache:
         """Stores a verdict, if it is final."""
         if is_answer(verdict):
             self._write(key, verdict_to_json(verdict))
+
+    def failure(self, key: str) -> ObligationResult | None:
+        """The failed proof obligation with this key, or None."""
+        data = self._read(key)
+        return None if data is None else obligation_from_json(data)
+
+    def keep_failure(self, key: str, failed: ObligationResult) -> None:
+        self._write(key, encode(failed))
 
     def outline(self, key: str) -> Outline | None:
         """The outline with this key, or None."""

@@ -14,7 +14,7 @@ from quorate.cli.errors import exceeded
 from quorate.cli.load_specs import LoadedSpecs
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_text
-from quorate.cli.output.progress import CountProgress
+from quorate.cli.output.progress import ProofProgressLine
 from quorate.explore.resource_limits import Exceeded, ResourceGuard
 from quorate.language.load import Loaded
 from quorate.report.results import Result, interrupted, of_verdict, unknown
@@ -44,6 +44,7 @@ def _options(
         jobs=jobs or cores(),
         smt2=Path(smt2) if smt2 else None,
         budget=Budget(suggest=10.0 if suggest else 0.0),
+        failures=VerdictCache.default() if others["cache"] and not profile else None,
         **others,
     )
 
@@ -107,12 +108,13 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
     # `timeout` is the time for each obligation. The time to generate obligations and check premises is not limited.
     hanging = _PREPARING + patience(steps(options.timeout))
     with (
-        CountProgress(console, f"{loaded.spec.name} obligations") as line,
+        ProofProgressLine(console, f"{loaded.spec.name} obligations") as line,
         ResourceGuard(hanging) as limits,
     ):
 
         def progress(now: ProofProgress) -> None:
             limits.renew()
+            line.note(now.latest)
             line(now.decided, now.obligations)
 
         if request.instance is None:
@@ -132,10 +134,8 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
 def list_obligations(loaded: Loaded, only: tuple[str, ...], console: Console) -> None:
     """Prints the obligations, one on each line. Those that need no solver include how they are decided."""
     from quorate.prove.prove import planned
-    from quorate.prove.selection import selected
 
-    plan = planned(loaded.spec)
-    for o in (selected(plan, only) if only else plan).obligations:
+    for o in planned(loaded.spec, only=only).obligations:
         console.out(f"{o.kind:<9} {o.name}{f' ({o.decided})' if o.decided else ''}")
 
 

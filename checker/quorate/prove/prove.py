@@ -6,7 +6,7 @@ Only this module turns results into a verdict.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from functools import partial
@@ -23,9 +23,10 @@ from quorate.prove.logic import terms as t
 from quorate.prove.obligations import ProofPlan, numbered, plan, stated
 from quorate.prove.proof_graph import proof_graph, proved
 from quorate.prove.refusals import Refusal, UntranslatablePart
-from quorate.prove.selection import as_part, selected
+from quorate.prove.selection import as_part, may_select, selected
 from quorate.prove.solver.cache import Hint, HintCache, seal
-from quorate.prove.solver.discharge import Discharged, Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.results import Discharged, result
 from quorate.prove.solver.second_solver import files, opinions
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.transitions import Untranslatable
@@ -49,25 +50,28 @@ _CROSS_CHECK = 0.2  # the seconds of CPU time for the cross-check of a short pro
 
 _PROVABLE = ("invariant", "lemma", "step", "liveness")
 
-_STATUS = {"proved": Status.HOLDS, "refuted": Status.VIOLATED, "unknown": Status.UNKNOWN}
 
-
-def prove(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgress], None] = lambda _: None) -> Verdict:
+def prove(
+    spec: ir.Spec,
+    options: ProofOptions,
+    progress: Callable[[ProofProgress], None] = lambda _: None,
+    hints: HintCache | None = None,
+) -> Verdict:
     """Prove all invariants, lemmas, step properties and liveness properties of a spec as its file declares it.
 
     The instances are explored, for a limited time, as soon as an obligation may be false. The
     proof itself models the network as a monotonic message set, or the messages of a round as a set. This allows all
     behaviours of the declared network. Raises SpecError (Q0901, Q0902) if no property can be turned into obligations,
-    and FalseProof if the interpreter contradicts the proof.
+    and FalseProof if the interpreter contradicts the proof. `hints` replaces the cache of proofs on disk.
     """
     start = time.monotonic()
     known = inherited(spec, partial(_abstract_proof, options, progress, start))
     options = _with_time_left(options, start) if spec.refinements else options
     with options.profile.phase("obligations"):
-        obligations = planned(spec, known.proved)
-    cache = HintCache(directory() if options.cache else None)
+        obligations = planned(spec, known.proved, options.only)
+    cache = hints or HintCache(directory() if options.cache else None)
     if options.only:
-        return _part(selected(obligations, options.only), options, cache, progress, start)
+        return _part(obligations, options, cache, progress, start)
     discharger = Discharger(obligations, options, cache)
     try:
         premises = _premises(obligations, discharger, cache)
@@ -78,6 +82,8 @@ def prove(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgres
         discharger.close()
         cache.save()
     found = _cut_short(verdict(obligations, premises, results, options, time.monotonic() - start), discharger.cut)
+    if not options.portfolio and found.assurance is not Assurance.PROVED:
+        return found
     with options.profile.phase("cross-check"):
         found = _cross_checked(spec, found)
         if spec.rankings:
@@ -115,7 +121,7 @@ def _abstract_proof(
 ) -> Verdict:
     """The verdict about an abstract spec, without the properties if a second solver may have contradicted them."""
     smt2 = None if options.smt2 is None else options.smt2 / abstract.name
-    found = prove(abstract, replace(_with_time_left(options, start), smt2=smt2, only=()), progress)
+    found = prove(abstract, replace(_with_time_left(options, start), smt2=smt2, only=(), portfolio=True), progress)
     if found.cut == "interrupted":
         raise KeyboardInterrupt
     return replace(found, properties=()) if options.recheck and found.assurance is not Assurance.PROVED else found
@@ -127,16 +133,17 @@ def _with_time_left(options: ProofOptions, start: float) -> ProofOptions:
     return replace(options, total=max(0.0, options.total - (time.monotonic() - start)))
 
 
-def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset()) -> ProofPlan:
+def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset(), only: Sequence[str] = ()) -> ProofPlan:
     """All obligations of a spec, without the parts that have an unsupported construct. For `inherited`, see `plan`.
 
-    Raises SpecError (Q0901, Q0902) if no property is left to prove.
+    With `only`, it has the obligations that match these patterns. Raises SpecError (Q0901, Q0902, Q0904) if nothing is
+    left to prove.
     """
     spec = growing(spec)
     refusals: list[Refusal] = []
     while True:
         try:
-            found = with_liveness(plan(spec, inherited, refusals))
+            found = with_liveness(plan(spec, inherited, refusals, partial(may_select, only)))
             break
         except UntranslatablePart as error:
             if error.refusal in refusals:
@@ -144,7 +151,7 @@ def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset()) -> ProofPl
             refusals.append(error.refusal)
     if all(p.name in found.refused for p in spec.claims if p.kind in _PROVABLE):
         raise Untranslatable(dict.fromkeys(refusal.why for refusal in refusals))
-    return numbered(found)
+    return selected(numbered(found), only) if only else numbered(found)
 
 
 def _cut_short(found: Verdict, cut: Cut) -> Verdict:
@@ -402,23 +409,3 @@ def _notes(plan: ProofPlan, premises: Vacuity) -> Iterable[str]:
         yield f"{name} is not enabled in any small state that satisfies the properties"
     if not stated(plan.spec) and not plan.spec.liveness:
         yield "there are no invariants, only step properties"
-
-
-def result(r: Discharged) -> ObligationResult:
-    """The result of one obligation, in the form that verdicts use."""
-    o = r.obligation
-    return ObligationResult(
-        name=o.name,
-        kind=o.kind,
-        property=o.about,
-        action=o.action,
-        status=_STATUS[r.status],
-        how=r.how,
-        used=r.used,
-        seconds=r.seconds,
-        place=place(o.place),
-        action_place=place(o.path.span) if o.path is not None else None,
-        message=r.reason,
-        tried=r.tried,
-        failure=r.failure,
-    )

@@ -9,16 +9,30 @@ from collections.abc import Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 
+from quorate.language import ir
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.verdict import Assurance, ProofGraph, PropertyResult, Status, Verdict
+
+
+def may_select(patterns: Sequence[str], p: ir.Property) -> bool:
+    """Whether the obligations of the property must be planned. Without patterns, all are."""
+    names = (p.name, *(f"{p.name}.{i + 1}" for i in range(len(p.clauses))))
+    return not patterns or any(
+        pattern.startswith(p.name) or any(fnmatchcase(name, pattern.partition(" by ")[0]) for name in names)
+        for pattern in map(_tidy, patterns)
+    )
+
+
+def _tidy(pattern: str) -> str:
+    return " ".join(pattern.split())
 
 
 def selected(plan: ProofPlan, patterns: Sequence[str]) -> ProofPlan:
     """The plan with the obligations that match a pattern. Raises SpecError (Q0904) for a pattern that selects none."""
     chosen: set[Obligation] = set()
     for pattern in patterns:
-        found = [o for o in plan.obligations if _matches(" ".join(pattern.split()), o)]
+        found = [o for o in plan.obligations if _matches(_tidy(pattern), o)]
         if not found:
             raise SpecError([_no_match(plan, pattern)])
         chosen.update(found)
@@ -40,7 +54,7 @@ def _no_match(plan: ProofPlan, pattern: str) -> Diagnostic:
     if by and any(_matches(name, o) for o in plan.obligations):
         hint = did_you_mean(step, {o.action.rpartition(".")[2] for o in plan.obligations if _matches(name, o)})
     else:
-        hint = did_you_mean(name, {o.about for o in plan.obligations})
+        hint = did_you_mean(name, [p.name for p in plan.spec.claims if p.name != name])
     message = f"`--only {pattern}` selects no obligation of {plan.spec.name}"
     return Diagnostic("Q0904", message, hint=hint or "`quorate prove --list` prints the obligations")
 

@@ -32,12 +32,19 @@ class InductionFailure:
 
 
 @frozen
+class Diagnosis:
+    """What is known about an obligation that `work` seconds of solver work did not decide."""
+
+    work: float
+
+
+@frozen
 class ObligationResult:
     """The result for one proof obligation.
 
     `status` is HOLDS if it was proved, VIOLATED with a counterexample to induction, otherwise UNKNOWN with a `message`
     and the strategies `tried`. `how` is the strategy that succeeded, or `frame` or `form` if no solver was needed.
-    `used` has the premises of the proof.
+    `used` has the premises of the proof. A failure that is `recalled` is the result of an earlier run.
     """
 
     name: str
@@ -53,6 +60,8 @@ class ObligationResult:
     message: str = ""
     tried: tuple[str, ...] = ()
     failure: InductionFailure | None = None
+    diagnosis: Diagnosis | None = None
+    recalled: bool = False
 
 
 @frozen

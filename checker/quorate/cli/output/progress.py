@@ -14,6 +14,7 @@ from quorate.report.text.style import printable, seconds
 if TYPE_CHECKING:
     from quorate.cli.output.console import Console
     from quorate.explore.search import DiskProgress, Progress
+    from quorate.verdict import ObligationResult
 
 FIRST_PLAIN, EVERY_PLAIN = 2.0, 5.0
 """Seconds before the first plain line, and between plain lines."""
@@ -131,3 +132,21 @@ class CountProgress(ProgressLine):
         if self.due(elapsed):
             total = f" of {of:,}" if of else ""
             self.show(f"{done:,}{total}, {seconds(elapsed)}", elapsed)
+
+
+class ProofProgressLine(CountProgress):
+    """The progress of a proof, which also names each failure. A short proof leaves them to its report."""
+
+    def __init__(self, console: Console, label: str) -> None:
+        super().__init__(console, label)
+        self.failures: list[ObligationResult] = []
+
+    def note(self, latest: ObligationResult | None) -> None:
+        """Take note of a result, and print the failures that are due."""
+        from quorate.report.text.proof import in_brief
+        from quorate.verdict import Status
+
+        if latest is not None and latest.status is not Status.HOLDS:
+            self.failures.append(latest)
+        while self.failures and time.monotonic() - self.began >= FIRST_PLAIN:
+            self.say(in_brief(self.failures.pop(0)))

@@ -13,8 +13,9 @@ from dataclasses import field, replace
 from functools import cached_property, partial
 from pathlib import Path
 from queue import LifoQueue
-from typing import Literal, assert_never
+from typing import assert_never
 
+from quorate.prove.failures.recall import EarlierFailures, Effort, FailureStore
 from quorate.prove.logic.alternation import cycle
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.solver import phases
@@ -26,14 +27,15 @@ from quorate.prove.solver.phases import Action, Phase, Query
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.queries import ObligationWork, Proof, QuerySession, QueryWriter
-from quorate.prove.solver.smtlib import Script
+from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.threads import Threads, once, turns
 from quorate.support.frozen import frozen
-from quorate.verdict import Cut, InductionFailure
+from quorate.verdict import Cut, Diagnosis
 
 _BATCH = 60  # the number of easy obligations that are worth a solver context, or a process, of their own
 _CHEAP = 300_000  # instances of subformulas that take about as long to ground as a few failed attempts
 _DOUBTFUL = 5.0  # seconds for an obligation that fails in a finite scope, but only in structures that are not states
+_UNFINISHED = {"time": "out of time for the whole proof", "interrupted": "interrupted", "": "no easy query decided it"}
 
 
 @frozen
@@ -43,6 +45,9 @@ class ProofOptions:
     `explore`: seconds for exploring the instances first. `total`: seconds for all obligations together. `smt2`: a
     directory for the text of the proved obligations. `recheck`: check the proof with cvc5 too. `profile`: gets the time
     of each phase. `only`: patterns for the obligations to try, instead of all (see `selection`).
+
+    `failures`: recalls and keeps the obligations that fail. Without `portfolio`, hard obligations stay undecided, and
+    the properties of an incomplete proof are not tested: such a verdict only tells a search which obligations are open.
     """
 
     timeout: float = 20.0
@@ -54,28 +59,10 @@ class ProofOptions:
     smt2: Path | None = None
     recheck: bool = False
     only: tuple[str, ...] = ()
+    portfolio: bool = True
+    failures: FailureStore | None = field(default=None, repr=False, compare=False)
     budget: Budget = field(default_factory=Budget)
     profile: Profile = field(default_factory=Profile, repr=False, compare=False)
-
-
-@frozen
-class Discharged:
-    """The result of one obligation.
-
-    `used`: the facts in the unsat core of the successful query. `failure`: a counterexample. `seconds`: the time that
-    solvers worked, without waiting.
-    """
-
-    obligation: Obligation
-    status: Literal["proved", "refuted", "unknown"]
-    how: str = ""
-    used: tuple[str, ...] = ()
-    seconds: float = 0.0
-    tried: tuple[str, ...] = ()
-    failure: InductionFailure | None = None
-    reason: str = ""
-    recalled: bool = False
-    script: Script | None = field(default=None, repr=False)
 
 
 class _OutOfTime(Exception):
@@ -89,6 +76,8 @@ class Discharger:
         self.plan, self.options = plan, options
         self.writer = QueryWriter(plan, options.profile)
         self.cache = CachedProofs(plan, self.writer, hints)
+        effort = Effort(options.timeout, options.seed, options.budget, in_part=bool(options.only))
+        self.earlier = EarlierFailures(plan, effort, self.cache, options.failures)
         self.checks = {n: FiniteCheck(scope(plan, n), min(10.0, options.timeout), options.profile) for n in (2, 3)}
         self.children = [Child(options.profile) for _ in range(options.jobs)]
         self.budget = options.budget
@@ -122,7 +111,7 @@ class Discharger:
         finally:
             self.close()
             schedule.pool.close(discard=False)  # each batch must take its turn, and now ends at once
-        rest = "out of time for the whole proof" if self.cut == "time" else "interrupted"
+        rest = _UNFINISHED[self.cut]
         return tuple(schedule.results.get(o) or Discharged(o, "unknown", reason=rest) for o in ordered)
 
     def close(self) -> None:
@@ -156,11 +145,7 @@ class Discharger:
             case Query():
                 return self.proved(work, session.first_proof(work, [step])) if self.applies(step, work) else None
             case Action.READ_CACHE:
-                if (cached := self.cache.find(work.obligation)) is None:
-                    return None
-                proof, is_same = cached
-                again = proof if is_same else session.prove(work, proof.facts, proof.query, steps(proof.query.seconds))
-                return self.proved(work, again, recalled=True)
+                return self.recalled(work, session)
             case Action.EXPLORE_INSTANCES:
                 self.doubt()
                 return None
@@ -170,6 +155,23 @@ class Discharger:
                 return self.proved(work, session.first_proof(work, phases.portfolio())) or self.undecided(work)
             case _:
                 assert_never(step)
+
+    def recalled(self, work: ObligationWork, session: QuerySession) -> Discharged | None:
+        """The earlier proof or failure of the obligation, or a proof by the query that proved an earlier version."""
+        proof, is_same = self.cache.find(work.obligation) or (None, False)
+        if not is_same and (failed := self.earlier.find(work.obligation)):
+            self.doubt()
+            return failed
+        if proof is not None and not is_same:
+            proof = session.prove(work, proof.facts, proof.query, steps(proof.query.seconds))
+        return self.proved(work, proof, recalled=True)
+
+    def failed(self, found: Discharged) -> Discharged:
+        """Keep a failure for later runs, unless a solver was stopped, which may have been its cause."""
+        children = (*(check.child for check in self.checks.values()), *self.children)
+        if not self.stopped and not any(child.losses for child in children):
+            self.earlier.keep(found)
+        return found
 
     def applies(self, query: Query, work: ObligationWork) -> bool:
         if query.only == "universal":
@@ -220,7 +222,7 @@ class Discharger:
             return None
         if broken.reachable is None and o.kind in ("kept", "step", "derived"):  # later searches rarely end either
             self.budget = replace(self.budget, explore=max(self.budget.explore / 2, self.options.budget.explore / 10))
-        return Discharged(o, "refuted", seconds=work.seconds, failure=broken, tried=tuple(work.tried))
+        return self.failed(Discharged(o, "refuted", seconds=work.seconds, failure=broken, tried=tuple(work.tried)))
 
     def undecided(self, work: ObligationWork) -> Discharged:
         """The result for an undecided obligation, with possible reasons and ways to help the prover."""
@@ -230,7 +232,8 @@ class Discharger:
         if found := cycle([(f.name, f.formula) for f in o.facts], o.goal):
             parts.append(f"Its quantifiers form a cycle: {found}; a ghost variable can replace an `exists` in it")
         parts.append("Add a lemma for a part of the argument, derive it with `proof`, or increase `--timeout`")
-        return Discharged(o, "unknown", seconds=work.seconds, tried=tuple(work.tried), reason=". ".join(parts))
+        found = Discharged(o, "unknown", seconds=work.seconds, tried=tuple(work.tried), reason=". ".join(parts))
+        return self.failed(replace(found, diagnosis=Diagnosis(self.options.timeout)))
 
 
 class _Schedule:
@@ -258,7 +261,9 @@ class _Schedule:
                 next_ = phases.CORE_MINIMISATION if self.discharger.is_cheap else phases.LONGER_QUERIES
                 hard += self.phase(next_, left)
             works = self.phase(phases.CORE_REUSE, [work for work in works if work not in first])
-        self.phase(phases.PORTFOLIO, self.phase(phases.RELEVANCE_FILTER, hard))
+        hard = self.phase(phases.RELEVANCE_FILTER, hard)
+        if self.options.portfolio:
+            self.phase(phases.PORTFOLIO, self.phase(phases.LARGER_SCOPES, hard))
 
     def phase(self, phase: Phase, works: list[ObligationWork]) -> list[ObligationWork]:
         """Run a phase on the obligations in parallel, and return those without a result. Raises _OutOfTime."""

@@ -107,7 +107,7 @@ SMALL_SCOPE = Phase(CORE, scope=2)
 CORE_MINIMISATION = Phase((*_MINIMAL_CORE, *CORE_WITH_MORE_WORK), scope=3)
 LONGER_QUERIES = Phase(CORE_WITH_MORE_WORK)  # replaces the previous phase if its scope is expensive
 RELEVANCE_FILTER = Phase(_similar(0))
-PORTFOLIO = Phase(
+LARGER_SCOPES = Phase(
     (
         *CORE_MINIMISATION.steps,
         *_restart(1),
@@ -116,10 +116,10 @@ PORTFOLIO = Phase(
         *_similar(1),
         *_similar(2),
         Action.SEARCH_OTHER_SCOPES,
-        Action.RUN_PORTFOLIO,
     ),
     scope=3,
 )
+PORTFOLIO = Phase((Action.RUN_PORTFOLIO,))  # it takes all remaining work, so counterexamples do not wait for it
 
 
 def portfolio() -> Iterator[Query]:

@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator
 from contextlib import closing
 from functools import partial
 
-from quorate.prove.solver.discharge import Discharged
 from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.smtlib import comment
 from quorate.prove.solver.threads import Threads
 from quorate.support.frozen import frozen

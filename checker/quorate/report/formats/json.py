@@ -19,6 +19,7 @@ from quorate.source import Diagnostic
 from quorate.verdict import (
     BagValue,
     MapValue,
+    ObligationResult,
     RecordValue,
     SeqValue,
     SetValue,
@@ -169,6 +170,13 @@ def verdict_from_json(data: Any) -> Verdict:
     verdict = _decode(Verdict, data, "verdict")
     assert isinstance(verdict, Verdict)
     return verdict
+
+
+def obligation_from_json(data: Any) -> ObligationResult:
+    """The inverse of `encode` for the result of an obligation; raises NotAVerdict on anything else."""
+    found = _decode(ObligationResult, data, "obligation")
+    assert isinstance(found, ObligationResult)
+    return found
 
 
 def trace_from_json(data: Any) -> Trace:

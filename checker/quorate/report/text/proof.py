@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, qualified, render_result
 from quorate.report.text.state_changes import brief
-from quorate.report.text.style import Cell, Look, printable, seconds, sentence, table, wrap
+from quorate.report.text.style import Cell, Look, count, printable, seconds, sentence, table, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
 from quorate.verdict import (
     Assurance,
@@ -146,6 +146,11 @@ def headline(o: ObligationResult) -> str:
             return f"{o.property}: no fair step makes the ranking smaller"
         case _:
             return f"{o.name} is false"
+
+
+def in_brief(o: ObligationResult) -> str:
+    """A failure on one line, for a proof that still runs."""
+    return (f"undecided: {o.name}" if o.failure is None else headline(o)) + (" (recalled)" if o.recalled else "")
 
 
 def _facts(failure: InductionFailure, look: Look) -> Iterator[str]:
@@ -301,8 +306,17 @@ def dot(graph: ProofGraph, name: str) -> str:
 def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
     for name in verdict.graph.unused if verdict.graph else ():
         yield "  " + look.paint(printable(f"unused lemma: no proof depends on {name}"), "warn")
-    for note in verdict.notes:
+    for note in (*verdict.notes, *_recalled(verdict)):
         yield from ("  " + look.paint(line, "warn") for line in wrap(printable(note), look.width - 2, indent=2))
+
+
+def _recalled(verdict: Verdict) -> Iterator[str]:
+    recalled = [o for o in verdict.obligations if o.recalled]
+    if recalled:
+        again = "`--no-cache` or another `--seed`"
+        if any(o.failure is None for o in recalled):
+            again = "`--no-cache`, another `--seed` or a larger `--timeout`"
+        yield f"{count(len(recalled), 'failure')} recalled from an earlier run: {again} tries again"
 
 
 def _numbers(verdict: Verdict) -> str:
