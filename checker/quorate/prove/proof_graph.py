@@ -9,7 +9,7 @@ from collections.abc import Iterable
 
 from quorate.language import ir
 from quorate.prove.obligations import stated
-from quorate.prove.solver.discharge import Discharged
+from quorate.prove.solver.results import Discharged
 from quorate.prove.transitions import DEFINEDNESS
 from quorate.verdict import ProofGraph
 

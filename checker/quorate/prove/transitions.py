@@ -26,7 +26,7 @@ DEFINEDNESS = "definedness"
 """The `property` of obligations that show that steps and initial values are defined."""
 
 ObligationKind = Literal[
-    "initially", "kept", "derived", "step", "defined", "range", "inherited", "refused",
+    "initially", "kept", "derived", "step", "defined", "range", "inherited", "refused", "counting",
     "start", "pending", "finite", "order", "ranking", "helpful", "stays", "strong", "stable",
 ]  # fmt: skip
 """The kinds in the second line belong to liveness properties."""

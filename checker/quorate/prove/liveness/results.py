@@ -14,7 +14,7 @@ from quorate.language.traverse import everything
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.liveness.conditions import obstacle
 from quorate.prove.obligations import ProofPlan
-from quorate.prove.solver.discharge import Discharged
+from quorate.prove.solver.results import Discharged
 from quorate.prove.transitions import DEFINEDNESS
 from quorate.verdict import PropertyResult, Status
 

@@ -79,7 +79,7 @@ class SymbolicEvaluator:
     def vocabulary(self) -> Vocabulary:
         orders: dict[Sort, bool] = {ty.Order(o.name): o.from_zero for o in self.spec.orders}
         enums: dict[Sort, int] = {ty.Enum(e.name): len(e.values) for e in self.spec.enums}
-        return Vocabulary(orders, enums, frozenset(map(ty.Order, self.stepped)))
+        return Vocabulary(orders, enums, frozenset(map(ty.Order, self.stepped)), frozenset(self.constants))
 
     # --- truth
 
@@ -215,7 +215,8 @@ class SymbolicEvaluator:
             case ir.SentMatch():
                 return self.sent(expr, env)
             case ir.Size():
-                raise NotInLogic("proofs for every size do not support the size of a set")
+                item, contains = item_type(self.spec, expr.operand.type), self.contains(expr.operand, env)
+                return self.signature.count(item, lambda v: self.closed(lambda: contains(v)))
             case ir.InTransit() | ir.BagItems(bag=ir.InTransit()) | ir.QueueLength(operand=ir.InTransit()):
                 raise NotInLogic("proofs for every size do not support the messages in transit in a bag or a queue")
             case (

@@ -46,12 +46,13 @@ class Vocabulary:
     """The orders and enums of a spec; all other sorts are uninterpreted.
 
     `orders`: whether each order has a named least element. `enums`: the number of values of each enum. `stepped`: the
-    orders for which the spec uses `next` or `previous`.
+    orders for which the spec uses `next` or `previous`. `constants`: the names of the constants.
     """
 
     orders: Mapping[Sort, bool]
     enums: Mapping[Sort, int]
     stepped: frozenset[Sort]
+    constants: frozenset[str] = frozenset()
 
 
 # --- owners: the values that unknown symbols are parts of ---------------------------------------------
@@ -168,6 +169,15 @@ class Membership:
     family: Sort
 
 
+@frozen
+class Counting:
+    """A symbol in place of sizes (see `prove.counting`). `of` is a text that identifies a threshold or a set."""
+
+    kind: Literal["passes", "level", "size"]
+    of: str
+    level: int | None = None
+
+
 class Fact(NamedTuple):
     """A fact of a query. `occurrence` counts the facts that have the same name. A tuple, since it is hashed often."""
 
@@ -218,7 +228,7 @@ class Auxiliary:
     sort: Sort
 
 
-Symbol: TypeAlias = Uninterpreted | BuiltIn | Element | Membership | Skolem | Choice | Free | Auxiliary
+Symbol: TypeAlias = Uninterpreted | BuiltIn | Element | Membership | Counting | Skolem | Choice | Free | Auxiliary
 
 
 class LogicVariable(NamedTuple):

@@ -14,7 +14,7 @@ from quorate.prove.logic.symbols import BuiltIn, BuiltInKind, LogicVariable, Mem
 
 Op = Literal[
     "var", "app", "int", "true", "false", "not", "and", "or", "iff", "eq", "ite", "le", "add", "sub", "mul",
-    "div", "mod", "forall", "exists", "the",
+    "div", "mod", "forall", "exists", "the", "count",
 ]  # fmt: skip
 Arithmetic = Literal["add", "sub", "mul", "div", "mod"]
 
@@ -32,7 +32,7 @@ class Term:
     argument determines uniquely; a separate obligation proves that they exist. The readings "exists … and" and "forall
     … implies" are then equivalent, so `the` can always be replaced by a witness. `le` compares integers or elements of
     an order. Variable names are unique in their context, so substitution cannot capture variables. `quantified`: the
-    term contains a quantifier.
+    term contains a quantifier. `count` is the number of values of its variables that satisfy its argument.
     """
 
     op: Op
@@ -241,6 +241,12 @@ def the(variables: tuple[Term, ...], definition: Term, body: Term) -> Term:
     return _make("the", BOOL, args=(definition, body), bound=variables)
 
 
+def count(variables: tuple[Term, ...], member: Term) -> Term:
+    if not variables or member.op == "false":
+        return ite(member, integer(1), integer(0))
+    return _make("count", INT, args=(member,), bound=variables)
+
+
 # --- traversal --------------------------------------------------------------------------------------
 
 
@@ -269,6 +275,8 @@ def rebuild(term: Term, args: tuple[Term, ...]) -> Term:
             return _quantifier(term.op, term.bound, args[0])
         case "the":
             return the(term.bound, args[0], args[1])
+        case "count":
+            return count(term.bound, args[0])
 
 
 def substitute(term: Term, values: Mapping[Name, Term]) -> Term:
