@@ -77,7 +77,7 @@ class Parameter:
 
 @frozen
 class Quantified:
-    """A name that a liveness property binds. The obligations are about one arbitrary value of it."""
+    """A name that a liveness property or a clause binds. The obligations are about one arbitrary value of it."""
 
     property: str
     name: str
@@ -104,7 +104,14 @@ class Arbitrary:
     type: str
 
 
-Owner: TypeAlias = Stored | Parameter | Quantified | FairParameter | SampleElement | Arbitrary | Objects
+@frozen
+class Folded:
+    """A definition whose body the solver does not see. It has the value that the definition has before a step."""
+
+    name: str
+
+
+Owner: TypeAlias = Stored | Parameter | Quantified | FairParameter | SampleElement | Arbitrary | Objects | Folded
 """A sort of objects owns the functions that give the contents of its elements."""
 
 
