@@ -13,6 +13,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
+from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Sort
 from quorate.prove.logic.terms import Term
@@ -95,9 +96,12 @@ class FiniteCheck:
             return FiniteModel(self.scope, frozenset(answer.get("model", ())), seconds)
         if answer["answer"] == "unsat":
             core, few = set(answer["core"]), set(answer["smallest"])
+            counting = {
+                i for i, f in enumerate(facts) if f.source == COUNTING
+            }  # only a finite scope needs none of them
             return Core(
                 tuple(i for i, x in enumerate(literals) if x in core),
-                tuple(i for i, x in enumerate(literals) if x in few),
+                tuple(i for i, x in enumerate(literals) if x in few or i in counting),
                 seconds,
             )
         return FiniteUnknown(str(answer.get("reason", "")), seconds)

@@ -118,6 +118,10 @@ class FiniteScope:
     def elements(self, sort: Sort) -> Sequence[int]:
         return self.integers if isinstance(sort, ty.Int) else range(self.sizes[sort])
 
+    def leaves_out(self, formula: Term) -> bool:
+        """Whether this is a fact about hidden quorums. A scope has none, because it counts the elements of sets."""
+        return any(isinstance(v.sort, ty.Quorum) and v.sort not in self.sizes for v in formula.bound)
+
     def value(self, symbol: BuiltIn | Element, arguments: Sequence[int]) -> int:
         """The value of a symbol that has the same meaning in all structures of the scope; 0 or 1 for a relation."""
         if isinstance(symbol, Element):
@@ -148,7 +152,7 @@ def instances(formula: Term, scope: FiniteScope) -> int:
             memo[x] = inside * prod(len(scope.elements(v.sort)) for v in x.bound)
         return memo[x]
 
-    return count(formula)
+    return 1 if scope.leaves_out(formula) else count(formula)
 
 
 class Grounder:
@@ -164,8 +168,7 @@ class Grounder:
 
     def literal(self, formula: Term) -> int:
         """The literal that is equivalent to a formula. Free variables are unknown constants."""
-        value = self.formula(formula, {})
-        return value
+        return YES if self.scope.leaves_out(formula) else self.formula(formula, {})
 
     def require(self, formula: Term) -> None:
         """Add a clause that the formula holds in every structure."""
@@ -314,6 +317,8 @@ class Grounder:
         if x.op in ("add", "sub", "mul", "div", "mod"):
             left, right = self.scalar(x.args[0], env), self.scalar(x.args[1], env)
             return self._merged((computed(x.op, a, b), [p, q]) for a, p in left.items() for b, q in right.items())
+        if x.op == "count":
+            return self._count(x, env)
         if x.op != "app":
             raise TypeError(f"not a scalar: {x.op}")
         if isinstance(x.name, BuiltIn | Element):
@@ -324,6 +329,13 @@ class Grounder:
             for values, guard in self.arguments(x.args, env)
             for v, y in self.unknown(x.name, values, x.sort).items()
         )
+
+    def _count(self, x: Term, env: dict[Name, int]) -> Cases:
+        found, names = {0: YES}, [v.name for v in x.bound]
+        for values in itertools.product(*(self.scope.elements(v.sort) for v in x.bound)):
+            member = self.formula(x.args[0], env | dict(zip(names, values, strict=True)))
+            found = self._merged((n + k, [y, z]) for n, y in found.items() for k, z in ((0, -member), (1, member)))
+        return found
 
     def _merged(self, pairs: Iterator[tuple[int, list[int]]]) -> Cases:
         found: dict[int, list[int]] = {}

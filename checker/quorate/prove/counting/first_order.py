@@ -1,0 +1,253 @@
+"""Replaces each comparison of sizes by an equivalent formula without sizes.
+
+A small literal bound becomes "there are so many different elements". Any other constant bound becomes "a quorum of
+this threshold lies inside the sets". Both are exact, so they may stand anywhere in a formula. What the solver knows
+about the quorums is up to `facts`: a missing fact can make a proof fail, but never succeed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import accumulate, combinations, count
+
+from quorate.prove.counting.linear import ONE, Sum, as_term, combined, linear, literal, operands, replaced, surplus
+from quorate.prove.counting.regions import binding_parts, finite_sort, member, size_of
+from quorate.prove.counting.thresholds import MOST_SETS, Levels, Threshold, is_inside, levels, unknown_size
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import BuiltIn, Element, LogicVariable, Sort, Stored, Uninterpreted, Vocabulary
+from quorate.prove.logic.terms import Name, Term
+from quorate.support.frozen import frozen
+
+MOST_WITNESSES = 5
+
+_NOT_COMPARED = "support `size` only in comparisons of sums of sizes with constants"
+_NOT_ALIKE = f"can compare only the sizes of at most {MOST_SETS} sets of one type"
+_NOT_FINITE = f"can compare a size only with a literal below {MOST_WITNESSES}, unless the elements are of a `sort`"
+
+
+def first_order(formula: Term, vocabulary: Vocabulary, generous: bool = False) -> Term:
+    """The formula without counts. For `generous`, see `SizeRemover`."""
+    return SizeRemover(vocabulary, generous).without_sizes(formula) if has_count(formula) else formula
+
+
+def has_count(f: Term) -> bool:
+    todo, seen = [f], {f}
+    while todo:
+        x = todo.pop()
+        if x.op == "count":
+            return True
+        new = [a for a in x.args if a.quantified and a not in seen]
+        seen.update(new)
+        todo += new
+    return False
+
+
+@frozen
+class _Place:
+    """Where a subformula stands. `sign`: 1 if it is asserted, -1 if it is denied, 0 if both.
+
+    `open`: the variables around it that a solver has to instantiate. `witnesses`: those of `the`, by their definition.
+    """
+
+    sign: int
+    open: frozenset[Name]
+    witnesses: Mapping[Term, tuple[Term, ...]]
+
+    def signed(self, factor: int) -> _Place:
+        return replace(self, sign=self.sign * factor)
+
+    def below(self, variables: Sequence[Term], universal: bool) -> _Place:
+        return replace(self, open=self.open | {v.name for v in variables}) if universal or self.open else self
+
+    def either(self, first: Term, second: Term) -> Term:
+        """A formula that gives a solver the use of two equivalent ones."""
+        return first if self.sign == 0 else t.and_(first, second) if self.sign > 0 else t.or_(first, second)
+
+
+class SizeRemover:
+    """Translates formulas, and collects their thresholds.
+
+    A denied comparison also says that the complements contain a quorum of the opposite threshold. Below a universal
+    quantifier this creates many quorums, so it is stated there only if `generous` is set. A size that cannot be
+    translated becomes an unknown integer, and `obstacle` says why.
+    """
+
+    def __init__(self, vocabulary: Vocabulary, generous: bool) -> None:
+        self.vocabulary, self.generous = vocabulary, generous
+        self.thresholds: dict[Threshold, None] = {}
+        self.constant_sets: dict[Term, None] = {}
+        self.sorts: dict[Sort, None] = {}
+        self.obstacle = ""
+        self.numbers = count(1)
+
+    def without_sizes(self, formula: Term) -> Term:
+        self.numbers = count(1)
+        return self.walk(t.renamed(formula, "u"), _Place(1, frozenset(), {}))
+
+    def fresh(self, sort: Sort) -> Term:
+        return t.var(LogicVariable("a", next(self.numbers)), sort)
+
+    def walk(self, f: Term, place: _Place) -> Term:
+        if not has_count(f):
+            return f
+        match f.op:
+            case "iff":
+                a, b = f.args
+                return self.walk(t.and_(t.implies(a, b), t.implies(b, a)), place)
+            case "not":
+                place = place.signed(-1)
+            case "and" | "or":
+                pass
+            case "forall" | "exists":
+                place = place.below(f.bound, place.sign != (1 if f.op == "exists" else -1))
+            case "the":
+                return self.with_witness(f, place)
+            case "le" | "eq" if any(x.op == "count" or x.op == "ite" for a in f.args for x in operands(a)):
+                return self.comparison(f, place)
+            case "count":
+                return self.unknown(f, _NOT_COMPARED)
+            case _:
+                place = place.signed(0)
+        return t.rebuild(f, tuple(self.walk(a, place) for a in f.args))
+
+    def with_witness(self, f: Term, place: _Place) -> Term:
+        """Mentions of one greatest element share a witness, so that a set that depends on it is recognised again."""
+        definition, body = f.args
+        key = t.renamed(t.count(f.bound, definition))
+        if key in place.witnesses:
+            same = {v.name: known for v, known in zip(f.bound, place.witnesses[key], strict=True)}
+            return self.walk(t.substitute(body, same), place)
+        inner = replace(place.below(f.bound, False), witnesses={**place.witnesses, key: f.bound})
+        return t.the(f.bound, self.walk(definition, inner.signed(0)), self.walk(body, inner))
+
+    def unknown(self, size: Term, obstacle: str) -> Term:
+        if size.op == "count" and self.is_constant(size) and finite_sort(size.bound):
+            self.constant_sets[t.renamed(size)] = self.sorts[size.bound[0].sort] = None
+        else:
+            self.obstacle = self.obstacle or obstacle
+        return unknown_size(size)
+
+    def is_constant(self, x: Term) -> bool:
+        """Whether the term has the same value in all states."""
+        return not x.free and all(self.is_fixed(y) for y in t.subterms(x) if y.op == "app")
+
+    def is_fixed(self, application: Term) -> bool:
+        match application.name:
+            case Uninterpreted(Stored(name)):
+                return name in self.vocabulary.constants
+            case symbol:
+                return isinstance(symbol, BuiltIn | Element)
+
+    # --- comparisons
+
+    def comparison(self, f: Term, place: _Place) -> Term:
+        a, b = f.args
+        for x in (*operands(a), *operands(b)):
+            if x.op == "ite":
+                then, otherwise = (t.rebuild(f, (replaced(a, x, y), replaced(b, x, y))) for y in x.args[1:])
+                return self.walk(t.ite(x.args[0], then, otherwise), place)
+        if f.op == "eq":
+            return self.walk(t.and_(t.le(a, b), t.le(b, a)), place)
+        total = self.canonical(surplus(a, b))
+        sizes = [x for x in total if x.op == "count"]
+        varying = [x for x in sizes if not self.is_constant(x)]
+        found = self.exactly(total, self.weighed(sizes, varying), place, hidden=bool(varying)) if sizes else ""
+        if isinstance(found, Term) and (varying or not finite_sort(sizes[0].bound)):
+            return found
+        known = [(self.unknown(x, str(found)) if x in sizes else self.walk(x, place), k) for x, k in total.items()]
+        by_arithmetic = t.le(t.integer(0), as_term(known))
+        return place.either(found, by_arithmetic) if isinstance(found, Term) else by_arithmetic
+
+    def canonical(self, total: Sum) -> Sum:
+        """The sum with one form for the size of a constant set and of its complement, and literals for enums."""
+        firsts: dict[Term, Term] = {}
+
+        def form(x: Term) -> Sum:
+            if isinstance(x.name, BuiltIn) and x.name.kind == "size":
+                return self.whole(x.name.sort)
+            if x.op != "count" or not self.is_constant(x):
+                return linear(x)
+            if (sort := finite_sort(x.bound)) and x.args[0].op in ("not", "true"):
+                return combined((1, self.whole(sort)), (-1, form(t.count(x.bound, t.not_(x.args[0])))))
+            return {firsts.setdefault(t.renamed(x), x): 1}
+
+        return combined(*((factor, form(x)) for x, factor in total.items()))
+
+    def whole(self, sort: Sort) -> Sum:
+        size = size_of(sort, self.vocabulary)
+        return {ONE: size.number} if size.op == "int" else {size: 1}
+
+    def weighed(self, sizes: Sequence[Term], varying: Sequence[Term]) -> Sequence[Term]:
+        """The sizes that give elements a weight. That of a constant set is otherwise a part of the bound."""
+
+        def contains(large: Term, small: Term) -> bool:
+            return _sorts(large) == _sorts(small) and is_inside(small.args[0], member(large, *small.bound))
+
+        return [x for x in sizes if x in varying or not varying or any(contains(x, y) for y in varying)]
+
+    def exactly(self, total: Sum, sizes: Sequence[Term], place: _Place, hidden: bool) -> Term | str:
+        """The formula stating that the total is at least zero, or the obstacle. `hidden`: it may use quorums."""
+        if len(sizes) > MOST_SETS or len({_sorts(x) for x in sizes}) > 1:
+            return _NOT_ALIKE
+        bound = {x: -factor for x, factor in total.items() if x not in sizes}
+        if not all(map(self.is_constant, bound)):
+            return _NOT_COMPARED
+        variables = tuple(self.fresh(v.sort) for v in sizes[0].bound)
+        whole = self.whole(variables[0].sort) if len(variables) == 1 else {t.count(variables, t.TRUE): 1}
+        claim = levels(combined(*((total[x], {member(x, *variables): 1}) for x in sizes)), bound, whole)
+        sort = finite_sort(variables)
+        if sort:
+            self.sorts[sort] = None
+        inner = place.signed(0).below(variables, True)
+        claim = replace(claim, sets=tuple(self.walk(s, inner) for s in claim.sets))
+        opposite = claim.negated(whole)
+        few = [(k, c) for c in (claim, opposite) if (k := literal(c.bound)) is not None and k <= MOST_WITNESSES]
+        if few:
+            needed, smaller = min(few, key=lambda each: each[0])
+            found = self.witnessed(smaller, needed, variables)
+            return found if smaller is claim else t.not_(found)
+        if not sort or not hidden:
+            return _NOT_FINITE
+        if not claim.sets:
+            return self.walk(t.le(as_term(claim.bound.items()), t.integer(0)), place)
+        found = self.with_quorum(claim, variables[0])
+        is_closed = all(s.free.isdisjoint(place.open) for s in claim.sets)
+        if place.sign < 0 and (self.generous or is_closed):
+            return place.either(found, t.not_(self.with_quorum(opposite, variables[0])))
+        return found
+
+    def with_quorum(self, claim: Levels, element: Term) -> Term:
+        threshold = Threshold.of(element.sort, claim)
+        self.thresholds[threshold] = None
+        for x in (x for summand in claim.bound for x in binding_parts(summand)):
+            self.unknown(x, _NOT_COMPARED)
+        quorum = self.fresh(threshold.family)
+        inside = t.and_(*map(t.implies, threshold.sets(quorum, element), claim.sets))
+        return t.exists((quorum,), t.and_(threshold.passes(quorum), t.forall((element,), inside)))
+
+    def witnessed(self, claim: Levels, needed: int, variables: Sequence[Term]) -> Term:
+        """The formula stating that there are different elements whose weights add up to `needed`."""
+        cases = []
+        for chosen in _enough(list(accumulate(claim.steps)), needed):
+            rows = [[self.fresh(v.sort) for v in variables] for _ in chosen]
+            values = [{v.name: x for v, x in zip(variables, row, strict=True)} for row in rows]
+            inside = map(t.substitute, (claim.sets[level] for level in chosen), values)
+            different = (t.not_(t.and_(*map(t.eq, a, b))) for a, b in combinations(rows, 2))
+            cases.append(t.exists([x for row in rows for x in row], t.and_(*inside, *different)))
+        return t.or_(*cases)
+
+
+def _sorts(size: Term) -> tuple[Sort, ...]:
+    return tuple(v.sort for v in size.bound)
+
+
+def _enough(weights: Sequence[int], needed: int) -> Iterator[tuple[int, ...]]:
+    """The ways to reach a total with these ascending weights, as descending positions. None has a weight too many."""
+    if needed <= 0:
+        yield ()
+        return
+    for i, weight in enumerate(weights):
+        yield from ((i, *rest) for rest in _enough(weights[: i + 1], needed - weight))
+        if weight >= needed:
+            return

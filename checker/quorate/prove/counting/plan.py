@@ -1,0 +1,132 @@
+"""Adds the facts about sizes to the plan of a proof, and reports those that the proof used."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import closing
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import everything
+from quorate.prove.counting.facts import CountingFact, FactSearch, premises
+from quorate.prove.counting.first_order import SizeRemover, has_count
+from quorate.prove.counting.regions import arithmetic, element, member, size_of
+from quorate.prove.counting.thresholds import COUNTING
+from quorate.prove.counting.wording import fact_text
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import Vocabulary, show_sort
+from quorate.prove.logic.terms import Term
+from quorate.prove.logic.values import NotInLogic
+from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.refusals import Part, translating
+from quorate.prove.solver.budget import patience, steps
+from quorate.prove.solver.discharge import Discharged
+from quorate.prove.solver.process.requests import Prove
+from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.smtlib import Style, Writer
+from quorate.prove.solver.strategies import ENCODINGS
+from quorate.prove.transitions import Assumption, placed
+from quorate.source import Span
+
+_SECONDS = 0.05  # of work for a candidate
+
+
+def with_counting(plan: ProofPlan) -> ProofPlan:
+    """The plan with the facts about its sizes as axioms, and an obligation for each.
+
+    Raises SpecError (Q0902) if a size cannot be translated.
+    """
+    span = _first_size(plan.spec)
+    if span is None:
+        return plan
+    sizes = _survey(plan)
+    known = premises((f.formula for f in plan.axioms if not f.source), sizes.constant_sets)
+
+    def goal(fact: CountingFact) -> Term:
+        return arithmetic(t.implies(t.and_(*known), fact.in_sizes), plan.vocabulary)
+
+    found: list[CountingFact] = []
+    with closing(Child()) as child:
+        for sort in sizes.sorts:
+            sets = [member(x, element(sort)) for x in sizes.constant_sets if x.bound[0].sort == sort]
+            whole = size_of(sort, plan.vocabulary)
+            search = FactSearch(sort, whole, sets, lambda fact: _is_valid(child, plan.vocabulary, goal(fact)))
+            found += search.facts([each for each in sizes.thresholds if each.sort == sort])
+    axioms = tuple(Assumption(_name(i), fact.formula, COUNTING) for i, fact in enumerate(found))
+    texts = (fact_text(fact.sort, fact.quorums, fact.conclusion) for fact in found)
+    own = (
+        Obligation(text, "counting", span, goal(fact), about=COUNTING, clause=i, named=True)
+        for i, (fact, text) in enumerate(zip(found, texts, strict=True))
+    )
+    others = (replace(o, givens=(*o.givens, *axioms)) for o in plan.obligations)
+    return replace(plan, axioms=(*plan.axioms, *axioms), obligations=(*own, *others))
+
+
+def counting_notes(plan: ProofPlan, results: Iterable[Discharged]) -> Iterator[str]:
+    """The facts about sizes that the proofs used, and what they assume."""
+    names = {name for r in results for name in r.used}
+    facts = [o.name for o in plan.obligations if o.kind == "counting" and _name(o.clause) in names]
+    yield from (f"by counting: {text}" for text in facts)
+    parts = everything(plan.spec)
+    items = {part.operand.type for part in parts if isinstance(part, ir.Size)}
+    items = {each.item if isinstance(each, ty.Set) else each for each in items}
+    items |= {q.of for q in plan.spec.quorums if ty.Quorum(q.name) in items}
+    if sorts := sorted(show_sort(each) for each in items if isinstance(each, ty.Sort)):
+        yield f"the proof counts the elements of {', '.join(sorts)}, so it covers only finitely many of them"
+
+
+def _name(number: int) -> str:
+    return f"{COUNTING} {number + 1}"
+
+
+def _first_size(within: object) -> Span | None:
+    return next((part.span for part in everything(within) if isinstance(part, ir.Size)), None)
+
+
+def _survey(plan: ProofPlan) -> SizeRemover:
+    """The thresholds and constant sets of all formulas of the plan."""
+    sizes, seen = SizeRemover(plan.vocabulary, generous=True), set[Term]()
+    for part, formula in _formulas(plan):
+        if formula not in seen and has_count(formula):
+            sizes.without_sizes(formula)
+        seen.add(formula)
+        if sizes.obstacle:
+            error, span = NotInLogic(f"proofs for every size {sizes.obstacle}"), _first_size(part or plan.spec)
+            with (
+                placed(plan.spec.span) if part is None else translating(part),
+                placed(span or (part or plan.spec).span),
+            ):
+                raise error
+    return sizes
+
+
+def _formulas(plan: ProofPlan) -> Iterator[tuple[Part | None, Term]]:
+    """The formulas as solvers get them, each with the part of the spec that is left out if it cannot be translated."""
+    spec = plan.spec
+    parts: dict[str, Part] = {p.name: p for p in (*spec.properties, *spec.liveness)}
+    assumed = [p for p in spec.properties if p.kind == "assume"]
+    for fact in plan.axioms:
+        yield next((p for p in assumed if p.name == fact.name.partition(".")[0] and _first_size(p)), None), fact.formula
+    yield from ((parts.get(fact.source), fact.formula) for fact in plan.invariants)
+    yield from ((step.path, fact.formula) for step in plan.transitions for fact in step.guards)
+    for o in plan.obligations:
+        part = parts.get(o.about) or o.path
+        yield part, t.not_(o.goal)
+        yield from ((part, fact.formula) for fact in (o.givens if o.hypotheses is plan.invariants else o.facts))
+
+
+def _is_valid(child: Child, vocabulary: Vocabulary, formula: Term) -> bool:
+    script, limit = Writer(vocabulary, Style(marks=False)).script((), formula), steps(_SECONDS)
+    request = Prove(
+        op="prove",
+        declarations=script.declarations,
+        assertions=script.assertions,
+        options=ENCODINGS["marks"].options(0),
+        simple=True,
+        shallow=True,
+        thorough=False,
+        fresh=False,
+        steps=limit,
+    )
+    return child.ask(request, patience(limit))["answer"] == "unsat"

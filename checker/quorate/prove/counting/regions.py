@@ -1,0 +1,102 @@
+"""Venn diagrams of sets that are given by formulas, and claims about their sizes as arithmetic."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from functools import reduce
+from operator import and_, or_
+
+from quorate.language import types as ty
+from quorate.prove.counting.linear import ONE, added
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import LogicVariable, Sort, Vocabulary
+from quorate.prove.logic.terms import Term
+
+_CONNECTIVES = ("true", "false", "not", "and", "or", "iff")
+
+
+def atoms(formulas: Iterable[Term]) -> list[Term]:
+    """The formulas of which the given ones are Boolean combinations, each once."""
+    return list(dict.fromkeys(a for f in formulas for a in (atoms(f.args) if f.op in _CONNECTIVES else [t.renamed(f)])))
+
+
+class Diagram:
+    """A region for each truth assignment to the atoms. A set of regions is an integer with a bit for each.
+
+    It ignores what the atoms mean, so some regions may be necessarily empty.
+    """
+
+    def __init__(self, formulas: Iterable[Term]) -> None:
+        self.everything = 1
+        self.inside: dict[Term, int] = {}
+        for atom in atoms(formulas):
+            half = self.everything.bit_length()
+            self.inside = {known: bits << half | bits for known, bits in self.inside.items()}
+            self.inside[atom] = self.everything << half
+            self.everything |= self.inside[atom]
+
+    def regions(self, f: Term) -> int:
+        """The regions in which the formula is true."""
+        match f.op:
+            case "true" | "and":
+                return reduce(and_, map(self.regions, f.args), self.everything)
+            case "false" | "or":
+                return reduce(or_, map(self.regions, f.args), 0)
+            case "not":
+                return self.everything ^ self.regions(f.args[0])
+            case "iff":
+                return self.everything ^ self.regions(f.args[0]) ^ self.regions(f.args[1])
+            case _:
+                return self.inside[t.renamed(f)]
+
+
+def size_of(sort: Sort, vocabulary: Vocabulary) -> Term:
+    return t.integer(vocabulary.enums[sort]) if isinstance(sort, ty.Enum) else t.built_in("size", sort)
+
+
+def finite_sort(variables: Sequence[Term]) -> Sort | None:
+    """The sort of the only variable, if proofs may take it to be finite. Orders may be endless."""
+    return variables[0].sort if len(variables) == 1 and isinstance(variables[0].sort, ty.Sort | ty.Enum) else None
+
+
+def member(count: Term, *variables: Term) -> Term:
+    """The formula stating that the variables are in the counted set."""
+    return t.substitute(count.args[0], {own.name: v for own, v in zip(count.bound, variables, strict=True)})
+
+
+def element(sort: Sort) -> Term:
+    """The variable with which sets of the sort are compared."""
+    return t.var(LogicVariable("a", 0), sort)
+
+
+def binding_parts(f: Term) -> Iterator[Term]:
+    """The outermost counts and quantified formulas."""
+    if f.bound:
+        yield f
+    elif f.quantified:
+        for a in f.args:
+            yield from binding_parts(a)
+
+
+def arithmetic(claim: Term, vocabulary: Vocabulary) -> Term:
+    """A formula about the sizes of regions, from whose validity the claim follows.
+
+    All `binding_parts` of the claim must be counts over a `finite_sort`.
+    """
+    sets = {count: member(count, element(count.bound[0].sort)) for count in binding_parts(claim)}
+    sums: dict[Term, Term] = {}
+    known: list[Term] = []
+    for sort in dict.fromkeys(count.bound[0].sort for count in sets):
+        own = {count: formula for count, formula in sets.items() if count.bound[0].sort == sort}
+        diagram = Diagram(own.values())
+        sizes = [t.var(LogicVariable("a", len(known) + i), t.INT) for i in range(diagram.everything.bit_length())]
+        known += [t.le(t.integer(0), size) for size in sizes]
+        known += [t.eq(added(sizes), size_of(sort, vocabulary)), t.le(ONE, size_of(sort, vocabulary))]
+        for count, formula in own.items():
+            inside = diagram.regions(formula)
+            sums[count] = added([size for i, size in enumerate(sizes) if inside >> i & 1])
+
+    def summed(f: Term) -> Term:
+        return sums[f] if f.bound else t.rebuild(f, tuple(map(summed, f.args))) if f.quantified else f
+
+    return t.implies(t.and_(*known), summed(claim))

@@ -1,0 +1,146 @@
+"""The normal form of a comparison of sizes: nested sets whose sizes must together reach a threshold.
+
+A sum of sizes with factors gives each element a weight. In `2 * size(g intersect m) > size(m)` it is 1 for the members
+in g, -1 for the other members, and 0 for the rest. Each weight above the least has a *level*: the set of the elements
+with at least this weight. So the comparison becomes `size(level 1) + size(level 2) >= size(Server) + 1`, however it
+was written, and it stays true when a level grows.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import cached_property
+from itertools import pairwise, product
+from math import gcd
+
+from quorate.language import types as ty
+from quorate.prove.counting.linear import ONE, Sum, as_term, combined
+from quorate.prove.counting.regions import Diagram, atoms
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import Counting, LogicVariable, Sort
+from quorate.prove.logic.terms import Term
+from quorate.prove.solver.smtlib_names import name, sort_name
+from quorate.support.digests import digest
+from quorate.support.frozen import frozen
+
+COUNTING = "counting fact"
+"""The `property` of the obligations that prove facts about sizes, and the source of these facts."""
+
+MOST_SETS = 8
+_MOST_ATOMS = 16
+
+
+@frozen
+class Levels:
+    """The claim that the sizes of `sets`, each multiplied by its step, add up to at least `bound`.
+
+    The sets are formulas about the same variables, and each contains the next one.
+    """
+
+    sets: tuple[Term, ...]
+    steps: tuple[int, ...]
+    bound: Sum
+
+    def negated(self, size: Sum) -> Levels:
+        """The opposite claim, which is about the complements. `size` is the number of all elements."""
+        bound = combined((sum(self.steps), size), (-1, self.bound), (1, {ONE: 1}))
+        return _reduced([t.not_(s) for s in reversed(self.sets)], self.steps[::-1], bound)
+
+
+def levels(factors: Mapping[Term, int], bound: Sum, size: Sum) -> Levels:
+    """The claim that the sizes of some sets, multiplied by their factors, add up to at least `bound`."""
+    sets = list(factors)
+    weights = {row: sum(factors[s] for s, inside in zip(sets, row, strict=True) if inside) for row in _rows(sets)}
+    ascending = sorted(set(weights.values()))
+    found = [_union(sets, {row: weight >= least for row, weight in weights.items()}) for least in ascending[1:]]
+    return _reduced(found, [b - a for a, b in pairwise(ascending)], combined((1, bound), (-ascending[0], size)))
+
+
+def is_inside(small: Term, large: Term) -> bool:
+    """Whether the form of two sets shows that the first is a subset of the second."""
+    return (True, False) not in _rows([small, large])
+
+
+def _reduced(sets: Sequence[Term], steps: Sequence[int], bound: Sum) -> Levels:
+    """The claim without a common divisor. The left side is an integer, so the literal part can be rounded up."""
+    divisor = gcd(*steps, *(factor for x, factor in bound.items() if x != ONE)) or 1
+    rounded = combined((1, {x: -(-factor // divisor) for x, factor in bound.items()}))
+    return Levels(tuple(sets), tuple(step // divisor for step in steps), rounded)
+
+
+def _rows(sets: Sequence[Term]) -> list[tuple[bool, ...]]:
+    """The ways in which an element can be inside or outside of each set. It may include impossible ones."""
+    rows = list(product((True, False), repeat=len(sets)))
+    if len(atoms(sets)) > _MOST_ATOMS:
+        return rows
+    diagram = Diagram(sets)
+    return [row for row in rows if diagram.regions(_region(sets, dict(enumerate(row))))]
+
+
+def _region(sets: Sequence[Term], sides: Mapping[int, bool]) -> Term:
+    return t.and_(*(sets[i] if inside else t.not_(sets[i]) for i, inside in sides.items()))
+
+
+def _union(sets: Sequence[Term], wanted: Mapping[tuple[bool, ...], bool]) -> Term:
+    """A short formula that is true for exactly the wanted rows."""
+    found = []
+    for row in (row for row, is_wanted in wanted.items() if is_wanted):
+        sides = dict(enumerate(row))
+        for i in range(len(row)):
+            fewer = {k: inside for k, inside in sides.items() if k != i}
+            if all(wanted[other] for other in wanted if all(other[k] == inside for k, inside in fewer.items())):
+                sides = fewer
+        found.append(_region(sets, sides))
+    return t.or_(*found)
+
+
+@frozen
+class Threshold:
+    """The steps and the constant bound of a claim about subsets of a finite sort.
+
+    It has a hidden sort, whose elements are all the ways to choose nested levels. Those that pass are its *quorums*.
+    """
+
+    sort: Sort
+    steps: tuple[int, ...]
+    bound: tuple[tuple[Term, int], ...]
+
+    @staticmethod
+    def of(sort: Sort, claim: Levels) -> Threshold:
+        bound = [(t.renamed(x), factor) for x, factor in claim.bound.items()]
+        return Threshold(sort, claim.steps, tuple(sorted(bound, key=lambda item: identity(item[0]))))
+
+    @cached_property
+    def key(self) -> str:
+        return digest(sort_name(self.sort), str(self.steps), identity(as_term(self.bound)))
+
+    @property
+    def family(self) -> ty.Quorum:
+        """The hidden sort. No name in a spec has a space."""
+        return ty.Quorum(f"counted {self.key}")
+
+    def passes(self, quorum: Term) -> Term:
+        return t.app(Counting("passes", self.key), (quorum,), t.BOOL)
+
+    def sets(self, quorum: Term, element: Term) -> list[Term]:
+        """For each level of the quorum, the formula stating that the element is in it."""
+        return [t.app(Counting("level", self.key, i), (quorum, element), t.BOOL) for i in range(len(self.steps))]
+
+    def meaning(self, quorum: Term, element: Term) -> Term:
+        """What is known about a quorum that passes, in terms of sizes."""
+        sets = self.sets(quorum, element)
+        total = as_term((t.count((element,), s), step) for s, step in zip(sets, self.steps, strict=True))
+        strays = (t.count((element,), t.and_(inner, t.not_(outer))) for outer, inner in pairwise(sets))
+        return t.and_(t.le(as_term(self.bound), total), *(t.eq(count, t.integer(0)) for count in strays))
+
+
+def identity(x: Term) -> str:
+    """A text that no other term has."""
+    head = "" if x.name is None else str(x.name) if isinstance(x.name, int) else name(x.name)
+    return f"({x.op} {head} {sort_name(x.sort)} {len(x.bound)} {' '.join(map(identity, (*x.bound, *x.args)))})"
+
+
+def unknown_size(count: Term) -> Term:
+    """An unknown integer in place of a count, as a function of its free variables."""
+    free = [x for x in t.subterms(count) if isinstance(x.name, LogicVariable) and x.name in count.free]
+    return t.app(Counting("size", digest(identity(t.renamed(count)))), tuple(free), t.INT)
