@@ -1,0 +1,112 @@
+"""The change of a spec's text that adds lemmas, as a value: the edits, and the spec that results from them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import field, replace
+
+from quorate.infer.text.formulas import ClauseText, written
+from quorate.infer.text.habits import Habits
+from quorate.infer.text.implications import implication
+from quorate.infer.text.lemma_names import lemma_name
+from quorate.infer.text.spec_edits import SpecEditor
+from quorate.language import ir
+from quorate.language.load import reload
+from quorate.source import Edit, edited
+from quorate.support.frozen import frozen
+
+
+@frozen
+class NewLemma:
+    """A lemma that a spec lacks. `text` is its whole declaration."""
+
+    name: str
+    text: str
+
+
+@frozen
+class Premises:
+    """`proof NAME [by ACTION] from NAMES`. A number stands for the lemma with the new clause of this index.
+
+    If the spec has this line, the names are added to it. Without names, the line is deleted.
+    """
+
+    name: str | int
+    names: tuple[str | int, ...]
+    action: str = ""
+
+
+@frozen
+class Amendment:
+    """A spec after `edits` of its own file. `names` has the name of the lemma for each new clause.
+
+    `proofs` has the text of each `proof` that is new or changed. `dropped` names those that are gone, such as
+    `P by step`. `removed` has the lemmas that are gone.
+    """
+
+    spec: ir.Spec = field(repr=False)
+    edits: tuple[Edit, ...] = field(repr=False)
+    names: tuple[str, ...]
+    lemmas: tuple[NewLemma, ...]
+    proofs: tuple[str, ...]
+    dropped: tuple[str, ...]
+    removed: tuple[str, ...]
+
+    @property
+    def text(self) -> str:
+        return self.spec.source.text
+
+
+def amended(
+    spec: ir.Spec, clauses: Sequence[ir.Expr], proofs: Sequence[Premises] = (), removed: Sequence[str] = ()
+) -> Amendment:
+    """The spec with lemmas for these closed formulas, with these `proof` lines, and without the `removed` lemmas.
+
+    Only the spec's own file changes. What is removed becomes a comment, so that no text of the user is lost. Raises
+    SpecError (Q0715) if a `proof` of a base must be deleted.
+    """
+    habits = Habits(spec)
+    implications = [implication(habits, clause) for clause in clauses]
+    texts = [written(habits, each) for each in implications]
+    names, lemmas = [""] * len(clauses), list[NewLemma]()
+    taken = {word for source in (spec.source, *spec.bases) for word in re.findall(r"\w+", source.text)}
+    for group in _groups(texts, {line.name for line in proofs if isinstance(line.name, int)}):
+        name = lemma_name(spec, [implications[i] for i in group], taken)
+        taken.add(name)
+        for i in group:
+            names[i] = name
+        lines = [line for text in _joined([texts[i] for i in group]) for line in text.lines()]
+        lemmas.append(NewLemma(name, "\n".join([f"lemma {name}", *lines])))
+
+    def resolved(name: str | int) -> str:
+        return name if isinstance(name, str) else names[name]
+
+    editor = SpecEditor(spec, frozenset(removed))
+    families = {action.qualified: action.family for action in spec.actions}
+    for line in proofs:
+        editor.use(resolved(line.name), families.get(line.action, line.action), map(resolved, line.names))
+    result = editor.result([lemma.text for lemma in lemmas])
+    new = reload(spec, "declared", edited(spec.source, result.edits).text)
+    return Amendment(new, result.edits, tuple(names), tuple(lemmas), result.proofs, result.dropped, tuple(removed))
+
+
+def _groups(texts: Sequence[ClauseText], alone: set[int]) -> Iterable[list[int]]:
+    """The indexes of the clauses with equal premises. A clause with a `proof` of its own stays `alone`."""
+    groups: dict[object, list[int]] = {}
+    for i, text in enumerate(texts):
+        groups.setdefault(i if i in alone else text.premises or text, []).append(i)
+    return groups.values()
+
+
+def _joined(texts: Sequence[ClauseText]) -> list[ClauseText]:
+    """`P => A and B` for `P => A` and `P => B`. A conclusion that extends to the right keeps its own line."""
+    found: dict[object, ClauseText] = {}
+    for text in dict.fromkeys(texts):
+        conjunction = len(text.conclusions) == 1 or text.connective == "and"
+        simple = conjunction and not re.search(r":|\b(if|by)\b", text.conclusions[-1])
+        key = text.head if simple else text
+        if (known := found.get(key)) is not None:
+            text = replace(known, conclusions=known.conclusions + text.conclusions, connective="and")
+        found[key] = text
+    return list(found.values())

@@ -1,0 +1,222 @@
+"""A clause as an implication: which literals are premises and which are conclusions, and in which order.
+
+A disjunction has many equivalent forms of this kind. People write facts that hold on the left, one fact on the right,
+and few negations.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from quorate.infer.text.expressions import ASCENDING, FormulaPrinter, plain
+from quorate.infer.text.habits import Habits
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import has_range
+from quorate.language.traverse import children, free, rebuild, substitute, subterms
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Implication:
+    """`forall binders: all premises => some conclusion`. There is at least one conclusion."""
+
+    binders: tuple[ir.Binder, ...]
+    premises: tuple[ir.Expr, ...]
+    conclusions: tuple[ir.Expr, ...]
+
+
+def implication(habits: Habits, formula: ir.Expr) -> Implication:
+    """An implication that is equivalent to a closed formula.
+
+    Comparisons that come before a literal with a partial operation stay before it, because they may protect it.
+    """
+    bound: list[ir.Binder] = []
+    literals = list(dict.fromkeys(_disjuncts(formula, bound)))
+    literals = [_tidied(habits.with_definitions(literal)) for literal in literals]
+    for binder in reversed(bound):
+        literals = _without_alias(habits, binder, bound, literals)
+    literals = _without_implied(literals) or [ir.Const(False, type=ty.Bool(), span=formula.span)]
+    partial = [i for i, literal in enumerate(literals) if not habits.analysis.total(literal)]
+    guards = [x for x in literals[: max(partial, default=0)] if _is_flexible(x) or _tests_case(habits.spec, x)]
+    others = [literal for literal in literals if literal not in guards]
+    shapes = FormulaPrinter(habits.spec, defaultdict(str))
+
+    def order(literal: ir.Expr) -> tuple[int, str]:
+        if literal in guards or not habits.analysis.total(literal):
+            return 2, ""  # the sort is stable
+        if _is_flexible(literal):
+            return 3 if habits.analysis.reads(literal) else 4, shapes.text(literal)
+        return 0 if any(isinstance(part, ir.SentMatch) for part in subterms(literal)) else 1, shapes.text(literal)
+
+    conclusions = [x for x in others if not _is_flexible(x) and not _is_negative(x)]
+    conclusions = conclusions or [min(sorted(others, key=order)[::-1], key=lambda x: _awkwardness(habits, x))]
+    premises = [negated(x) for x in sorted(literals, key=order) if x not in conclusions]
+    conclusions.sort(key=order)
+    used = _in_order_of_use(habits.spec, bound, [*premises, *conclusions])
+    return Implication(used, _chained(premises), tuple(conclusions))
+
+
+def _disjuncts(formula: ir.Expr, bound: list[ir.Binder]) -> Iterator[ir.Expr]:
+    """The literals of a clause. Adds the variables of its outer quantifiers to `bound`."""
+    while isinstance(formula, ir.Quantified) and formula.kind == "forall":
+        bound += formula.binders
+        yield from () if formula.where is None else _literals(negated(formula.where))
+        formula = formula.body
+    yield from _literals(formula)
+
+
+def _literals(formula: ir.Expr) -> Iterator[ir.Expr]:
+    match formula:
+        case ir.Or(items):
+            parts: Sequence[ir.Expr] = items
+        case ir.Binary("=>", left, right):
+            parts = negated(left), right
+        case ir.Not(ir.And(items)):
+            parts = [negated(item) for item in items]
+        case ir.Not(ir.Not(operand)):
+            parts = [operand]
+        case _:
+            yield formula
+            return
+    for part in parts:
+        yield from _literals(part)
+
+
+def negated(expr: ir.Expr) -> ir.Expr:
+    """The negation, without `not` where an operator can express it: `b <= a` for `a < b`."""
+    match expr:
+        case ir.Not(operand):
+            return operand
+        case ir.Binary(operator) if operator in ir.OPPOSITES:
+            return _oriented(replace(expr, operator=ir.OPPOSITES[operator]))
+        case ir.Quantified(kind, _, None, body) if _is_negative(body):
+            return replace(expr, kind="forall" if kind == "exists" else "exists", body=negated(body))
+        case _:
+            return ir.Not(expr, type=ty.Bool(), span=expr.span)
+
+
+def _tidied(expr: ir.Expr) -> ir.Expr:
+    """The expression with few negations, and each comparison in its usual direction."""
+    expr = rebuild(expr, [_tidied(child) for child in children(expr)])
+    match expr:
+        case ir.Not(operand):
+            return negated(operand)
+        case ir.Binary():
+            return _oriented(expr)
+        case _:
+            return expr
+
+
+def _oriented(expr: ir.Binary) -> ir.Expr:
+    """The smaller operand of `<` is on the left. The simpler operand of `==` is on the right."""
+    left, right = expr.left, expr.right
+    match expr.operator:
+        case ">" | ">=":
+            return replace(expr, operator="<" if expr.operator == ">" else "<=", left=right, right=left)
+        case "==" | "!=" if _simplicity(left) > _simplicity(right):
+            return replace(expr, left=right, right=left)
+        case _:
+            return expr
+
+
+def _simplicity(expr: ir.Expr) -> int:
+    match plain(expr):
+        case ir.Const() | ir.NoneValue() | ir.SetLiteral() | ir.SeqLiteral():
+            return 2
+        case ir.Local() | ir.Construct():
+            return 1
+        case _:
+            return 0
+
+
+def _is_negative(literal: ir.Expr) -> bool:
+    return isinstance(literal, ir.Not) or (isinstance(literal, ir.Binary) and literal.operator == "!=")
+
+
+def _is_flexible(literal: ir.Expr) -> bool:
+    """Whether the literal and its negation read equally well: an order, variables, or a test for a blank value."""
+    if not isinstance(literal, ir.Binary):
+        return False
+    if literal.operator in ("==", "!="):
+        right = plain(literal.right)
+        blank = isinstance(right, ir.Const) and not isinstance(right.type, ty.Enum | ty.Bool)
+        return blank or isinstance(right, ir.NoneValue) or isinstance(plain(literal.left), ir.Local)
+    return literal.operator in ASCENDING
+
+
+def _tests_case(spec: ir.Spec, literal: ir.Expr) -> bool:
+    field = literal.left if isinstance(literal, ir.Binary) else None
+    return isinstance(field, ir.FieldOf) and field.field == ty.CASE and ty.union(spec, field.operand.type) is not None
+
+
+def _awkwardness(habits: Habits, literal: ir.Expr) -> int:
+    """How badly the literal reads as the only conclusion."""
+    if not _is_flexible(literal):
+        return 4
+    assert isinstance(literal, ir.Binary)
+    if literal.operator == "==":  # its negation is a good premise, unless it compares variables
+        return 0 if isinstance(plain(literal.left), ir.Local) and isinstance(literal.right, ir.Local) else 3
+    weak = literal.operator != "<"  # `b <= c` is a better conclusion than `c < b`, which is a better premise
+    return (1 if weak else 2) if habits.analysis.reads(literal) else (2 if weak else 3)
+
+
+def _without_alias(habits: Habits, binder: ir.Binder, bound: list[ir.Binder], literals: list[ir.Expr]) -> list[ir.Expr]:
+    """`P(t)` for `t == x => P(x)`, if that does not repeat `t`."""
+    uses = sum(isinstance(part, ir.Local) and part.uid == binder.uid for x in literals for part in subterms(x))
+    in_domain = any(other.domain is not None and binder.uid in free(other.domain) for other in bound)
+    if uses != 2 or binder.domain is not None or in_domain or has_range(binder.type, habits.spec):
+        return literals
+    for literal in literals:
+        match literal:
+            case ir.Binary("!=", term, ir.Local(uid=binder.uid)) if binder.uid not in free(term):
+                if habits.analysis.total(term):
+                    return [_tidied(substitute(x, {binder.uid: term})) for x in literals if x is not literal]
+            case _:
+                pass
+    return literals
+
+
+def _without_implied(literals: list[ir.Expr]) -> list[ir.Expr]:
+    """The literals without each `x == none` that stands next to an `x != value`, which covers this case."""
+    unequal = [x for x in literals if isinstance(x, ir.Binary) and x.operator == "!="]
+    differing = [x.left for x in unequal if isinstance(x.right, ir.Lift)]
+    unwrapped = [part.operand for x in literals for part in subterms(x) if isinstance(part, ir.Unwrap)]
+
+    def is_implied(literal: ir.Expr) -> bool:
+        match literal:
+            case ir.Binary("==", option, ir.NoneValue()):
+                return option in differing and option not in unwrapped
+            case _:
+                return False
+
+    return [literal for literal in literals if not is_implied(literal)]
+
+
+def _chained(premises: list[ir.Expr]) -> tuple[ir.Expr, ...]:
+    """The premises, with neighbours like `j <= k and i < j` swapped so that they form a chain."""
+    for i in range(len(premises) - 1):
+        match premises[i : i + 2]:
+            case ir.Binary("<" | "<=", ir.Local() as low) as upper, ir.Binary("<" | "<=", least, middle) as lower:
+                if low == middle and isinstance(least, ir.Local | ir.Const):
+                    premises[i : i + 2] = lower, upper
+            case _:
+                pass
+    return tuple(premises)
+
+
+def _in_order_of_use(spec: ir.Spec, bound: list[ir.Binder], literals: Sequence[ir.Expr]) -> tuple[ir.Binder, ...]:
+    """The variables that occur: nodes first, then by type and by first use."""
+    by_uid = {binder.uid: binder for binder in bound}
+    parts = (*literals, *(binder.domain for binder in bound if binder.domain is not None))
+    uids = (part.uid for each in parts for part in subterms(each) if isinstance(part, ir.Local))
+    used = [by_uid[uid] for uid in dict.fromkeys(uids) if uid in by_uid]
+    free_standing = [b for b in used if b.domain is None and not isinstance(b.type, ty.Range)]
+    types = [*(role.type for role in spec.roles), *(binder.type for binder in free_standing)]
+    others = [binder for binder in bound if binder.domain is not None or isinstance(binder.type, ty.Range)]
+    ordered = sorted(free_standing, key=lambda binder: types.index(binder.type))
+    # The other domains may be empty, so their variables stay even if they do not occur.
+    independent = not any(binder.domain is not None and free(binder.domain) for binder in others)
+    return (*others, *ordered) if independent and any(b.domain for b in others) else (*ordered, *others)

@@ -1,0 +1,183 @@
+"""Formulas as text: the text has the meaning of the formula, and reads like the lemmas of the spec."""
+
+from __future__ import annotations
+
+import random
+from functools import cache
+
+import pytest
+from quorate.formatting.formatter import formatted
+from quorate.infer.text.amendment import amended
+from quorate.infer.text.expressions import FormulaPrinter
+from quorate.infer.text.formulas import clause_text, clause_texts
+from quorate.infer.text.habits import Habits, same
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
+from quorate.language import ir
+from quorate.language.load import load, load_source, reload
+from quorate.language.traverse import binders, subterms
+from quorate.source import Source
+
+from tests.catalogue import PROTOCOLS, ROOT, one_in, sample
+
+
+@cache
+def paxos() -> ir.Spec:
+    text = (ROOT / "specs" / "paxos.spec").read_text()
+    return load_source(Source("paxos.spec", text.partition("\n# --- proof")[0])).spec
+
+
+def read(spec: ir.Spec, *lines: str, network: str = "declared") -> tuple[ir.Expr, ...]:
+    text = spec.source.text + "\nlemma Read_\n" + "".join(f"    {line}\n" for line in lines)
+    return next(p.clauses for p in reload(spec, network, text).properties if p.name == "Read_")
+
+
+def printed(spec: ir.Spec, formulas: tuple[ir.Expr, ...]) -> list[str]:
+    habits = Habits(spec)
+    names = (habits.names(b for part in subterms(formula) for b in binders(part)) for formula in formulas)
+    return [FormulaPrinter(spec, each).text(formula) for each, formula in zip(names, formulas, strict=True)]
+
+
+STYLE = {
+    "forall x in Acceptor, y in Ballot: not sent Promise(y, _) from x or not (x.promised < y)": (
+        "forall a in Acceptor, b in Ballot: sent Promise(b, _) from a => b <= a.promised"
+    ),
+    "forall x in Ballot, y, z in Value: y == z or not sent Accept(x, y) or not sent Accept(x, z)": (
+        "forall b in Ballot, v, w in Value: sent Accept(b, v) and sent Accept(b, w) => v == w"
+    ),
+    "forall x in Acceptor, y in Ballot, z in Value: sent Accept(y, z) or not sent Accepted(y, z) from x": (
+        "forall a in Acceptor, b in Ballot, v in Value: accepted(a, b, v) => sent Accept(b, v)"
+    ),
+    "forall x in Acceptor: x.voted == none or not (x.promised < x.voted.ballot)": (
+        "forall a in Acceptor: a.voted != none => a.voted.ballot <= a.promised"
+    ),
+    "forall x in Acceptor, y in Ballot: x.promised == none or x.promised != y or sent Prepare(y)": (
+        "forall a in Acceptor, b in Ballot: a.promised == b => sent Prepare(b)"
+    ),
+    "forall x in Acceptor, y in Ballot: x.voted == none or x.voted.ballot != y or sent Accept(y, _)": (
+        "forall a in Acceptor, b in Ballot: a.voted != none and a.voted.ballot == b => sent Accept(b, _)"
+    ),
+    "forall x, y, z in Ballot: not (y < z and x < y and sent Prepare(x) and sent Accept(z, _)) or sent Prepare(y)": (
+        "forall b, c, d in Ballot: sent Accept(b, _) and sent Prepare(c) and c < d < b => sent Prepare(d)"
+    ),
+    "forall x in Value, unused in Ballot: not chosen(x)": "forall v in Value: not chosen(v)",
+}
+
+
+def test_clauses_are_written_in_the_style_of_the_spec() -> None:
+    assert clause_texts(paxos(), read(paxos(), *STYLE)) == tuple(STYLE.values())
+
+
+def test_lemmas_are_named_after_their_content_and_share_equal_premises() -> None:
+    lines = [*list(STYLE)[:3], "forall x in Acceptor, y in Ballot: sent Prepare(y) or not sent Promise(y, _) from x"]
+    found = amended(paxos(), read(paxos(), *lines))
+    both = "PromiseMeansPromisedAndPrepare"
+    assert found.names == (both, "OneValuePerAccept", "AcceptedMeansAccept", both)
+    assert found.lemmas[0].text == (
+        f"lemma {both}\n"
+        "    forall a in Acceptor, b in Ballot:\n"
+        "        sent Promise(b, _) from a => b <= a.promised and sent Prepare(b)"
+    )
+    assert formatted(found.spec.source) == found.text
+    again = amended(found.spec, read(found.spec, lines[1]))
+    assert again.names == ("OneValuePerAccept2",)
+
+
+ANY_STATE = """
+spec AnyState
+sort Node
+order Time from zero
+record Pair(time: Time, up: Bool)
+enum Kind = idle, busy(since: Time), done(result: Bool?)
+state a: Time? = any
+state t: Pair? = any
+state kind: Kind = any
+state on: Map[Node, Bool] = any
+define lit(n in Node) = on[n]
+action nothing
+    skip
+invariant Anything
+    forall n in Node: lit(n) or true
+instance small
+    Node = 2
+    Time = 2
+"""
+LITERALS = (
+    *("on[x]", "on[y]", "x == y", "i < j", "j <= i", "i == j", "i == zero", "a == none", "a == i", "a < j", "j > a"),
+    *("t == Pair(i, true)", "kind == idle", "kind is done", "kind == busy(j)", "on[x] == on[y]", "t == none"),
+    *("(exists z in Node: not on[z])", "(forall z in Node: on[z] or z == x)", "(on[x] and a == j)"),
+)
+GUARDED = (
+    "t == none or {}(t.time < i)",
+    "t == none or {}(t.time == j)",
+    "a == none or {}(the a == i)",
+    "kind is not busy or {}(kind.since == i)",
+    "i == zero or {}(i.prev == a)",
+    "not (i < j) or {}(i.next == j)",
+)
+
+
+def test_the_text_of_a_random_clause_has_its_meaning_in_every_state() -> None:
+    rng, spec, lines = random.Random(1), load_source(Source("any.spec", ANY_STATE)).spec, []
+    for _ in range(60):
+        parts = [rng.choice(("{}", "not ({})")).format(text) for text in rng.sample(LITERALS, rng.randint(1, 3))]
+        parts += [text.format(rng.choice(("", "not "))) for text in rng.sample(GUARDED, rng.randint(0, 2))]
+        lines.append(f"forall x, y in Node, i, j in Time: {' or '.join(rng.sample(parts, len(parts)))}")
+    formulas = read(spec, *lines)
+    texts = clause_texts(spec, formulas)
+    interpreter = Interpreter(instantiate(spec, spec.instances[0]))
+    states = rng.sample(list(interpreter.initial()), 40)
+    for formula, text, again in zip(formulas, texts, read(spec, *texts), strict=True):
+        try:
+            assert all(interpreter.holds([formula], s) == interpreter.holds([again], s) for s in states), text
+        except Fault:
+            pytest.fail(f"a guard has moved: {text}")
+
+
+GENERATED = """
+spec Generated
+sort Node
+order Term from zero
+message Ack(term: Term) from Node to Node
+network lossy, reordering
+role Node
+    durable term: Term = zero
+    buffered term
+    fault partition
+    define fresh = term == zero
+    action ack(other in Node)
+        send Ack(term) to other after sync
+    on Ack(m)
+        term := m.term
+"""
+
+
+@pytest.mark.parametrize("network", ["declared", "set"])
+def test_generated_state_is_written_as_the_language_names_it(network: str) -> None:
+    spec = load_source(Source("generated.spec", GENERATED)).spec
+    lines = (
+        "forall n in Node: synced(n.term) <= n.term",
+        "forall n in Node: synced(n.fresh) => n.fresh",
+        "forall n, p in Node: not n.reaches(p) <=> p.reaches(n)",
+        "forall n in Node, m in n.queued(Ack): m.term <= n.term",
+        "forall m in sent Ack: sent Ack(_) to m.from",
+    )
+    assert printed(spec, read(spec, *lines, network=network)) == list(lines)
+
+
+def test_a_variable_is_not_named_like_a_declaration() -> None:
+    text = "spec Clash\nsort Node\nstate n: Set[Node] = {}\naction p\n    skip\n"
+    spec = load_source(Source("clash.spec", text)).spec
+    (formula,) = read(spec, "forall one, two in Node: one not in n or two in n")
+    assert clause_text(spec, formula) == "forall q, r in Node: q in n => r in n"
+
+
+@pytest.mark.parametrize("name", sample(6, one_in(40, [str(path.relative_to(ROOT)) for path in PROTOCOLS])))
+def test_the_properties_of_the_gallery_are_read_back_unchanged(name: str) -> None:
+    spec = load(ROOT / name).spec
+    declared = (p for p in spec.properties if p.kind != "step" and p.span.text == p.name)
+    formulas = tuple(c for p in declared if p.name not in [r.name for r in spec.refinements] for c in p.clauses)
+    texts = printed(spec, formulas)
+    for formula, text, again in zip(formulas, texts, read(spec, *texts), strict=True):
+        assert same(formula, again) or "fold" in text, text  # `[… for …]` is read as a fold of another kind
