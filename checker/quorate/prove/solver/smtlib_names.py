@@ -85,6 +85,8 @@ def _owner(owner: s.Owner) -> _Words:
             return "fair", text
         case s.SampleElement(number):
             return "element", number
+        case s.Folded(text):
+            return "folded", text
         case s.Arbitrary(text):
             return "any", text
         case s.Objects():
