@@ -15,6 +15,7 @@ from pathlib import Path
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.load import reload
+from quorate.prove.counting.plan import counting_notes, with_counting
 from quorate.prove.cross_check import cross_check
 from quorate.prove.inherited import inherited
 from quorate.prove.liveness.plan import with_liveness
@@ -143,7 +144,7 @@ def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset(), only: Sequ
     refusals: list[Refusal] = []
     while True:
         try:
-            found = with_liveness(plan(spec, inherited, refusals, partial(may_select, only)))
+            found = with_counting(with_liveness(plan(spec, inherited, refusals, partial(may_select, only))))
             break
         except UntranslatablePart as error:
             if error.refusal in refusals:
@@ -366,7 +367,7 @@ def verdict(
         seed=options.seed,
         obligations=tuple(map(result, results)),
         graph=proof_graph(plan.spec, results),
-        notes=(*_notes(plan, premises), *liveness_notes(plan, liveness)),
+        notes=(*_notes(plan, premises), *liveness_notes(plan, liveness), *counting_notes(plan, results)),
     )
 
 

@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from quorate.language import types as ty
+from quorate.prove.counting.first_order import first_order
 from quorate.prove.logic import normal_forms
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import (
@@ -152,6 +153,7 @@ class _Text:
     sorts: dict[str, Sort] = field(default_factory=dict)
 
     def piece(self, origin: Origin, formula: Term) -> _Piece:
+        formula = first_order(formula, self.vocabulary, self.style.generous)
         formula, choices = with_choices(formula, self.identity)
         closed = [t.implies(c.exists, c.definition) for c in choices if not c.variables]
         parts = normal_forms.clauses(t.and_(formula, *closed), origin)

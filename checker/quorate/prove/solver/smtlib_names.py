@@ -62,6 +62,8 @@ def _symbol(symbol: s.Symbol | s.LogicVariable) -> _Words:
             return "value", number, *_sort(sort)
         case s.Membership(family):
             return "in", *_sort(family)
+        case s.Counting(kind, of, level):
+            return "counted", kind, of, level
         case s.Skolem(origin, number):
             return ("fact", origin.name, origin.occurrence, number) if isinstance(origin, s.Fact) else ("goal", number)
         case s.Choice(definition, width, variable):
