@@ -91,7 +91,9 @@ def everything() -> Verdict:
     result = PropertyResult("P", "step", Status.VIOLATED, place, trace, (clause,), "because", "Q0601", True)
     census = Census(2, 1, 1, 1, holding().census.actions, (("crashes", 2),), (clause,), ("Value",), reduced=True)
     expectation = Expectation("violated P", False, "nothing", place, "P")
-    failure = InductionFailure(trace, (("n", "2"),), ("v",), clause, True, trace, ("x > 0",), "Small", (("n", "3"),))
+    failure = InductionFailure(
+        trace, (("n", "2"),), ("v",), clause, True, trace, ("x > 0",), "Small", (("n", "3"),), ("Small",)
+    )
     obligation = ObligationResult(
         "P on M",
         "preserve",
@@ -106,7 +108,7 @@ def everything() -> Verdict:
         "why",
         ("plain",),
         failure,
-        Diagnosis(2.0),
+        Diagnosis(2.0, True, False, ("Small",), (("Large", 900),), "`folded near`"),
         True,
     )
     return Verdict(

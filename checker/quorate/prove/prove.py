@@ -17,11 +17,12 @@ from quorate.language import ir
 from quorate.language.load import reload
 from quorate.prove.counting.plan import counting_notes, with_counting
 from quorate.prove.cross_check import cross_check
+from quorate.prove.failures.from_lists import reconsidered
 from quorate.prove.inherited import inherited
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.liveness.results import liveness_notes, liveness_results
 from quorate.prove.logic import terms as t
-from quorate.prove.obligations import ProofPlan, numbered, plan, stated
+from quorate.prove.obligations import Obligation, ProofPlan, numbered, plan, stated
 from quorate.prove.proof_graph import proof_graph, proved
 from quorate.prove.refusals import Refusal, UntranslatablePart
 from quorate.prove.selection import as_part, may_select, selected
@@ -48,6 +49,7 @@ class ProofProgress:
 
 
 _CROSS_CHECK = 0.2  # the seconds of CPU time for the cross-check of a short proof
+_SECOND_LOOK = 3.0  # the seconds of work for an obligation with all properties in place of its `from`
 
 _PROVABLE = ("invariant", "lemma", "step", "liveness")
 
@@ -107,6 +109,7 @@ def _part(
     finally:
         cache.save()
     found = as_part(verdict(plan, Vacuity(), results, options, time.monotonic() - start), options.only)
+    found = replace(found, notes=(*found.notes, *counting_notes(plan, results)))
     return _for_other_solvers(_cut_short(found, discharger.cut), results, options)
 
 
@@ -213,14 +216,23 @@ def _run(
     doubtful: Callable[[], None],
 ) -> tuple[Discharged, ...]:
     """The results of all obligations. Progress is reported after each result, and several times a second."""
-    decided, stated = 0, [o for o in plan.obligations if o.kind != "refused"]
+    start, decided, stated = time.monotonic(), 0, [o for o in plan.obligations if o.kind != "refused"]
 
     def report(latest: Discharged | None = None) -> None:
         nonlocal decided
         decided += latest is not None
         progress(ProofProgress(decided, len(stated), None if latest is None else result(latest)))
 
-    return discharger.run(stated, report, report, doubtful)
+    def again(obligations: list[Obligation]) -> tuple[Discharged, ...]:
+        options = _with_time_left(discharger.options, start)
+        options = replace(options, timeout=min(options.timeout, _SECOND_LOOK))
+        second = Discharger(plan, options, discharger.cache.hints)
+        found = second.run(obligations, waiting=report)
+        discharger.cut = second.cut
+        return found
+
+    results = discharger.run(stated, report, report, doubtful)
+    return reconsidered(plan, results, again) if discharger.options.portfolio and not discharger.cut else results
 
 
 def _premises(obligations: ProofPlan, discharger: Discharger, cache: HintCache) -> Vacuity:

@@ -111,7 +111,9 @@ def _obligations(verdict: Verdict, p: PropertyResult) -> Iterator[str]:
     """The reasons why a property is not proved."""
 
     def reason(o: ObligationResult) -> str:
-        return proof.render_failure(o, PLAIN) if o.failure is not None else f"{o.name}: {o.message or o.status.value}"
+        if o.failure is not None:
+            return proof.render_failure(o, PLAIN)
+        return f"{o.name}: {proof.why_undecided(o) or o.status.value}"
 
     return (reason(o) for o in verdict.obligations if o.property == p.name and o.status is not Status.HOLDS)
 

@@ -157,7 +157,8 @@ def _of_verdict(result: Result, verdict: Verdict) -> Iterator[Finding]:
             yield _not_inductive(result, o)
         elif o.status is Status.UNKNOWN and not cut:
             title = f"{o.name} was not decided"
-            yield Finding("not-proved", "error", result.file, title, o.message or title, _subject(o), o.place)
+            why = proof.why_undecided(o) or title
+            yield Finding("not-proved", "error", result.file, title, why, _subject(o), o.place)
 
 
 def _violation(result: Result, verdict: Verdict, violation: PropertyResult) -> Finding:

@@ -17,7 +17,8 @@ class InductionFailure:
     sizes that were also searched completely.
 
     `suggestions` are clauses that exclude the state and hold in every state of the finite instances. `excluded_by` is a
-    property that the state violates, but that is missing in the `from` of the proof.
+    property that the state violates, but that is missing in the `from` of the proof. `missing` has the properties with
+    which the obligation was proved in a second attempt.
     """
 
     trace: Trace
@@ -29,13 +30,24 @@ class InductionFailure:
     suggestions: tuple[str, ...] = ()
     excluded_by: str = ""
     larger: tuple[tuple[str, str], ...] = ()
+    missing: tuple[str, ...] = ()
 
 
 @frozen
 class Diagnosis:
-    """What is known about an obligation that `work` seconds of solver work did not decide."""
+    """What is known about an obligation that `work` seconds of solver work did not decide.
+
+    `plausible`: it holds for a few elements of each sort. `exhausted`: the solver ran out of instances of quantifiers,
+    not out of work. `idle` has the premises that it probably needs and never instantiated, and `runaway` those with the
+    most instances, with their numbers. `advice` is the change that is most likely to help.
+    """
 
     work: float
+    plausible: bool
+    exhausted: bool
+    idle: tuple[str, ...]
+    runaway: tuple[tuple[str, int], ...]
+    advice: str
 
 
 @frozen

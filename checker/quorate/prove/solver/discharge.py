@@ -16,7 +16,6 @@ from queue import LifoQueue
 from typing import assert_never
 
 from quorate.prove.failures.recall import EarlierFailures, Effort, FailureStore
-from quorate.prove.logic.alternation import cycle
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.solver import phases
 from quorate.prove.solver.budget import Budget, steps
@@ -30,7 +29,7 @@ from quorate.prove.solver.queries import ObligationWork, Proof, QuerySession, Qu
 from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.threads import Threads, once, turns
 from quorate.support.frozen import frozen
-from quorate.verdict import Cut, Diagnosis
+from quorate.verdict import Cut
 
 _BATCH = 60  # the number of easy obligations that are worth a solver context, or a process, of their own
 _CHEAP = 300_000  # instances of subformulas that take about as long to ground as a few failed attempts
@@ -152,7 +151,7 @@ class Discharger:
             case Action.SEARCH_OTHER_SCOPES:
                 return self.refuted_elsewhere(work)
             case Action.RUN_PORTFOLIO:
-                return self.proved(work, session.first_proof(work, phases.portfolio())) or self.undecided(work)
+                return self.proved(work, session.first_proof(work, phases.portfolio())) or self.undecided(work, session)
             case _:
                 assert_never(step)
 
@@ -224,16 +223,18 @@ class Discharger:
             self.budget = replace(self.budget, explore=max(self.budget.explore / 2, self.options.budget.explore / 10))
         return self.failed(Discharged(o, "refuted", seconds=work.seconds, failure=broken, tried=tuple(work.tried)))
 
-    def undecided(self, work: ObligationWork) -> Discharged:
-        """The result for an undecided obligation, with possible reasons and ways to help the prover."""
-        o, parts = work.obligation, [f"No strategy decided it within {self.options.timeout:g} s of work"]
-        if work.core is not None:
-            parts.append("It holds for a few elements of each sort, so it is probably true")
-        if found := cycle([(f.name, f.formula) for f in o.facts], o.goal):
-            parts.append(f"Its quantifiers form a cycle: {found}; a ghost variable can replace an `exists` in it")
-        parts.append("Add a lemma for a part of the argument, derive it with `proof`, or increase `--timeout`")
-        found = Discharged(o, "unknown", seconds=work.seconds, tried=tuple(work.tried), reason=". ".join(parts))
-        return self.failed(replace(found, diagnosis=Diagnosis(self.options.timeout)))
+    def undecided(self, work: ObligationWork, session: QuerySession) -> Discharged:
+        """The result for an undecided obligation, with its likely cause."""
+        from quorate.prove.failures.diagnosis import diagnosis  # most proofs do not need it
+
+        o, timeout = work.obligation, self.options.timeout
+        why, reason = (
+            diagnosis(self.plan, work, session, timeout),
+            f"no strategy decided it within {timeout:g} s of work",
+        )
+        return self.failed(
+            Discharged(o, "unknown", seconds=work.seconds, tried=tuple(work.tried), reason=reason, diagnosis=why)
+        )
 
 
 class _Schedule:

@@ -16,7 +16,7 @@ from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.premise_selection import Relevance
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.phases import Query
-from quorate.prove.solver.process.requests import Prove
+from quorate.prove.solver.process.requests import Prove, SolverAnswer
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.smtlib import Script, Style, Writer
@@ -157,7 +157,17 @@ class QuerySession:
 
     def unsat_core(self, work: ObligationWork, script: Script, query: Query, limit: int) -> Sequence[str] | None:
         """The labels of assertions that contradict each other; None if the solver finds none."""
-        encoding, limit = ENCODINGS[query.encoding], max(1, min(limit, work.left))
+        limit = max(1, min(limit, work.left))
+        answer = self.ask(script, query, limit)
+        taken = answer.get("steps", limit)
+        work.left -= max(steps(_LEAST), taken)
+        work.gave_up = taken < limit
+        work.seconds += answer["seconds"]
+        return answer["used"] if answer["answer"] == "unsat" else None
+
+    def ask(self, script: Script, query: Query, limit: int, statistics: bool = False) -> SolverAnswer:
+        """The solver's answer after at most `limit` steps."""
+        encoding = ENCODINGS[query.encoding]
         request = Prove(
             op="prove",
             declarations=script.declarations,
@@ -167,14 +177,11 @@ class QuerySession:
             shallow=encoding.shallow,
             thorough=encoding.style.thorough,
             fresh=self.fresh,
+            statistics=statistics,
             steps=limit,
         )
         self.fresh = False
         answer = self.child.ask(request, patience(limit))
-        taken = answer.get("steps", limit)
-        work.left -= max(steps(_LEAST), taken)
-        work.gave_up = taken < limit
-        work.seconds += answer["seconds"]
         if answer["answer"] == "error":
             raise RuntimeError(f"the solver rejected an obligation: {answer['reason']}")
-        return answer["used"] if answer["answer"] == "unsat" else None
+        return answer

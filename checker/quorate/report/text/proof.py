@@ -28,6 +28,7 @@ _MOST_NAMED = 4  # further obligations that a short report names
 _MOST_ROWS = 12  # of the table of a failed proof, before properties with the same result are only counted
 _MOST_DEPENDENCIES = 20  # lines of the tree in a short report
 _OF_RANKINGS = ("start", "pending", "ranking", "helpful", "stays", "stable")  # kinds of obligations
+_PREMISES = {"axioms": "the axioms of orders", "goal": "the goal"}  # those that the spec does not name
 
 
 def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW) -> str:
@@ -150,7 +151,8 @@ def headline(o: ObligationResult) -> str:
 
 def in_brief(o: ObligationResult) -> str:
     """A failure on one line, for a proof that still runs."""
-    return (f"undecided: {o.name}" if o.failure is None else headline(o)) + (" (recalled)" if o.recalled else "")
+    text = (f"undecided: {o.name}" if o.failure is None else headline(o)) + (" (recalled)" if o.recalled else "")
+    return text if o.diagnosis is None else f"{text}; try: {o.diagnosis.advice}"
 
 
 def _facts(failure: InductionFailure, look: Look) -> Iterator[str]:
@@ -177,11 +179,16 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
     if failure.reachable:
         larger = f" with {_sizes(failure.larger)}" if failure.larger else ""
         return f"a run{larger} violates the property: the protocol or the property is wrong"
+    if failure.missing:
+        names = (f"`{name}`{' itself' if name == o.property else ''}" for name in failure.missing)
+        return f"`from` is too short: the obligation is proved if it also names {', '.join(names)}"
     if failure.excluded_by:
-        itself = " itself" if failure.excluded_by == o.property else ""
-        return f"`{failure.excluded_by}`{itself} excludes this state, but `from` does not name it"
+        return (
+            f"`{failure.excluded_by}` excludes this state, and `from` does not name it; "
+            "but no proof was found with all properties either, so the obligation may be false"
+        )
     if o.kind == "derived":
-        return "the named properties do not imply it: name more of them, or add a lemma"
+        return "no property that `from` could name excludes this state: add a lemma, or remove the `proof`"
     if o.kind in _OF_RANKINGS:
         return "a lemma must exclude this state, the ranking is wrong, or a step must be `fair`"
     if failure.reachable is False:
@@ -199,11 +206,34 @@ def _undecided(verdict: Verdict, look: Look, view: View) -> Iterator[str]:
     shown = undecided if view.full else undecided[:1]
     for o in shown:
         yield from _labelled("unknown:", o.name, o.place, look)
-        yield from (" " * 11 + line for line in wrap(printable(o.message), look.width - 11))
-        if o.tried:
+        for label, text in _diagnosis(o):
+            yield from _labelled(label, text, None, look)
+        if o.tried and view.full:
             tried = f"tried: {'; '.join(o.tried)}"
             yield from (" " * 11 + look.paint(line, "soft") for line in wrap(tried, look.width - 11, indent=2))
     yield from _others("unknown:", [o.name for o in undecided[len(shown) :]], look)
+
+
+def why_undecided(o: ObligationResult) -> str:
+    """All that is known about an undecided obligation, on one line."""
+    return "; ".join(text if label == "means:" else f"{label} {text}" for label, text in _diagnosis(o))
+
+
+def _diagnosis(o: ObligationResult) -> Iterator[tuple[str, str]]:
+    found = o.diagnosis
+    if found is None:
+        yield "means:", o.message
+        return
+    small = "it holds" if found.plausible else "it is not even known to hold"
+    yield "means:", f"{o.message}; {small} for a few elements of each sort"
+    causes = ["the solver ran out of instances" if found.exhausted else "the solver ran out of work"]
+    if found.runaway:
+        names = (f"{_PREMISES.get(name, name)} ({instances:,})" for name, instances in found.runaway)
+        causes.append(f"most instances: {', '.join(names)}")
+    if found.idle:
+        causes.append(f"never instantiated: {', '.join(found.idle)}")
+    yield "cause:", "; ".join(causes)
+    yield "try:", found.advice
 
 
 def _labelled(label: str, text: str, place: Place | None, look: Look) -> Iterator[str]:

@@ -6,11 +6,14 @@ A literal is the number of a Boolean variable, or its negative. `steps` limits t
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Literal, TypedDict
+from typing import Literal, NotRequired, TypedDict
 
 
 class Prove(TypedDict):
-    """Whether labelled formulas contradict each other. `fresh`: use a new context. See `Strategy` for the rest."""
+    """Whether labelled formulas contradict each other. See `QueryEncoding` for the settings.
+
+    `fresh`: use a new context. `statistics`: the answer has the `instances` of the quantifiers.
+    """
 
     op: Literal["prove"]
     declarations: str
@@ -20,6 +23,7 @@ class Prove(TypedDict):
     shallow: bool
     thorough: bool
     fresh: bool
+    statistics: NotRequired[bool]
     steps: int
 
 
@@ -57,6 +61,7 @@ Request = Prove | Recheck | AddClauses | Solve | Shrink
 class SolverAnswer(TypedDict, total=False):
     """`answer` is `sat`, `unsat`, `unknown`, `added`, `missing` or `error`. `used`: the labels in an unsat core.
 
+    `instances`: for each assertion, how often its quantifiers were instantiated.
     `seconds`, `started`: CPU time of the request, and of the start of the process. The last three have literals.
     """
 
@@ -66,6 +71,7 @@ class SolverAnswer(TypedDict, total=False):
     started: float
     steps: int
     used: list[str]
+    instances: list[int]
     core: list[int]
     smallest: list[int]
     model: list[int]

@@ -7,11 +7,14 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import sys
 import threading
 import time
 from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from functools import cached_property
+from tempfile import TemporaryFile
 from typing import assert_never
 
 import z3  # type: ignore[import-untyped]
@@ -32,6 +35,9 @@ _MORE_TRIGGERS = 4
 _SIMPLIFICATIONS = ("elim_vars", "probing", "asymm_branch", "subsumption", "scc")
 """These passes over all clauses take longer than they save, because each SAT query uses only a few of the clauses."""
 
+_INSTANCES = re.compile(r"\[quantifier_instances\] +k!(\d+) : +(\d+)")
+"""A row of Z3's statistics: the line of a quantifier in the input, and the number of its instances."""
+
 
 class Prover:
     """Solver queries for every size. Each query has a solver of its own.
@@ -46,6 +52,18 @@ class Prover:
 
     def prove(self, request: Prove) -> SolverAnswer:
         """Check whether the assertions contradict each other. If so, `used` names those that do."""
+        if not request.get("statistics"):
+            return self.check(request)
+        with _profiled() as printed:
+            answer = self.check(request)
+        first = request["declarations"].count("\n") + 3
+        instances = [0] * len(request["assertions"])
+        for line, count in (map(int, row) for row in _INSTANCES.findall("".join(printed))):
+            if 0 <= (i := line - first) < len(instances):
+                instances[i] += count
+        return answer | {"instances": instances}
+
+    def check(self, request: Prove) -> SolverAnswer:
         if request["fresh"] or self.context is None:
             self.context, self.taken = z3.Context(), 0
         eager, lazy = _SHALLOW if request.get("shallow") else _DEEP
@@ -65,6 +83,24 @@ class Prover:
             used = (int(name.removeprefix("core ")) for name in _names_in_core(solver))
             answer["used"] = sorted({assertions[i][0] for i in used})
         return answer
+
+
+@contextmanager
+def _profiled() -> Iterator[list[str]]:
+    """Gets the statistics of quantifiers, which Z3 offers only by printing them to stderr when a solver is deleted."""
+    printed: list[str] = []
+    with TemporaryFile() as file:
+        stderr = os.dup(2)
+        os.dup2(file.fileno(), 2)
+        z3.set_param("smt.qi.profile", True)
+        try:
+            yield printed
+        finally:
+            z3.set_param("smt.qi.profile", False)
+            os.dup2(stderr, 2)
+            os.close(stderr)
+        file.seek(0)
+        printed.append(file.read().decode(errors="replace"))
 
 
 def _answer(solver: z3.Solver, result: z3.CheckSatResult) -> SolverAnswer:

@@ -1,0 +1,64 @@
+"""Why an obligation is undecided, from how often the solver instantiated each premise in one more attempt.
+
+If the solver runs out of instances, a premise that it never instantiated is the likely cause. If it runs out of work,
+it is the premise with the most instances.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+
+from quorate.prove.failures.advice import Adviser
+from quorate.prove.obligations import ProofPlan
+from quorate.prove.solver.budget import steps
+from quorate.prove.solver.phases import Query
+from quorate.prove.solver.queries import ObligationWork, QuerySession
+from quorate.prove.transitions import Assumption
+from quorate.verdict import Diagnosis
+
+_WORK = 0.3  # seconds for the attempt
+_MANY = 500  # instances of one premise; most proofs need a few dozen
+_SHARE = 4  # a premise runs away if it has a quarter of the instances of the busiest one
+
+
+def diagnosis(plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float) -> Diagnosis:
+    """The evidence about an obligation that `timeout` seconds of work did not decide, and the advice that follows."""
+    o = work.obligation
+    query = Query("marks", "all" if o.named or work.core is None else "core", _WORK, session.seed)
+    facts = session.writer.premises(work, query.premises)
+    script = session.writer.script(o, facts, query)
+    answer = session.ask(script, query, steps(_WORK), statistics=True)
+    counts: Counter[str] = Counter()
+    for (label, text), count in zip(script.assertions, answer.get("instances", ()), strict=False):
+        if "(forall " in text and label != "marks":
+            counts[label] += count
+    needed = _needed(work, facts)
+    exhausted = answer.get("steps", steps(_WORK)) < steps(_WORK)
+    idle = tuple(dict.fromkeys(f.name for f in needed if counts.get(f.name) == 0))
+    runaway = () if exhausted else _runaway(counts)
+    adviser = Adviser(plan, o, needed)
+    if answer["answer"] == "unsat":
+        advice = f"`--timeout {2 * max(timeout, 1):g}`: a further attempt found a proof"
+    elif exhausted:
+        advice = adviser.for_too_few(
+            sorted((f for f in needed if f.name in counts), key=lambda f: counts[f.name]), idle
+        )
+    else:
+        advice = adviser.for_too_many([name for name, _ in runaway])
+    return Diagnosis(timeout, work.core is not None, exhausted, idle, runaway, advice)
+
+
+def _needed(work: ObligationWork, facts: Sequence[Assumption]) -> list[Assumption]:
+    """The clauses of properties that the proof probably needs: those that it names, or those of a finite scope."""
+    o = work.obligation
+    small = {f.name for i, f in enumerate(o.facts) if i in work.minimal_core}
+    return [f for f in o.hypotheses if f in facts and (o.named or f.name in small or f.source == o.about)]
+
+
+def _runaway(counts: Counter[str]) -> tuple[tuple[str, int], ...]:
+    """The premises with the most instances. The axioms of orders only count if no other has many: they follow those."""
+    others = [(name, count) for name, count in counts.most_common() if name != "axioms" and count >= _MANY]
+    if not others:
+        return (("axioms", counts["axioms"]),) if counts["axioms"] >= _MANY else ()
+    return tuple((name, count) for name, count in others[:3] if count * _SHARE >= others[0][1])
