@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from fractions import Fraction
 from itertools import accumulate, combinations, combinations_with_replacement, product, takewhile
+from operator import le
 
 from quorate.prove.counting.first_order import MOST_WITNESSES
 from quorate.prove.counting.linear import ONE, added
@@ -158,10 +159,11 @@ class FactSearch:
         meet even if their sets differ in one element.
         """
         options = [_lacks(threshold, threshold.sets(q, self.element)) for q, threshold in _quorums(group).items()]
-        ways = [(sum(lack for lack, _ in way), t.and_(*(s for _, s in way), *sets)) for way in product(*options)]
+        ways = {tuple(lack for lack, _ in way): t.and_(*(s for _, s in way), *sets) for way in product(*options)}
         better = t.FALSE
-        for lack in sorted({lack for lack, _ in ways if lack < 1}):
-            good = t.or_(*(region for own, region in ways if own <= lack))
+        for lack in sorted({sum(way) for way in ways if sum(way) < 1}):
+            enough = [way for way in ways if sum(way) <= lack]
+            good = t.or_(*(ways[a] for a in enough if not any(a != b and all(map(le, a, b)) for b in enough)))
             one = CountingFact(self.sort, group, t.le(ONE, self.size(good)))
             if self.holds(one):
                 both = added([self.size(good), self.size(better)])

@@ -9,6 +9,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
+from functools import partial, reduce
 from typing import TypeAlias, assert_never
 
 from quorate.language import types as ty
@@ -298,7 +299,10 @@ class Signature:
 
     def count(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The number of values of the type for which `body` holds."""
-        raise NotInLogic("proofs for every size do not support the size of a set")
+        counts = [t.count(s.variables, body(s.value)) for s in self.shapes(type_)]
+        if any(isinstance(v.sort, Objects) for count in counts for v in count.bound):
+            raise NotInLogic("proofs for every size cannot count values that contain sets, maps or sequences")
+        return reduce(partial(t.arithmetic, "add"), counts)
 
     def every_key(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The formula stating that `body` holds for all keys of a map, which are within their ranges."""
