@@ -22,8 +22,8 @@ action vote(n in asked)
 invariant OnlyAsked
     yes subset asked
 """
-FINISH = "action finish\n    require size(yes) > 1\n    done := true\n"
-SIZE = "proofs for every size do not support the size of a set"
+FINISH = "action finish\n    require size(yes) % 2 == 1\n    done := true\n"
+SIZE = "proofs for every size support `size` only in comparisons of sums of sizes with constants"
 
 
 def proved(found: Verdict) -> set[str]:
@@ -36,20 +36,20 @@ def message(found: Verdict, name: str) -> str:
 
 
 def test_a_property_is_refused_by_name_and_the_others_are_proved() -> None:
-    found = verdict(VOTES + "invariant Few\n    size(yes) <= size(asked)\n")
+    found = verdict(VOTES + "invariant Few\n    size(yes) % 2 <= size(asked)\n")
     assert proved(found) == {"OnlyAsked"}
     assert message(found, "Few") == f"{SIZE} (line 13)"
     assert "not proved: an unsupported construct prevents the proof of Few" in report(found, Look())
 
 
 def test_no_clause_of_a_refused_property_is_assumed() -> None:
-    refused = "lemma Wrong\n    yes == {}\n    size(yes) == 0\n"
+    refused = "lemma Wrong\n    yes == {}\n    size(yes) % 2 == 0\n"
     found = verdict(VOTES + refused + "action finish(n in yes)\n    done := true\ninvariant Open\n    not done\n")
     assert proved(found) == {"OnlyAsked"}
 
 
 def test_a_proof_from_a_refused_property_is_refused() -> None:
-    lemmas = "lemma Few\n    size(yes) <= size(asked)\nlemma A\n    true\nlemma B\n    true\n"
+    lemmas = "lemma Few\n    size(yes) % 2 <= size(asked)\nlemma A\n    true\nlemma B\n    true\n"
     found = verdict(VOTES + lemmas + "proof A from Few\nproof B from A\n")
     assert proved(found) == {"OnlyAsked"}
     assert message(found, "B") == f"it depends on `Few`, and {SIZE} (line 13)"
@@ -66,13 +66,13 @@ def test_a_step_costs_the_properties_that_read_what_it_writes() -> None:
 
 def test_a_step_property_must_hold_for_a_refused_step_that_changes_nothing_that_it_reads() -> None:
     counter = "spec C\nsort Node\nstate s: Set[Node] = any\nstate on: Bool = false\nstate done: Bool = false\n"
-    steps = "action flip\n    on := not on\naction finish\n    require size(s) > 0\n    done := true\n"
+    steps = "action flip\n    on := not on\naction finish\n    require size(s) % 2 > 0\n    done := true\n"
     found = verdict(counter + steps + "step Flips\n    on != old(on)\ninvariant Any\n    true\n", timeout=0.2)
     assert [p.name for p in found.properties if p.status is Status.HOLDS] == ["Any"]
 
 
 def test_the_range_of_a_variable_that_a_refused_step_writes_is_not_assumed() -> None:
-    count = "state count: 0..1 = 0\naction tally\n    count := size(yes)\n"
+    count = "state count: 0..1 = 0\naction tally\n    count := size(yes) * size(yes)\n"
     copy = "action finish\n    require count > 1\n    done := true\ninvariant Open\n    not done\n"
     assert proved(verdict(VOTES + count + copy, timeout=0.2)) == {"OnlyAsked"}
 
@@ -80,17 +80,17 @@ def test_the_range_of_a_variable_that_a_refused_step_writes_is_not_assumed() -> 
 @pytest.mark.parametrize(
     "start",
     [
-        "state many: Bool = size({n in Node | true}) > 1\n",
-        "state many: Bool = any\nconstant Some: Set[Node]\ninitially many == (size(Some) > 1)\n",
+        "state many: Bool = (sum n in Node: 1) > 1\n",
+        "state many: Bool = any\nconstant Some: Set[Node]\ninitially many == ((sum n in Some: 1) > 1)\n",
     ],
 )
 def test_an_initial_state_costs_the_properties_that_read_it(start: str) -> None:
     found = verdict(VOTES + start + "invariant Single\n    not many\n")
-    assert proved(found) == {"OnlyAsked"} and SIZE in message(found, "Single")
+    assert proved(found) == {"OnlyAsked"} and "`sum`" in message(found, "Single")
 
 
 def test_a_proof_without_an_assumption_is_not_complete() -> None:
-    found = verdict(VOTES + "constant Some: Set[Node]\nassume size(Some) < 0\n")
+    found = verdict(VOTES + "constant Some: Set[Node]\nassume (sum n in Some: 1) < 0\n")
     assert proved(found) == {"OnlyAsked"}
 
 

@@ -89,29 +89,26 @@ def _survey(plan: ProofPlan) -> SizeRemover:
     sizes, seen = SizeRemover(plan.vocabulary, generous=True), set[Term]()
     for part, formula in _formulas(plan):
         if formula not in seen and has_count(formula):
+            sizes.obstacle = ""
             sizes.without_sizes(formula)
+            if sizes.obstacle and part is not None:
+                with translating(part), placed(_first_size(part) or part.span):
+                    raise NotInLogic(f"proofs for every size {sizes.obstacle}")
         seen.add(formula)
-        if sizes.obstacle:
-            error, span = NotInLogic(f"proofs for every size {sizes.obstacle}"), _first_size(part or plan.spec)
-            with (
-                placed(plan.spec.span) if part is None else translating(part),
-                placed(span or (part or plan.spec).span),
-            ):
-                raise error
     return sizes
 
 
 def _formulas(plan: ProofPlan) -> Iterator[tuple[Part | None, Term]]:
-    """The formulas as solvers get them, each with the part of the spec that is left out if it cannot be translated."""
-    spec = plan.spec
-    parts: dict[str, Part] = {p.name: p for p in (*spec.properties, *spec.liveness)}
-    assumed = [p for p in spec.properties if p.kind == "assume"]
-    for fact in plan.axioms:
-        yield next((p for p in assumed if p.name == fact.name.partition(".")[0] and _first_size(p)), None), fact.formula
-    yield from ((parts.get(fact.source), fact.formula) for fact in plan.invariants)
+    """The formulas as solvers get them, each with the part of the spec that is left out if it cannot be translated.
+
+    Assumptions and initial conditions have none. They are only weaker with an unknown integer in place of a size.
+    """
+    claims: dict[str, Part] = {p.name: p for p in plan.spec.claims}
+    yield from ((None, fact.formula) for fact in (*plan.axioms, *plan.initial))
+    yield from ((claims.get(fact.source), fact.formula) for fact in plan.invariants)
     yield from ((step.path, fact.formula) for step in plan.transitions for fact in step.guards)
     for o in plan.obligations:
-        part = parts.get(o.about) or o.path
+        part = claims.get(o.about) or o.path
         yield part, t.not_(o.goal)
         yield from ((part, fact.formula) for fact in (o.givens if o.hypotheses is plan.invariants else o.facts))
 
