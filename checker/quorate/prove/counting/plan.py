@@ -21,9 +21,9 @@ from quorate.prove.logic.values import NotInLogic
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.refusals import Part, translating
 from quorate.prove.solver.budget import patience, steps
-from quorate.prove.solver.discharge import Discharged
 from quorate.prove.solver.process.requests import Prove
 from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.prove.transitions import Assumption, placed
