@@ -211,10 +211,15 @@ class SizeRemover:
             return _NOT_FINITE
         if not claim.sets:
             return self.walk(t.le(as_term(claim.bound.items()), t.integer(0)), place)
-        found = self.with_quorum(claim, variables[0])
-        is_closed = all(s.free.isdisjoint(place.open) for s in claim.sets)
-        if place.sign < 0 and (self.generous or is_closed):
-            return place.either(found, t.not_(self.with_quorum(opposite, variables[0])))
+        if (sum(total[x] for x in sizes), claim.bound.get(ONE, 0)) > (0, opposite.bound.get(ONE, 0)):
+            return self.enough(claim, opposite, variables[0], place)
+        return t.not_(self.enough(opposite, claim, variables[0], place.signed(-1)))
+
+    def enough(self, claim: Levels, opposite: Levels, element: Term, place: _Place) -> Term:
+        """The formula for a claim that sets are large. Its quorums are the same whether a spec asserts or denies it."""
+        found = self.with_quorum(claim, element)
+        if place.sign < 0 and (self.generous or all(s.free.isdisjoint(place.open) for s in claim.sets)):
+            return place.either(found, t.not_(self.with_quorum(opposite, element)))
         return found
 
     def with_quorum(self, claim: Levels, element: Term) -> Term:
