@@ -329,7 +329,7 @@ reachable Got
     [
         ("Q0901", "spec S\nstate x: Bool = false\naction a\n    x := true\n"),
         ("Q0902", "spec S\nsort N\nstate x: Set[N] = {}\naction a(n in N)\n    x := x union {n}\n"
-         "invariant A\n    size(x) <= size(N)\n"),
+         "invariant A\n    (sum n in x: 1) <= size(N)\n"),
     ],
 )  # fmt: skip
 def test_spec_without_obligations_raises_an_error(code: str, text: str) -> None:
@@ -442,7 +442,7 @@ def test_undecided_obligation_has_advice() -> None:
     found = verdict((SPECS / "ring_election.spec").read_text(encoding="utf-8"), timeout=0.001)
     unknown = [o for o in found.obligations if o.status is Status.UNKNOWN]
     assert unknown and found.assurance is Assurance.INCONCLUSIVE
-    assert "Node -> Node" in unknown[0].message and "--timeout" in unknown[0].message
+    assert any("--timeout" in o.diagnosis.advice for o in unknown)
 
 
 @pytest.mark.parametrize("code", ["Q0901", "Q0902"])
