@@ -268,3 +268,17 @@ instance constrained
     engine native
     check Counts.initially
     expect states 3 up to symmetry
+
+private proof
+
+folded later, Server.agrees
+
+after reset
+    assert NothingIsLeft: total == 0
+
+explicit lemma Descent
+    forall t in Term: ends(t)
+
+proof Descent by reset(n) from Descent(t.prev, _), Other unfolding later
+    induction on t
+proof Other by every step from Other

@@ -243,9 +243,9 @@ DECLARATIONS = {
     "message M(a: A) to R": "MessageItem[M; Parameter[a; A]; -; R]",
     "message M from S to R": "MessageItem[M; ; S; R]",
     "network lossy, fifo": "NetworkItem[lossy, fifo]",
-    "assume a": "PropertyItem[assume; -; a]",
-    "assume\n    a\n    b": "PropertyItem[assume; -; a, b]",
-    "assume N\n    a": "PropertyItem[assume; N; a]",
+    "assume a": "PropertyItem[assume; -; a; False]",
+    "assume\n    a\n    b": "PropertyItem[assume; -; a, b; False]",
+    "assume N\n    a": "PropertyItem[assume; N; a; False]",
     "state x: Int = any": "VariableItem[state; x; Int; -]",
     "ghost x: Int = any_other": "VariableItem[ghost; x; Int; any_other]",
     "role R": "RoleItem[R; ]",
@@ -257,20 +257,30 @@ DECLARATIONS = {
     "after a\n    skip": "AfterItem[a; ; SkipStatement[]]",
     "after R.a(n, x)\n    skip": "AfterItem[R, a; n, x; SkipStatement[]]",
     "after R.on M(n, m)\n    skip": "AfterItem[R, on, M; n, m; SkipStatement[]]",
-    "terminal\n    a": "PropertyItem[terminal; -; a]",
-    "terminal T\n    a": "PropertyItem[terminal; T; a]",
-    "step P\n    old(a) <= a\n    b": "PropertyItem[step; P; (Apply[old; a] <= a), b]",
+    "terminal\n    a": "PropertyItem[terminal; -; a; False]",
+    "terminal T\n    a": "PropertyItem[terminal; T; a; False]",
+    "step P\n    old(a) <= a\n    b": "PropertyItem[step; P; (Apply[old; a] <= a), b; False]",
     "fair R.on M(n, m) where a": "FairItem[False; R, on, M; n, m; a]",
     "strongly fair lose M": "FairItem[True; lose M; ; -]",
-    "proof P from A, B": "ProofItem[P; ; A, B; ]",
-    "proof P by R.on M from A, B": "ProofItem[P; R, on, M; A, B; ]",
-    "proof P\n    from A,\n        B\n    from C": "ProofItem[P; ; A, B, C; ]",
-    "proof P\n    decreases {x in S | a}, {x in S, y in T | b}, c": (
-        "ProofItem[P; ; ; DecreasesLine[SetFilter[Binding[x; S]; a], Choices[Binding[x; S], Binding[y; T]; b], c]]"
+    "proof P from A, B": "ProofItem[P; ; Premise[A; -], Premise[B; -]; ; ; ; ]",
+    "proof P by R.on M from A, B": "ProofItem[P; R, on, M; Premise[A; -], Premise[B; -]; ; ; ; ]",
+    "proof P\n    from A,\n        B\n    from C": (
+        "ProofItem[P; ; Premise[A; -], Premise[B; -], Premise[C; -]; ; ; ; ]"
     ),
-    "proof P\n    while a or b": "ProofItem[P; ; ; WhileLine[(a or b)]]",
-    "proof P\n    least m, n in S by m < n": "ProofItem[P; ; ; LeastLine[Binding[m, n; S]; (m < n)]]",
-    "proof P\n    by strong R.on M(n, m) from Q": "ProofItem[P; ; ; ByStrongLine[R, on, M; n, m; Q]]",
+    "proof P by a(n) from A(n, _) unfolding R.d\n    induction on t, i": (
+        "ProofItem[P; a; Premise[A; n, Wildcard[]]; ; n; R.d; t, i]"
+    ),
+    "proof unfolding by every unfolding induction": "ProofItem[unfolding; every; ; ; ; induction; ]",
+    "after a\n    assert assert: assert\n    assert := a": (
+        "AfterItem[a; ; AssertStatement[assert; assert], AssignStatement[assert; a]]"
+    ),
+    "proof P\n    decreases {x in S | a}, {x in S, y in T | b}, c": (
+        "ProofItem[P; ; ; DecreasesLine[SetFilter[Binding[x; S]; a], Choices[Binding[x; S], Binding[y; T]; b], c]"
+        "; ; ; ]"
+    ),
+    "proof P\n    while a or b": "ProofItem[P; ; ; WhileLine[(a or b)]; ; ; ]",
+    "proof P\n    least m, n in S by m < n": "ProofItem[P; ; ; LeastLine[Binding[m, n; S]; (m < n)]; ; ; ]",
+    "proof P\n    by strong R.on M(n, m) from Q": "ProofItem[P; ; ; ByStrongLine[R, on, M; n, m; Q]; ; ; ]",
     "instance i": "InstanceItem[i; ]",
 }
 
@@ -447,6 +457,8 @@ def test_the_example_has_every_kind_of_tree() -> None:
     assert kinds_of_tree() - {type(node).__name__ for node in nodes(file)} == {
         "SpecHead",
         "Extends",
+        "WithProof",
+        "LeftOutProof",
         "ExtensionStatement",
     }
 

@@ -108,7 +108,7 @@ def test_a_refinement_has_mappings() -> None:
 
 def test_the_names_of_properties_can_have_dots() -> None:
     proof = item("proof R.initially from A, R.S.Agreement")
-    assert texts((proof.name, *proof.premises)) == ["R.initially", "A", "R.S.Agreement"]
+    assert texts((proof.name, *(each.name for each in proof.premises))) == ["R.initially", "A", "R.S.Agreement"]
 
 
 def test_the_sources_of_a_spec_include_those_that_it_refines(tmp_path: Path) -> None:

@@ -35,7 +35,9 @@ def rules() -> tuple[TokenRule, ...]:
     starts = {start: keywords(start) for start in ("item", "member", "statement", "premise_line", "instance_line")}
     operators = BINARY | PREFIX | CONDITIONAL | words("elif where")
     after_operands = BINARY | words("then else where")
-    unnamed = words("assume initially forall fair strongly replace extend require buffered send")
+    unnamed = words(
+        "assume initially forall fair strongly replace extend require buffered send explicit folded private"
+    )
     declarations = (starts["item"] | starts["member"]) - unnamed
     lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
     inside = all_keywords() - operators - VALUES - TYPES - words("extend sum fold reach")
@@ -43,7 +45,7 @@ def rules() -> tuple[TokenRule, ...]:
     return (
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(
-            rf"^( *)((?:(?:replace|extend) +)?(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
+            rf"^( *)((?:(?:replace|extend) +)?(?:explicit +)?(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
             ("blank", "declaration", "blank", "declared"),
         ),
         TokenRule(rf"^( *)({_any(lines)})(?= *(?:#|$)| +[\w({{-])", ("blank", "keyword")),
@@ -52,6 +54,7 @@ def rules() -> tuple[TokenRule, ...]:
         TokenRule(r"(?<!\w)([A-Z]\w*)", ("type",)),
         TokenRule(rf"(?<=[ (])({_any(inside)})(?= +(?!(?:{_any(after_operands)})\b)(?:[\w({{]|\.\./))", ("keyword",)),
         TokenRule(rf"(?<=\w )({_any(last)})(?= *(?:#|$))", ("keyword",)),
+        TokenRule(r"(?<= without )(proof)(?=,)", ("keyword",)),
         TokenRule(r"(?<=\S after )(sync)(?!\w)", ("keyword",)),
         TokenRule(r"(?<![\w.])(sum|fold|reach)(?= +\w+(?: +in\b|,))", ("keyword",)),
         TokenRule(r"(?<=\.)(on)(?= +[A-Z])", ("keyword",)),

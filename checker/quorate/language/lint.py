@@ -190,5 +190,8 @@ def _all_expressions(spec: ir.Spec) -> Iterator[ir.Expr]:
         yield from expressions(statement)
     yield from _domains(spec)
     yield from _clauses(spec)
+    hints = tuple(proof.hints.clauses for proof in (*spec.proofs, *spec.step_proofs))
+    instances = (part for part in everything(hints) if isinstance(part, ir.Instantiation))
+    yield from (argument for each in instances for argument in each.arguments if argument is not None)
     yield from (definition.body for definition in spec.definitions)
     yield from (variable.initial for variable in spec.variables if variable.initial is not None)

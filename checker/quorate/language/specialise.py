@@ -40,7 +40,17 @@ def for_instance(spec: ir.Spec, instance: ir.InstanceDecl) -> ir.Spec:
 def without_history(spec: ir.Spec, constraints: Iterable[ir.Expr] = ()) -> ir.Spec:
     """The spec without ghost state and sets of sent messages on which no property, step or constraint depends."""
     history = _History(spec, constraints)
-    dropped = history.names - history.needed()
+    return _without_variables(spec, history, history.names - history.needed())
+
+
+def without_assertions(spec: ir.Spec) -> ir.Spec:
+    """The spec without the `assert`s in its ghost updates."""
+    dropped = frozenset(p.asserted for p in spec.properties if p.asserted)
+    spec = replace(spec, properties=tuple(p for p in spec.properties if not p.asserted))
+    return _without_variables(spec, _History(spec, ()), dropped)
+
+
+def _without_variables(spec: ir.Spec, history: _History, dropped: frozenset[str]) -> ir.Spec:
     if not dropped:
         return spec
     analysis = Analysis(spec)

@@ -90,6 +90,13 @@ def with_binders(expr: ir.Expr, new: Sequence[ir.Binder]) -> ir.Expr:
     return cast(ir.Expr, replace(cast(Any, expr), binders=tuple(new)))
 
 
+def leading(clause: ir.Expr) -> tuple[ir.Binder, ...]:
+    """The binders of the `forall`s with which a formula begins."""
+    if isinstance(clause, ir.Quantified) and clause.kind == "forall":
+        return (*clause.binders, *leading(clause.body))
+    return ()
+
+
 def subterms(expr: ir.Expr) -> Iterator[ir.Expr]:
     """The expression and all its subexpressions, outermost first."""
     todo = [expr]

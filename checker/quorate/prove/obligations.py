@@ -16,6 +16,7 @@ from quorate.language import types as ty
 from quorate.language.control_paths import Path, paths
 from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.traverse import everything
+from quorate.prove.guidance import Goal, Guide
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
@@ -28,6 +29,7 @@ from quorate.prove.transitions import (
     Assumption,
     ObligationKind,
     Transition,
+    clause_name,
     outside_formulas,
     placed,
     range_of,
@@ -49,6 +51,9 @@ class Obligation:
     properties to use. `names`: the names that a liveness property binds, with their values.
     `rests_on`: properties that it depends on, whichever facts its proof uses. One of the kind `refused` stands
     for those that cannot be stated, and is never proved.
+
+    If hints have changed the formulas, `unguided` is the obligation without them, which follows from this one. Only
+    that one has counterexamples. `folded`: the definitions that are unknown symbols here.
     """
 
     name: str
@@ -64,6 +69,8 @@ class Obligation:
     named: bool = False
     names: tuple[tuple[ir.Binder, SymbolicValue], ...] = field(default=(), repr=False)
     rests_on: tuple[str, ...] = ()
+    unguided: Obligation | None = field(default=None, repr=False)
+    folded: tuple[str, ...] = ()
 
     @property
     def facts(self) -> tuple[Assumption, ...]:
@@ -80,7 +87,8 @@ class ProofPlan:
     """All obligations of a spec, with the formulas and symbols that they are made of.
 
     `assumed` has the formulas that liveness properties assume, by the name of the property. `refused` has the
-    reason for all that cannot be proved because of an unsupported construct.
+    reason for all that cannot be proved because of an unsupported construct. `offered` has the `invariants` that a
+    proof can use without naming them.
     """
 
     spec: ir.Spec
@@ -90,6 +98,7 @@ class ProofPlan:
     transitions: tuple[Transition, ...]
     initial: tuple[Assumption, ...]
     invariants: tuple[Assumption, ...]
+    offered: tuple[Assumption, ...]
     ranges: tuple[Assumption, ...]
     evaluator: SymbolicEvaluator = field(repr=False)
     state: Mapping[str, SymbolicValue] = field(repr=False)
@@ -157,6 +166,9 @@ class _Planner:
         for v in spec.variables:
             with placed(v.span):
                 self.state[v.name] = self.e.signature.symbol(v.type, Stored(v.name))
+        self.state |= {p.asserted: t.TRUE for p in spec.properties if p.asserted}  # only their own lemmas read them
+        self.explicit = {p.name for p in spec.properties if p.explicit}
+        self.guide = Guide(self.e, self.state)
         for kind in whole_kinds(spec):
             self.e.signature.sort(kind)
         self.here = Environment({}, self.state.__getitem__)
@@ -170,6 +182,7 @@ class _Planner:
         self.axioms += objects
         self.ranges = tuple(self.range_facts())
         self.invariants = tuple(self.clauses(self.stated, self.here))
+        self.offered = self.offering(self.invariants) if self.explicit else self.invariants
         steps = [self.step(path) for action in self.spec.actions for path in paths(self.spec, action)]
         self.initial_state()
         self.initial_obligations()
@@ -186,6 +199,7 @@ class _Planner:
             transitions=tuple(step for step in steps if self.has(step.path)),
             initial=self.initial,
             invariants=self.invariants,
+            offered=self.offered,
             ranges=self.ranges,
             evaluator=self.e,
             state=self.state,
@@ -199,7 +213,7 @@ class _Planner:
     def step(self, path: Path) -> Transition:
         """The transition of a path. One that is left out changes nothing that the remaining properties read."""
         if not self.has(path):
-            return Transition(path, (), replace(self.here, before=self.here.state), ())
+            return Transition(path, (), replace(self.here, before=self.here.state), (), self.here)
         with translating(path):
             return transition(self.e, path, self.state)
 
@@ -247,6 +261,10 @@ class _Planner:
                     formula = self.e.truth(clause, env)
                 yield Assumption(clause_name(p, i), formula, p.name)
 
+    def offering(self, facts: Iterable[Assumption], *named: str) -> tuple[Assumption, ...]:
+        """The facts without those of explicit lemmas that are not named."""
+        return tuple(f for f in facts if f.source not in self.explicit or f.source in named)
+
     def range_facts(self) -> Iterable[Assumption]:
         for v in self.spec.variables:
             if range_of(v.name) not in self.refused:
@@ -262,6 +280,18 @@ class _Planner:
         givens = (*self.axioms, *(fact for fact in o.givens if fact.formula.op != "true"))
         decided = o.decided or ("form" if o.goal.op == "true" else "")
         self.found.append(replace(o, givens=givens, decided=decided))
+
+    def add_named(self, o: Obligation, proof: ir.Proof, goal: Goal) -> None:
+        """Add an obligation that has a `proof`, in the form that its hints ask for. Its goal is `o.goal`."""
+        self.add(replace(o, named=True, hypotheses=tuple(f for f in o.hypotheses if f.source in proof.premises)))
+        plain = self.found[-1]
+        with translating(goal.of), placed(proof.span):
+            guided = None if plain.decided else self.guide.guided(proof, goal, plain.givens, plain.hypotheses)
+        if guided is not None:
+            self.found[-1] = replace(
+                plain, goal=guided.goal, givens=guided.givens, hypotheses=guided.hypotheses, folded=guided.folded,
+                unguided=plain,
+            )  # fmt: skip
 
     def is_inductive(self, p: ir.Property) -> bool:
         """Whether the property is an invariant or lemma that must be true initially, and preserved by each step."""
@@ -320,31 +350,45 @@ class _Planner:
         givens = (*self.ranges, *step.guards)
         for c in step.checks:
             name, facts = f"{where}: {c.text}", (*self.ranges, *c.facts)
-            self.add(Obligation(name, c.kind, c.span, c.formula, facts, self.invariants, about=c.owner, path=path))
+            self.add(Obligation(name, c.kind, c.span, c.formula, facts, self.offered, about=c.owner, path=path))
         # the step is enabled only if these conditions hold, which the obligations above prove
         givens += tuple(Assumption(f"condition {i}", c.formula, c.owner) for i, c in enumerate(step.checks, start=1))
-        named = {p.name: p.premises for p in self.spec.step_proofs if p.action == path.action}
+        asserted: list[Assumption] = []
+        for p, condition in self.guide.asserted(step):
+            with translating(p), placed(condition.span):
+                asserted.append(self.guide.assertion(p, condition, step))
+        order = [fact.source for fact in asserted]
+        proofs = {p.name: p for by in (ir.EVERY_STEP, path.action) for p in self.spec.step_proofs if p.action == by}
         for p in filter(self.wanted, self.properties):
-            if p.kind != "step" and not self.is_inductive(p):
-                continue
-            start = tuple(self.starts & {start_of(p.name)})
-            known = (*self.invariants, *self.afterwards(step)) if start else self.invariants
-            if p.name in named:
-                known = tuple(f for f in known if f.source in named[p.name])
-            for i, clause in enumerate(p.clauses):
-                with translating(p), placed(clause.span):
-                    untouched = p.kind != "step" and path.writes.isdisjoint(self.reads[id(clause)])
-                    env = Environment({}, step.after.state, self.here.state if p.kind == "step" else None)
-                    goal = t.TRUE if untouched else self.e.truth(clause, env)
-                    if p.kind == "step":
-                        self.step_definedness(p, i, clause, env, step, where)
-                self.add(
-                    Obligation(
-                        f"{clause_name(p, i)} by {where}", "step" if p.kind == "step" else "kept", clause.span, goal,
-                        givens, known, p.name, i, path, "frame" if untouched else "", named=p.name in named,
-                        rests_on=start,
-                    )
-                )  # fmt: skip
+            if p.kind == "step" or self.is_inductive(p):
+                earlier = asserted[: order.index(p.name)] if p.name in order else asserted
+                self.preservation(p, step, where, (*givens, *earlier), proofs.get(p.name))
+
+    def preservation(
+        self, p: ir.Property, step: Transition, where: str, givens: tuple[Assumption, ...], proof: ir.Proof | None
+    ) -> None:
+        """Add the obligations that a step preserves a property, or satisfies it."""
+        path, start = step.path, tuple(self.starts & {start_of(p.name)})
+        known = self.invariants if proof else self.offering(self.invariants, p.name) if p.explicit else self.offered
+        if start:
+            known += self.offering(self.afterwards(step))
+        env = Environment({}, step.after.state, self.here.state if p.kind == "step" else None)
+        condition = next((update.value for update in path.updates if update.variable == p.asserted), None)
+        for i, clause in enumerate(p.clauses):
+            goal = Goal(p, i, clause, env, step) if condition is None else Goal(p, i, condition, step.inside, step)
+            with translating(p), placed(clause.span):
+                untouched = p.kind != "step" and path.writes.isdisjoint(self.reads[id(clause)])
+                formula = t.TRUE if untouched else self.e.truth(goal.formula, goal.env)
+                if p.kind == "step":
+                    self.step_definedness(p, i, clause, env, step, where)
+            o = Obligation(
+                f"{clause_name(p, i)} by {where}", "step" if p.kind == "step" else "kept", clause.span, formula,
+                givens, known, p.name, i, path, "frame" if untouched else "", rests_on=start,
+            )  # fmt: skip
+            if proof is None:
+                self.add(o)
+            else:
+                self.add_named(o, proof, goal)
 
     def afterwards(self, step: Transition) -> Iterable[Assumption]:
         """The invariants in the state after a step, for the proof that the step is one of an abstract spec.
@@ -372,7 +416,7 @@ class _Planner:
         if condition.op != "true":
             name = f"{clause_name(p, i)} is defined after {where}"
             givens = (*self.ranges, *step.guards)
-            self.add(Obligation(name, "defined", clause.span, condition, givens, self.invariants, p.name, i, step.path))
+            self.add(Obligation(name, "defined", clause.span, condition, givens, self.offered, p.name, i, step.path))
 
     def derivations(self) -> None:
         by_name = {p.name: p for p in self.stated}
@@ -380,11 +424,11 @@ class _Planner:
             p = by_name.get(proof.name)
             if p is None:
                 continue
-            premises = tuple(f for f in self.invariants if f.source in proof.premises)
             for i in range(len(p.clauses)):
                 goal = next(f.formula for f in self.invariants if f.name == clause_name(p, i))
-                name = f"{clause_name(p, i)} from {', '.join(proof.premises)}"
-                self.add(Obligation(name, "derived", proof.span, goal, self.ranges, premises, p.name, i, named=True))
+                name = f"{clause_name(p, i)} from {', '.join(proof.premises) or 'no premises'}"
+                o = Obligation(name, "derived", proof.span, goal, self.ranges, self.invariants, p.name, i)
+                self.add_named(o, proof, Goal(p, i, p.clauses[i], self.here))
 
     def clause_definedness(self) -> None:
         """Add the obligations that clauses are defined in every state that satisfies the properties.
@@ -399,7 +443,9 @@ class _Planner:
                     with translating(p), placed(clause.span):
                         condition = has_value(clause, self.here, self.e)
                     name = f"{clause_name(p, i)} is defined"
-                    self.add(Obligation(name, "defined", clause.span, condition, self.ranges, tuple(known), p.name, i))
+                    proofs = (each for each in (*self.spec.proofs, *self.spec.step_proofs) if each.name == p.name)
+                    facts = self.offering(known, p.name, *(name for each in proofs for name in each.premises))
+                    self.add(Obligation(name, "defined", clause.span, condition, self.ranges, facts, p.name, i))
                 known += [f for f in self.invariants if f.name == clause_name(p, i) and f not in known]
 
     def without_solver(self) -> None:
@@ -436,8 +482,3 @@ def whole_kinds(spec: ir.Spec) -> Iterable[ty.Type]:
             yield type_
         else:
             fields += ty.component_types(type_, spec)
-
-
-def clause_name(p: ir.Property, i: int) -> str:
-    """`Name`, or `Name.2` for the second of several clauses."""
-    return p.name if len(p.clauses) == 1 else f"{p.name}.{i + 1}"

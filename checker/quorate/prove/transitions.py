@@ -37,6 +37,11 @@ def range_of(variable: str) -> str:
     return f"range of {variable}"
 
 
+def clause_name(p: ir.Property, i: int) -> str:
+    """`Name`, or `Name.2` for the second of several clauses."""
+    return p.name if len(p.clauses) == 1 else f"{p.name}.{i + 1}"
+
+
 @frozen
 class Assumption:
     """A formula that may be assumed. `source`: the property that it comes from, or empty for axioms and guards.
@@ -69,13 +74,15 @@ class Condition:
 class Transition:
     """A path with constants for its parameters: its guards, and the state after it.
 
-    A step past the end of an order is disabled, so the guards include the ends of orders.
+    A step past the end of an order is disabled, so the guards include the ends of orders. `inside` has the names
+    that the path binds, with the state before it.
     """
 
     path: Path
     guards: tuple[Assumption, ...]
     after: Environment
     checks: tuple[Condition, ...]
+    inside: Environment
 
 
 class Untranslatable(SpecError):
@@ -112,7 +119,7 @@ def transition(
         with placed(update.span):
             written[update.variable] = taking.assigned(update.variable, update.value, update.span, update.history)
     after = Environment({}, {**state, **written}.__getitem__, state.__getitem__)
-    return Transition(path, tuple(taking.facts), after, tuple(taking.checks))
+    return Transition(path, tuple(taking.facts), after, tuple(taking.checks), taking.env)
 
 
 @dataclass

@@ -51,7 +51,7 @@ proof Safe from Help
 #   help: `Safe` from `Help` from `Help2` from `Safe`: remove one of these premises
 proof Help from Help2, Grows, Three, Positive, Absent
 #                      ^^^^^ Q0207: `Grows` is a `step`, not an invariant or lemma
-#   help: declare a `lemma` instead
+#   help: declare a `lemma` instead; a `step` property can only have proofs `by` a step
 #   note: it is declared here | step Grows
 #                             ^^^^^ Q0207: `Three` is a `reachable`, not an invariant or lemma
 #   help: declare a `lemma` instead
@@ -63,7 +63,7 @@ proof Help from Help2, Grows, Three, Positive, Absent
 proof Help2 from Safe
 proof Grows from Help
 #     ^^^^^ Q0207: `Grows` is a `step`, not an invariant or lemma
-#   help: declare a `lemma` instead
+#   help: declare a `lemma` instead; a `step` property can only have proofs `by` a step
 #   note: it is declared here | step Grows
 proof Nothing from Nobody
 #     ^^^^^^^ Q0207: unknown invariant or lemma `Nothing`

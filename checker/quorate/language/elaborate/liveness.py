@@ -155,10 +155,11 @@ class LivenessProperties:
     def _only_ranking(self, item: s.ProofItem, decl: ir.Liveness) -> None:
         """Report a proof without a ranking, with parts of an inductive proof, or of several clauses."""
         report, name = self.symbols.report, item.name
-        if item.step or item.premises or not item.ranking:
+        inductive = (*item.step, *item.premises) or item.unfolded or item.induction
+        if inductive or not item.ranking:
             hint = "write `decreases {x in S | …}` below it, with sets that shrink until the goal is reached"
             message = f"`{name.text}` is a liveness property, which is proved with `decreases`"
-            extra = (*item.step, *item.premises) or (name,)
+            extra = inductive or (name,)
             report.error("Q0425", message, extra[0].span.to(extra[-1].span), f"{hint}; lemmas are used without `from`")
         if not any(isinstance(line, s.DecreasesLine | s.ByStrongLine) for line in item.ranking):
             hint = "add the sets that shrink until the goal is reached: `decreases {x in S | …}`"

@@ -12,7 +12,7 @@ from typing import Literal, assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate import build
+from quorate.language.elaborate import assertions, build
 from quorate.language.elaborate.context import (
     Broken,
     Definition,
@@ -34,6 +34,7 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.typing_rules import typed
 from quorate.language.elaborate.instances import elaborate_instances
 from quorate.language.elaborate.liveness import LivenessProperties
+from quorate.language.elaborate.proofs.proof_items import Proofs
 from quorate.language.elaborate.properties import Properties
 from quorate.language.elaborate.statements import Bodies, BodyKind
 from quorate.language.elaborate.steps import Steps
@@ -109,7 +110,8 @@ class _Elaborator:
         self.bodies = Bodies(self.symbols, self.expressions)
         self.declarations = Declarations(file.items, network == "set", self.symbols, self.expressions)
         self.steps = Steps(file.items, self.symbols, self.expressions, self.bodies)
-        self.properties = Properties(file.items, self.symbols, self.expressions, self.steps)
+        self.properties = Properties(file.items, self.symbols, self.expressions)
+        self.proofs = Proofs(file.items, self.expressions, self.steps, self.properties)
         self.partitions = Partitions(file.items, self.symbols, self.expressions, self.bodies)
         self.liveness = LivenessProperties(file.items, self.symbols, self.expressions, self.steps)
         self.start = InitialStates(self.symbols)
@@ -142,6 +144,7 @@ class _Elaborator:
         self.steps.enter()
         self.refinements.enter(self.properties, self.liveness)
         self.properties.enter()
+        self.proofs.enter()
         self.liveness.enter()
         generated = (*Networking(self.symbols).losses(), *Rounds(self.symbols).steps(), *self.partitions.steps())
         self.actions = self.liveness.resolve((*self.steps.actions, *generated))
@@ -176,6 +179,7 @@ class _Elaborator:
             constants=tuple(self.declarations.constants),
             variables=(
                 *(variable.decl for variable in self.variables),
+                *(assertions.variable(tree) for item in self.file.items for tree in assertions.within(item)),
                 *Disks(symbols).variables(variable.decl for variable in self.variables),
                 *network,
                 *rounds.variables(),
@@ -190,8 +194,9 @@ class _Elaborator:
             definitions=tuple(filter(None, (*(d.decl for d in self.definitions), *symbols.derived.values()))),
             properties=tuple(self.properties.declared),
             liveness=tuple(self.liveness.declared),
-            proofs=self.properties.proofs,
-            step_proofs=self.properties.step_proofs,
+            proofs=self.proofs.derived,
+            step_proofs=self.proofs.by_step,
+            folded=self.proofs.folded,
             rankings=tuple(self.liveness.rankings),
             instances=instances,
             initially=tuple(self.start.formulas),

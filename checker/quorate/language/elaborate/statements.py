@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import assert_never
 
 from quorate.language import ir
-from quorate.language.elaborate import assignment_targets, forall_statements
+from quorate.language.elaborate import assertions, assignment_targets, forall_statements
 from quorate.language.elaborate.context import (
     Broken,
     Definition,
@@ -115,6 +115,11 @@ class Bodies:
                 return [self._invoke(tree, scope, kind)], scope
             case s.SkipStatement():
                 return [], scope
+            case s.AssertStatement(span, _, condition):
+                if not kind.after:
+                    hint = "move it into an `after` block of the step, or write `require` for a guard"
+                    self.report.error("Q0427", "`assert` is allowed only in ghost updates", span, hint)
+                return [assertions.update(tree, self.expressions.boolean(condition, scope))], scope
             case s.ExtensionStatement():
                 return [*self._extension(tree, scope, kind)], scope
             case s.InheritedStatement(span):

@@ -266,10 +266,15 @@ class Property(Declared):
 
     invariant, lemma: true in every reachable state. step: true for every step, may use `Old`. reachable: true in some
     reachable state. terminal: a state in which it is true is not a deadlock. assume: a condition on the constants.
+
+    An `explicit` lemma is a hypothesis only of the proofs that name it. An `assert` in ghost updates is a lemma whose
+    clause is the ghost variable `asserted`: it starts as true, and the `assert` assigns its condition to it.
     """
 
     kind: Literal["invariant", "lemma", "step", "reachable", "terminal", "assume"]
     clauses: tuple[Expr, ...]
+    explicit: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
+    asserted: str | None = field(repr=False, default=None)
 
 
 @frozen
@@ -365,6 +370,46 @@ class Ranking(Declared):
 
 
 @frozen
+class Instantiation:
+    """A clause of a premise with values for the names of its leading `forall`s. None leaves a name quantified."""
+
+    premise: str
+    clause: int
+    arguments: tuple[Expr | None, ...]
+    span: Span = field(compare=False, repr=False)
+
+
+@frozen
+class ClauseHints:
+    """The hints for one clause of a property. `binders` are those of its leading `forall`s, which `instances` use.
+
+    `induction` has positions in `binders`. The clause may be assumed for values that are lexicographically less there.
+    """
+
+    binders: tuple[Binder, ...] = ()
+    instances: tuple[Instantiation, ...] = ()
+    induction: tuple[int, ...] = ()
+
+
+@frozen
+class Hints:
+    """How the solver is to prove a `Proof`. Hints never change what is claimed.
+
+    `clauses` has an entry for each clause of the property, or none at all. Instances can use the `parameters` of the
+    step. Of the premises in `instantiated`, the solver gets only instances.
+    """
+
+    clauses: tuple[ClauseHints, ...] = ()
+    parameters: tuple[Binder, ...] = ()
+    instantiated: tuple[str, ...] = ()
+    unfolded: tuple[str, ...] = ()
+
+
+EVERY_STEP = "every step"
+"""The `action` of a proof for all actions that have no proof of their own."""
+
+
+@frozen
 class Proof(Declared):
     """The property `name` follows from those in `premises` in the same state.
 
@@ -373,6 +418,7 @@ class Proof(Declared):
 
     premises: tuple[str, ...]
     action: str = ""
+    hints: Hints = field(repr=False, default=Hints())  # not part of the identity of a search on disk
 
 
 @frozen
@@ -527,6 +573,7 @@ class Spec(Declared):
     instances: tuple[InstanceDecl, ...]
     refinements: tuple[Refinement, ...] = field(default=(), repr=False)
     initially: tuple[Expr, ...] = field(default=(), repr=False)
+    folded: tuple[str, ...] = field(default=(), repr=False)  # definitions whose bodies a `Proof` must ask for
 
     @property
     def claims(self) -> tuple[Property | Liveness, ...]:
@@ -536,4 +583,4 @@ class Spec(Declared):
     @property
     def has_proof(self) -> bool:
         """Whether the spec is meant to be proved: it has lemmas, proofs or rankings."""
-        return bool(self.proofs or self.rankings) or any(p.kind == "lemma" for p in self.properties)
+        return bool(self.proofs or self.rankings) or any(p.kind == "lemma" and not p.asserted for p in self.properties)

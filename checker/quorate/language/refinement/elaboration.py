@@ -22,7 +22,7 @@ from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.refinement.ranges import within
 from quorate.language.refinement.steps import abstract_steps, afterwards, formula
 from quorate.language.refinement.translation import Part
-from quorate.language.specialise import without_history
+from quorate.language.specialise import without_assertions, without_history
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import everything
 from quorate.source import Span
@@ -216,9 +216,14 @@ class _Refinement:
 
 
 def _visible(abstract: ir.Spec, mapped: set[str]) -> ir.Spec:
-    """The abstract spec without its ghost state and the properties about it, unless a line maps a ghost variable."""
+    """The abstract spec without its ghost state and the properties about it, unless a line maps a ghost variable.
+
+    Its `assert`s are never visible.
+    """
     ghosts = {v.name for v in abstract.variables if v.kind == "ghost"}
-    if not ghosts or ghosts & mapped:
+    if ghosts & mapped:
+        return without_assertions(abstract)
+    if not ghosts:
         return abstract
     reads = Analysis(abstract).reads
     kept = tuple(p for p in abstract.properties if all(ghosts.isdisjoint(reads(clause)) for clause in p.clauses))

@@ -19,6 +19,7 @@ from typing import TypeAlias, cast
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.extended_steps import extended, misfits
+from quorate.language.syntax.inherited_proofs import as_inherited
 from quorate.language.syntax.parser import parse, parse_head, parse_refinements, read_source
 from quorate.source import SUFFIXES, Diagnostic, Severity, Source, Span, SpecError, has_spec_suffix, most_similar
 from quorate.support.frozen import frozen
@@ -117,8 +118,9 @@ def combine(parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]]) -> tuple[s.
     problems = [problem for _, found in parsed for problem in found]
     if any(file.head is None and "extends" in file.broken for file, _ in parsed):
         raise SpecError(problems)
-    files = _as_taken_over([file for file, _ in parsed])
+    files = [file for file, _ in parsed]
     lines = _lines(files)
+    files = as_inherited(files, lambda base, source: _line_of(base, source, lines), problems)
     whole, last = s.File(texts[-1], ()), _extends(files[-1])
     for file in files:
         whole = _extended(whole, file, _Extension(_extends(file), lines[_path(file.source)], last), problems)
@@ -126,26 +128,8 @@ def combine(parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]]) -> tuple[s.
     return replace(whole, bases=texts[1:]), tuple(problems)
 
 
-def _as_taken_over(files: Sequence[s.File]) -> list[s.File]:
-    """The files, without the lemmas and proofs of those that a later file extends `without proof`.
-
-    They are removed before merging, because a later file may declare a replacement for one of them.
-    """
-    bare = max((i for i, file in enumerate(files) if (head := _extends(file)) and not head.with_proof), default=0)
-    taken = [replace(file, items=tuple(item for item in file.items if not _is_proof(item))) for file in files[:bare]]
-    return [*taken, *files[bare:]]
-
-
 def _extends(file: s.File) -> s.Extends | None:
     return file.head.extends if file.head is not None else None
-
-
-def _is_proof(item: s.Declaration) -> bool:
-    match item:
-        case s.ProofItem() | s.PropertyItem(_, "lemma") | s.ReplaceItem(_, s.ProofItem() | s.PropertyItem(_, "lemma")):
-            return True
-        case _:
-            return False
 
 
 def _stem(source: Source) -> str:
@@ -433,6 +417,10 @@ def key(item: AnyDeclaration) -> Key:
             return (kind,)
         case s.NetworkItem():
             return ("network",)
+        case s.FoldedItem(_, names):
+            return "folded line", names[0].text
+        case s.PrivateProofItem():
+            return ("private proof",)
         case s.ReplaceItem(_, new):
             return key(new)
         case s.VariableItem() | s.ConstantItem():

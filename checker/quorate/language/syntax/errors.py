@@ -31,12 +31,12 @@ _KEYWORDS = {
     "item": words(
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
         define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend
-        initially refinement"""
+        initially refinement explicit folded private"""
     ),
     "member": words("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
-    "statement": words("fair strongly require let pick send sync if elif else skip"),
+    "statement": words("fair strongly require let pick send sync if elif else skip assert"),
     "instance_line": words("check allow expect constraint engine"),
-    "premise_line": words("from decreases while least by"),
+    "premise_line": words("from unfolding induction decreases while least by"),
 }
 _PLACES = {
     "item": "a declaration",
@@ -341,6 +341,12 @@ _SHAPES = {
     "reachable": "`reachable SomethingIsChosen`, with formulas on indented lines below",
     "terminal": "`terminal`, with formulas on indented lines below",
     "proof": "`proof Agreement from LemmaA, LemmaB`",
+    "explicit": "`explicit lemma Descent`, with formulas on indented lines below",
+    "folded": "`folded lacks, Server.agrees`, with the names of definitions",
+    "private": "`private proof`, alone",
+    "unfolding": "`unfolding lacks, misses`",
+    "induction": "`induction on t`",
+    "assert": "`assert Name: condition` in an `after` block; the guard of a step is `require condition`",
     "instance": "`instance small`, with lines such as `Acceptor = 3` below",
     "require": "`require promised < m.ballot`",
     "let": "`let x = value`",

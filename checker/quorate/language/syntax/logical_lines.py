@@ -226,7 +226,7 @@ _PAIRS = {"(": ")", "[": "]", "{": "}"}
 # depend on the context, see `_continues`.
 _GOES_ON_AFTER = BINARY | words("<=> => == != < <= > >= := = -> .. + - * / % , | : not where then")
 _GOES_ON_BEFORE = BINARY | words("<=> => == != < <= > >= := = -> .. + * / % , | : ) ] } where")
-_CLAUSE_HEADS = words("invariant lemma step reachable terminal liveness assume")
+_CLAUSE_HEADS = words("invariant lemma explicit step reachable terminal liveness assume")
 _HEADS = _CLAUSE_HEADS | words("role on action timeout procedure after proof instance if elif else")
 # Keywords that start a declaration or statement if a word follows them. Such a line ends an unclosed bracket.
 _BEGINNINGS = words(
@@ -283,6 +283,8 @@ def _continues(now: _Open, row: _Row) -> bool:
             return now.count["if"] > now.count["then"]
         case "else":
             return now.count["then"] > now.count["else"]
+        case "with" | "without" | "except" if head == "spec":
+            return deeper
         case "leads":
             return following is not None and following.text == "to"
         case _:

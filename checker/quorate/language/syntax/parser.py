@@ -192,8 +192,8 @@ def _units(lines: Iterable[LogicalLine], start: str) -> list[Unit]:
 
 def _keyword(line: LogicalLine) -> str:
     """The keyword of the declaration in a line."""
-    first = line.lexemes[0].text
-    return line.lexemes[1].text if first == "replace" and len(line.lexemes) > 1 else first
+    texts = [lexeme.text for lexeme in line.lexemes[:3]]
+    return next((text for text in texts if text not in ("replace", "explicit")), texts[0])
 
 
 def _is_if(unit: Unit) -> bool:

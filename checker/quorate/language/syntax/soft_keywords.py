@@ -8,7 +8,9 @@ from collections.abc import Sequence
 from quorate.language.syntax.keywords import BINARY, words
 from quorate.language.syntax.tree_builder import Leaf
 
-_BEFORE_NAME = words("max min sent flying check allow expect always no strongly buffered engine taken")
+_BEFORE_NAME = words(
+    "max min sent flying check allow expect always no strongly buffered engine taken unfolding induction"
+)
 _BEFORE_BINDING = words("sum fold reach")
 # After the block of an `if`, the tables of the parser also allow the next member of a role.
 _MEMBERS = words("on action timeout procedure define durable volatile ghost fault replace extend")
@@ -28,10 +30,12 @@ def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
             return not _operand_follows(symbols)
         case text if text in _BEFORE_BINDING:
             return following.type != "word" or texts[0] == "not" or texts[1] not in ("in", ",")
-        case text if text in _MEMBERS:
+        case text if text in _MEMBERS or text == "assert":
             return following.type != "word"
         case "sync":
             return not _operand_follows(symbols) and texts[0] != "_NL"
+        case "every":
+            return texts[0] != "step"
         case "inherited":
             return texts[0] != "_NL"
         case "fair":

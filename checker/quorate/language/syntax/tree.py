@@ -402,6 +402,14 @@ class SkipStatement(Tree):
 
 
 @frozen
+class AssertStatement(Tree):
+    """`assert Name: condition`"""
+
+    name: Word
+    condition: ExprTree
+
+
+@frozen
 class InheritedStatement(Tree):
     """`inherited`, which runs the statements that the base has for an extended step."""
 
@@ -420,6 +428,7 @@ class ExtensionStatement(Tree):
 StatementTree: TypeAlias = (
     FairStatement | RequireStatement | LetStatement | PickStatement | AssignStatement | SendStatement | IfStatement
     | CallStatement | SyncStatement | SkipStatement | InheritedStatement | ExtensionStatement | ForallStatement
+    | AssertStatement
 )  # fmt: skip
 
 # --- declarations -----------------------------------------------------------------------------------
@@ -434,11 +443,36 @@ class Parameter(Tree):
 
 
 @frozen
+class WithProof(Tree):
+    """`with proof`, which also inherits private proofs; `with proof of base` inherits the proof of this base only."""
+
+    base: Word | None
+
+
+@frozen
+class LeftOutProof(Tree):
+    """After `without`: `proof of P`, or just `proof` for all lemmas and proofs."""
+
+    of: Word | None
+
+
+@frozen
 class Extends(Tree):
-    """`extends base, another`, or `extends base without proof`, which does not inherit lemmas and proofs."""
+    """`extends base, another with proof without left_out except kept`"""
 
     bases: tuple[Word, ...]
-    with_proof: bool
+    with_proof: WithProof | None = None
+    left_out: tuple[Word | LeftOutProof, ...] = ()
+    kept: tuple[Word, ...] = ()
+
+    @property
+    def without_proof(self) -> bool:
+        return any(isinstance(each, LeftOutProof) and each.of is None for each in self.left_out)
+
+
+@frozen
+class PrivateProofItem(Tree):
+    """The line `private proof`."""
 
 
 @frozen
@@ -657,6 +691,7 @@ class PropertyItem(Tree):
     kind: Literal["invariant", "lemma", "step", "reachable", "terminal", "assume"]
     name: Word | None
     clauses: tuple[ExprTree, ...]
+    explicit: bool = False
 
 
 @frozen
@@ -758,16 +793,39 @@ RankingLine: TypeAlias = DecreasesLine | WhileLine | LeastLine | ByStrongLine
 
 
 @frozen
+class Premise(Tree):
+    """A name after `from`: `Descent`, or `Descent(u, _)` for an instance of it."""
+
+    name: Word
+    arguments: tuple[ExprTree, ...] | None
+
+
+@frozen
+class FoldedItem(Tree):
+    """`folded lacks, Server.agrees`"""
+
+    names: tuple[Word, ...]
+
+
+EVERY_STEP = "every step"
+"""The only word in the `step` of a proof `by every step`."""
+
+
+@frozen
 class ProofItem(Tree):
     """`proof P from A, B`, or `proof P by Role.step from A, B`. `step` has the words of the step's name.
 
-    The proof of a liveness property consists of the lines in `ranking`.
+    `names` renames the parameters of the step, as in an `AfterItem`. `unfolded` and `induction` have the names after
+    `unfolding` and `induction on`. The proof of a liveness property consists of the lines in `ranking`.
     """
 
     name: Word
     step: tuple[Word, ...]
-    premises: tuple[Word, ...]
+    premises: tuple[Premise, ...]
     ranking: tuple[RankingLine, ...] = ()
+    names: tuple[Word, ...] = ()
+    unfolded: tuple[Word, ...] = ()
+    induction: tuple[Word, ...] = ()
 
 
 @frozen
@@ -877,7 +935,8 @@ RoleDeclaration: TypeAlias = (
 Declaration: TypeAlias = (
     SpecHead | SortItem | OrderItem | QuorumItem | EnumItem | RecordItem | MessageItem | NetworkItem | ConstantItem
     | VariableItem | ActionItem | DefineItem | RoleItem | AfterItem | FairItem | PropertyItem | LivenessItem | ProofItem
-    | InstanceItem | ReplaceItem | ExtendItem | InitiallyItem | FairChoiceItem | RefinementItem
+    | InstanceItem | ReplaceItem | ExtendItem | InitiallyItem | FairChoiceItem | RefinementItem | FoldedItem
+    | PrivateProofItem
 )  # fmt: skip
 
 

@@ -35,6 +35,15 @@ class Part:
     value: Any
 
 
+@frozen
+class _Hint:
+    """A part of a proof that begins with `from`, `unfolding` or `induction on`."""
+
+    premises: tuple[s.Premise, ...] = ()
+    unfolded: tuple[s.Word, ...] = ()
+    induction: tuple[s.Word, ...] = ()
+
+
 ParsedSymbol: TypeAlias = Leaf | Part | s.Tree | None
 Words: TypeAlias = tuple[s.Word, ...]
 Trees: TypeAlias = tuple[Any, ...]
@@ -90,19 +99,20 @@ class Builder(Transformer[Any, Any]):
     def _only(self, _span: Span, part: Any) -> Any:
         return part
 
-    meets = premises = after_names = proof_by = parameter = clause = premise_line = after_steps = else_block = _only
+    meets = after_names = parameter = clause = premise_line = after_steps = else_block = _only
     from_role = to_role = from_value = where = by = sent_from = sent_to = result = measure = _only
 
     def _list(self, _span: Span, *parts: Any) -> Trees:
         return parts
 
     names = fields = members = clauses = instance_lines = block = elif_branch = bindings = arguments = to_value = _list
-    case = initial_lines = step_patterns = refinement_lines = mapped = property_names = _list
+    case = initial_lines = step_patterns = refinement_lines = mapped = property_names = proof_by = _list
+    premise_lines = hints = _list
 
     def _present(self, _span: Span) -> bool:
         return True
 
-    from_zero = without_proof = after_sync = _present
+    from_zero = after_sync = _present
 
     def parameters(self, _span: Span, bindings: Trees | None) -> Trees:
         return bindings or ()
@@ -125,13 +135,25 @@ class Builder(Transformer[Any, Any]):
     handler = s.HandlerItem
     property = terminal = first_word(s.PropertyItem)
 
-    bases = _list
+    bases = without = _list
+    of_base = of_property = kept = _only
+    with_proof = s.WithProof
+    left_out_proof = s.LeftOutProof
+    private_proof = s.PrivateProofItem
+
+    def explicit_lemma(self, span: Span, name: s.Word, clauses: Trees) -> s.PropertyItem:
+        return s.PropertyItem(span, "lemma", name, clauses, explicit=True)
 
     def base_in_parent(self, span: Span, name: s.Word) -> s.Word:
         return s.Word(span, f"../{name.text}")
 
-    def extends(self, span: Span, bases: Words, without_proof: bool | None) -> s.Extends:
-        return s.Extends(span, bases, with_proof=not without_proof)
+    def extends(self, span: Span, bases: Words, with_proof: s.WithProof | None, without: Trees | None) -> s.Extends:
+        *left_out, kept = without or (None,)
+        found = s.Extends(span, bases, with_proof, tuple(left_out), kept or ())
+        if kept and not found.without_proof:
+            hint = "write `without proof except …` to inherit only these lemmas"
+            raise SpecError([Diagnostic("Q0101", "`except` needs `without proof`", kept[0].span, hint)])
+        return found
 
     def enum(self, span: Span, name: s.Word, *cases: tuple[s.Word, Trees | None]) -> s.EnumItem:
         fields = tuple(own or () for _, own in cases)
@@ -261,12 +283,40 @@ class Builder(Transformer[Any, Any]):
         conditions = inner.conditions if where is None else (where, *inner.conditions)
         return replace(inner, span=span, bindings=(*bindings, *inner.bindings), conditions=conditions)
 
-    def proof(self, span: Span, name: s.Word, step: Words | None, *lines: Any) -> s.ProofItem:
-        premises = tuple(word for line in lines if isinstance(line, tuple) for word in line)
-        ranking = tuple(line for line in lines if not isinstance(line, tuple))
-        return s.ProofItem(span, name, step or (), premises, ranking)
+    premise = s.Premise
+    folded = s.FoldedItem
 
-    proof_block = proof
+    def every_step(self, span: Span) -> s.Word:
+        return s.Word(span, s.EVERY_STEP)
+
+    def by_every_step(self, _span: Span, word: s.Word) -> tuple[Words, None]:
+        return (word,), None
+
+    def premises(self, _span: Span, *premises: s.Premise) -> _Hint:
+        return _Hint(premises=premises)
+
+    def unfolding(self, _span: Span, names: Words) -> _Hint:
+        return _Hint(unfolded=names)
+
+    def induction(self, _span: Span, names: Words) -> _Hint:
+        return _Hint(induction=names)
+
+    def proof(self, span: Span, name: s.Word, by: Trees | None, hints: Trees, lines: Trees | None) -> s.ProofItem:
+        return self.proof_block(span, name, by, (hints, *(lines or ())))
+
+    def proof_block(self, span: Span, name: s.Word, by: Trees | None, lines: Trees) -> s.ProofItem:
+        step, names = by or ((), None)
+        hints: list[_Hint] = [hint for line in lines if isinstance(line, tuple) for hint in line]
+        return s.ProofItem(
+            span,
+            name,
+            step,
+            premises=tuple(each for hint in hints for each in hint.premises),
+            ranking=tuple(line for line in lines if not isinstance(line, tuple)),
+            names=names or (),
+            unfolded=tuple(word for hint in hints for word in hint.unfolded),
+            induction=tuple(word for hint in hints for word in hint.induction),
+        )
 
     def decreases(self, span: Span, *sets: Any) -> s.DecreasesLine:
         return s.DecreasesLine(span, sets)
@@ -333,6 +383,7 @@ class Builder(Transformer[Any, Any]):
     let = s.LetStatement
     pick = s.PickStatement
     skip = s.SkipStatement
+    assertion = s.AssertStatement
     inherited = s.InheritedStatement
     for_all = s.ForallStatement
 

@@ -119,11 +119,11 @@ class RankingObligations:
         facts: Iterable[Assumption],
         path: Path | None = None,
     ) -> None:
-        """Add an obligation. All invariants and lemmas can be used to prove it."""
+        """Add an obligation. All invariants and lemmas that are not explicit can be used to prove it."""
         name = f"{self.claim.liveness.name}: {text}"
         givens = tuple(fact for fact in (*self.plan.axioms, *facts) if fact.formula.op != "true")
         about, names = self.claim.liveness.name, tuple((b, self.here.locals[b.uid]) for b in self.claim.clause.binders)
-        o = Obligation(name, kind, place, goal, givens, self.plan.invariants, about, path=path, names=names)
+        o = Obligation(name, kind, place, goal, givens, self.plan.offered, about, path=path, names=names)
         self.found.append(replace(o, decided="form") if goal.op == "true" else o)
 
     def definedness(self) -> None:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import partial, reduce
 from typing import TypeAlias, TypeVar, assert_never
 
 from quorate.language import ir
@@ -75,6 +75,8 @@ class SymbolicEvaluator:
         self.signature.bound = lambda e: self.scalar(e, nowhere)
         self.stepped = stepped_orders(spec)
         self.witnesses: list[Witness] = []
+        self.folded: Callable[[ir.DefinitionDecl, Environment], SymbolicValue | None] = lambda _definition, _env: None
+        """A definition as an unknown map from its arguments, one after the other; None if its body is to be used."""
 
     def vocabulary(self) -> Vocabulary:
         orders: dict[Sort, bool] = {ty.Order(o.name): o.from_zero for o in self.spec.orders}
@@ -272,6 +274,8 @@ class SymbolicEvaluator:
     def call(self, expr: ir.Call, env: Environment) -> SymbolicValue:
         definition = self.analysis.definitions[expr.name]
         arguments = [self.value(a, env) for a in expr.arguments]
+        if (unknown := self.folded(definition, env)) is not None:
+            return reduce(_at, arguments, unknown)
         bound = {b.uid: a for b, a in zip(definition.parameters, arguments, strict=True)}
         return self.value(definition.body, Environment(bound, env.state, env.before))
 
@@ -551,6 +555,11 @@ def repetition(expr: ir.Fold | ir.Closure | ir.Recursive | ir.Recur) -> NotInLog
 def _members(value: SymbolicValue) -> Callable[[SymbolicValue], Term]:
     assert isinstance(value, SetV)
     return value.contains
+
+
+def _at(whole: SymbolicValue, key: SymbolicValue) -> SymbolicValue:
+    assert isinstance(whole, MapV)
+    return whole.at(key)
 
 
 def _index(expr: Expr) -> ty.Type:

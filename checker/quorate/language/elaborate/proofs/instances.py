@@ -1,0 +1,104 @@
+"""The hints of a proof that use the names of its goal: instances of premises, and `induction on`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.elaborate.context import Scope
+from quorate.language.elaborate.formulas.binders import local
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.syntax import tree as s
+from quorate.language.traverse import leading
+
+
+@dataclass
+class ClauseScopes:
+    """The `clauses` that a proof is about. `step` has the parameters of its step.
+
+    A hint applies to each clause whose leading `forall`s bind all names of the goal that it uses.
+    """
+
+    expressions: Expressions
+    item: s.ProofItem
+    clauses: tuple[ir.Expr, ...]
+    step: Scope
+
+    def hints(self, premises: Sequence[tuple[s.Premise, ir.Property]]) -> tuple[ir.ClauseHints, ...]:
+        report = self.expressions.report
+        instances: list[list[ir.Instantiation]] = [[] for _ in self.clauses]
+        for premise, lemma in premises:
+            with report.recovering():
+                used = {name.text for name in s.walk(premise.arguments) if isinstance(name, s.Name)}
+                for i in self._binding(used, premise):
+                    instances[i] += self._instances(premise, lemma, self._scope(i))
+        induction: dict[int, tuple[int, ...]] = {}
+        with report.recovering():
+            induction = self._induction()
+        return tuple(
+            ir.ClauseHints(leading(clause), tuple(instances[i]), induction.get(i, ()))
+            for i, clause in enumerate(self.clauses)
+        )
+
+    def _names(self, clause: int) -> list[str]:
+        return [binder.name for binder in leading(self.clauses[clause])]
+
+    def _binding(self, used: set[str], hint: s.Tree) -> list[int]:
+        """The clauses that bind all of these names that any clause binds."""
+        each = [set(self._names(i)) for i in range(len(self.clauses))]
+        needed = used & set[str]().union(*each)
+        found = [i for i, names in enumerate(each) if needed <= names]
+        if not found:
+            listed = ", ".join(f"`{name}`" for name in sorted(needed))
+            message = f"no clause of `{self.item.name.text}` binds all of {listed}"
+            self.expressions.report.error("Q0429", message, hint.span, "write one hint for each clause")
+        return found
+
+    def _scope(self, clause: int) -> Scope:
+        """The names of the clause hide parameters of the step, unless the proof has chosen their names."""
+        scope = self.step
+        for binder in leading(self.clauses[clause]):
+            if (word := next((word for word in self.item.names if word.text == binder.name), None)) is not None:
+                self.expressions.symbols.duplicate(word, binder.span)
+            scope = scope.bind(binder.name, local(binder, binder.span), binder.span)
+        return scope
+
+    def _instances(self, premise: s.Premise, lemma: ir.Property, scope: Scope) -> Iterator[ir.Instantiation]:
+        """The instances of the first clause with as many names as there are arguments, and of all with its types."""
+        ex, trees = self.expressions, premise.arguments or ()
+        names = [leading(clause) for clause in lemma.clauses]
+        note = (f"`{lemma.name}` is declared here", lemma.span)
+        if not any(names):
+            message = f"`{lemma.name}` takes no arguments: it does not begin with `forall`"
+            ex.report.error("Q0429", message, premise.span, f"write just `{lemma.name}`", note)
+        first = next((each for each in names if each and len(each) == len(trees)), None)
+        if first is None:
+            ex.unmatched(trees, scope)
+            ex.arity(lemma.name, [binder.name for binder in max(names, key=len)], len(trees), premise.span, note)
+        given = [(tree, b.type) for tree, b in zip(trees, first, strict=True) if not isinstance(tree, s.Wildcard)]
+        values = iter(ex.checks(given, scope, note))
+        arguments = tuple(None if isinstance(tree, s.Wildcard) else next(values) for tree in trees)
+        for i, each in enumerate(names):
+            if [t.erased(b.type) for b in each] == [t.erased(b.type) for b in first]:
+                yield ir.Instantiation(lemma.name, i, arguments, premise.span)
+
+    def _induction(self) -> dict[int, tuple[int, ...]]:
+        """For each clause that binds the names after `induction on`: their positions."""
+        symbols, words = self.expressions.symbols, self.item.induction
+        bound = [name for i in range(len(self.clauses)) for name in self._names(i)]
+        for word in words:
+            if word.text not in bound:
+                hint = f"use a name of the `forall` with which `{self.item.name.text}` begins"
+                symbols.unknown(word, "name", bound, "Q0429", hint)
+        found: dict[int, tuple[int, ...]] = {}
+        for i in self._binding({word.text for word in words}, words[0]) if words else ():
+            found[i] = tuple(self._names(i).index(word.text) for word in words)
+            for word, position in zip(words, found[i], strict=True):
+                binder = leading(self.clauses[i])[position]
+                symbols.uses.local(word, binder.span, binder.type)
+                if not isinstance(binder.type, t.Order):
+                    message = f"induction needs an element of an order, but `{word.text}` is `{t.show(binder.type)}`"
+                    symbols.report.error("Q0429", message, word.span, "declare its type with `order`")
+        return found

@@ -1,0 +1,242 @@
+"""Which parts of its bases' proofs a spec inherits: `with proof`, `without …`, and the line `private proof`.
+
+The parts that it does not inherit are removed from the files before these are merged, so their names are free again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from os.path import normpath
+from typing import Any, TypeAlias
+
+from quorate.language.syntax import tree as s
+from quorate.source import Diagnostic, Source, did_you_mean
+
+Line: TypeAlias = Callable[[s.Word, Source], frozenset[str]]
+"""The paths of a base that a file names, and of all that this base extends."""
+
+
+def as_inherited(files: Sequence[s.File], line: Line, problems: list[Diagnostic]) -> list[s.File]:
+    """The files in the order of merging, without what a later one does not inherit."""
+    found: list[s.File] = []
+    for file in files:
+        problems += _misplaced(file)
+        if file.head is not None and (head := file.head.extends) is not None:
+            found = _Inheriting(head, file.source, line, problems).files(found)
+            if head.with_proof is not None and not _is_private(file):
+                found = list(map(_opened, found))  # its own extensions inherit them, since its lemmas need them
+        found.append(file)
+    return found
+
+
+@dataclass
+class _Inheriting:
+    """The effect of one `extends` on the files before it."""
+
+    head: s.Extends
+    source: Source
+    line: Line
+    problems: list[Diagnostic]
+
+    def files(self, files: list[s.File]) -> list[s.File]:
+        head = self.head
+        bare = self._without_their_proof(files)
+        before = {name for file in files for name, _ in _declarations(file)}
+        files = [_public(file) if _path(file) in bare else file for file in files]
+        if head.without_proof:
+            bare = frozenset(map(_path, files))
+        if not bare and not head.left_out:
+            return files
+        declared = {name: tree for file in files for name, tree in _declarations(file)}
+        words = [each for each in head.left_out if isinstance(each, s.Word)]
+        proofs = [each.of for each in head.left_out if isinstance(each, s.LeftOutProof) and each.of is not None]
+        items = (_new(item) for file in files for item in file.items)
+        proved = {item.name.text for item in items if isinstance(item, s.ProofItem)}
+        kept = self._named(head.kept, declared, "lemma", lambda name: name in proved or _is_lemma(declared[name]))
+        removal = _Removal(
+            self._named(
+                words, declared, "lemma, ghost variable or definition", lambda name: _is_optional(declared[name])
+            ),
+            self._named(proofs, proved, "proof of", lambda _: True),
+        )
+        cut = [replace(removal, kept=kept) if _path(file) in bare else removal for file in files]
+        files = [each.file(file) for each, file in zip(cut, files, strict=True)]
+        gone = before - {name for file in files for name, _ in _declarations(file)}
+        return [_Removal(frozenset(), frozenset(), missing=frozenset(gone)).file(file) for file in files]
+
+    def _without_their_proof(self, files: list[s.File]) -> frozenset[str]:
+        """The paths of the files whose proof is not inherited, because it is private or that of another base."""
+        wanted, lines = self.head.with_proof, {base.text: self.line(base, self.source) for base in self.head.bases}
+        if wanted is None:
+            private = {_path(file) for file in files if _is_private(file)}
+            return frozenset[str]().union(*(line for line in lines.values() if line & private))
+        if wanted.base is None:
+            return frozenset()
+        if wanted.base.text not in lines:
+            hint = f"name one of {', '.join(f'`{name}`' for name in lines)}"
+            self.problems.append(Diagnostic("Q0220", f"`{wanted.base.text}` is not a base", wanted.base.span, hint))
+            return frozenset()
+        return frozenset[str]().union(*lines.values()) - lines[wanted.base.text]
+
+    def _named(
+        self, words: Sequence[s.Word], known: Collection[str], what: str, fits: Callable[[str], bool]
+    ) -> frozenset[str]:
+        """The names that belong to a fitting declaration. Reports the others."""
+        allowed = frozenset(filter(fits, known))
+        for word in words:
+            if word.text not in allowed:
+                hint = did_you_mean(word.text, allowed) or "correct the name, or delete it"
+                if word.text in known:
+                    hint = "delete it: a spec inherits the whole protocol, and all properties other than lemmas"
+                self.problems.append(Diagnostic("Q0220", f"no {what} `{word.text}` is inherited", word.span, hint))
+        return allowed & {word.text for word in words}
+
+
+@dataclass
+class _Removal:
+    """Removes the declarations with these `names`, the `proofs` of these properties, and what is about `missing` ones.
+
+    If `kept` is given, all other lemmas and all proofs of other properties are removed, too.
+    """
+
+    names: frozenset[str]
+    proofs: frozenset[str]
+    kept: frozenset[str] | None = None
+    missing: frozenset[str] = frozenset()
+
+    def file(self, file: s.File) -> s.File:
+        return replace(file, items=self.trees(file.items))
+
+    def trees(self, trees: Iterable[Any], role: str = "") -> tuple[Any, ...]:
+        return tuple(self.inside(tree, role) for tree in trees if not self.removes(tree, role))
+
+    def removes(self, tree: s.Tree, role: str) -> bool:
+        match tree:
+            case s.ReplaceItem(_, new):
+                return self.removes(new, role)
+            case s.ProofItem(_, name, _, premises):
+                used = {name.text, *(premise.name.text for premise in premises)}
+                is_lost = not used.isdisjoint(self.missing) or any(map(self._is_missing, s.walk(premises)))
+                return is_lost or name.text in self.proofs or self._is_cut(name)
+            case s.PropertyItem(_, "lemma", s.Word() as name) | s.AssertStatement(_, name):
+                return name.text in self.names or self._is_cut(name)
+            case s.VariableItem() | s.DefineItem():
+                return _qualified(role, tree.name) in self.names
+            case s.ForallStatement(_, _, _, statement):
+                return self.removes(statement, role)
+            case s.AssignStatement(_, target):
+                return any(map(self._is_missing, _places(target)))
+            case s.FoldedItem(_, names):
+                return all(word.text in self.missing for word in names)
+            case _:
+                return False
+
+    def inside(self, tree: Any, role: str) -> Any:
+        """The tree without its parts that are removed."""
+        match tree:
+            case s.ReplaceItem(_, new):
+                return replace(tree, item=self.inside(new, role))
+            case s.RoleItem(_, name, members):
+                return replace(tree, members=self.trees(members, name.text))
+            case s.AfterItem():
+                return replace(tree, body=self.trees(tree.body))
+            case s.IfStatement(_, branches, otherwise):
+                inner = tuple((condition, self.trees(body)) for condition, body in branches)
+                is_empty = not any(body for _, body in inner) and not self.trees(otherwise)
+                return (
+                    s.SkipStatement(tree.span) if is_empty else s.IfStatement(tree.span, inner, self.trees(otherwise))
+                )
+            case s.FoldedItem(_, names):
+                return replace(tree, names=tuple(word for word in names if word.text not in self.missing))
+            case s.ProofItem():
+                return replace(tree, unfolded=tuple(word for word in tree.unfolded if word.text not in self.missing))
+            case _:
+                return tree
+
+    def _is_cut(self, name: s.Word) -> bool:
+        return self.kept is not None and name.text not in self.kept
+
+    def _is_missing(self, tree: s.Tree) -> bool:
+        """Whether the tree is a use of a missing declaration. Fields and definitions of roles go by their own name."""
+        match tree:
+            case s.Name(_, text) | s.Apply(_, s.Word(_, text)):
+                return any(name.rpartition(".")[2] == text for name in self.missing)
+            case s.Dot(_, s.Name(), word) | s.Method(_, _, word):
+                return any(name.endswith(f".{word.text}") for name in self.missing)
+            case _:
+                return False
+
+
+def _places(target: s.ExprTree) -> Iterator[s.ExprTree]:
+    """The target of an assignment, and the values that it is a part of."""
+    yield target
+    if isinstance(target, s.Dot | s.Subscript):
+        yield from _places(target.operand)
+
+
+def _declarations(file: s.File) -> Iterator[tuple[str, s.Tree]]:
+    """The properties, variables and definitions of a file, by their qualified names."""
+    for item in map(_new, file.items):
+        role, trees = (item.name.text, map(_new, item.members)) if isinstance(item, s.RoleItem) else ("", iter([item]))
+        for tree in s.walk(item) if isinstance(item, s.AfterItem) else trees:
+            if isinstance(tree, s.PropertyItem | s.AssertStatement | s.VariableItem | s.DefineItem) and tree.name:
+                yield _qualified(role, tree.name), tree
+
+
+def _new(item: s.Tree) -> s.Tree:
+    return item.item if isinstance(item, s.ReplaceItem) else item
+
+
+def _qualified(role: str, name: s.Word) -> str:
+    return f"{role}.{name.text}" if role else name.text
+
+
+def _is_lemma(tree: s.Tree) -> bool:
+    return isinstance(tree, s.AssertStatement) or (isinstance(tree, s.PropertyItem) and tree.kind == "lemma")
+
+
+def _is_optional(tree: s.Tree) -> bool:
+    """Whether a spec can do without this declaration of its base."""
+    return (
+        _is_lemma(tree) or isinstance(tree, s.DefineItem) or (isinstance(tree, s.VariableItem) and tree.kind == "ghost")
+    )
+
+
+def _path(file: s.File) -> str:
+    return normpath(file.source.name)
+
+
+# --- private proofs ---------------------------------------------------------------------------------
+
+
+def _private_from(file: s.File) -> int:
+    """The position of the line `private proof`, or the number of items if there is none."""
+    return next((i for i, item in enumerate(file.items) if isinstance(item, s.PrivateProofItem)), len(file.items))
+
+
+def _is_private(file: s.File) -> bool:
+    return _private_from(file) < len(file.items)
+
+
+def _public(file: s.File) -> s.File:
+    return replace(file, items=file.items[: _private_from(file)])
+
+
+def _opened(file: s.File) -> s.File:
+    return replace(file, items=tuple(item for item in file.items if not isinstance(item, s.PrivateProofItem)))
+
+
+def _misplaced(file: s.File) -> Iterator[Diagnostic]:
+    """Errors for declarations below `private proof` that are part of the protocol, or of what it guarantees."""
+    start = _private_from(file)
+    for item in file.items[start + 1 :]:
+        for tree in item.members if isinstance(item, s.RoleItem) else (item,):
+            new = _new(tree)
+            is_local = isinstance(new, s.DefineItem | s.RecordItem | s.EnumItem | s.InstanceItem)
+            if not (is_local or _is_optional(new) or isinstance(new, s.AfterItem | s.ProofItem | s.FoldedItem)):
+                line = tree.span.source.line(tree.span.line)
+                span = replace(tree.span, end_line=tree.span.line, end_column=len(line) + 1)
+                note = ("the proof begins here", file.items[start].span)
+                hint = "move it above `private proof`"
+                yield Diagnostic("Q0221", "this declaration cannot be part of a private proof", span, hint, (note,))

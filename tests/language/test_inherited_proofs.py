@@ -1,0 +1,123 @@
+"""`with proof`, `without …` and `private proof`: which parts of the proof of a base a spec inherits."""
+
+from __future__ import annotations
+
+import pytest
+from quorate.language import ir
+from quorate.language.load import load_source
+from quorate.language.traverse import statements
+from quorate.source import Source, SpecError
+
+PROTOCOL = """
+role Node
+    durable count: 0..2 = 0
+    action up
+        require count < 2
+        count := count + 1
+
+invariant Bounded
+    forall n in Node: n.count <= 2
+"""
+
+PROOF = """
+role Node
+    ghost moved: Bool = false
+
+ghost seen: Set[Node] = {}
+define is_seen(n in Node) = n in seen
+folded is_seen
+
+after Node.up(n)
+    if n.count > 0
+        seen := seen union {n}
+    n.moved := true
+    assert Positive: n.count > 0
+
+lemma Seen
+    forall n in Node: n.count > 0 => is_seen(n)
+lemma Small
+    forall n in Node: n.count < 3
+proof Small by Node.up from Small
+proof Bounded from Small
+"""
+
+FILES = {
+    "plain": "spec Plain\nsort Node\n" + PROTOCOL,
+    "open": "spec Open extends plain\n" + PROOF,
+    "closed": "spec Closed extends plain\nprivate proof\n" + PROOF,
+    "other": "spec Other extends plain\nlemma Trivial\n    true\n",
+    "reopened": "spec Reopened extends closed with proof\nlemma Again\n    forall n in Node: is_seen(n) => n.moved\n",
+    "closed_too": "spec Too extends closed with proof\nprivate proof\nlemma Again\n    seen == seen\n",
+}
+WHOLE = "Bounded Positive Seen Small Node.moved seen is_seen proof-Bounded proof-Small"
+
+
+def loaded(text: str) -> ir.Spec:
+    return load_source(Source("new.spec", text), read=lambda name: Source(name, FILES[name[: -len(".spec")]])).spec
+
+
+def parts(spec: ir.Spec) -> set[str]:
+    ghosts = (v for v in spec.variables if v.kind == "ghost" and not v.name.endswith(".holds"))
+    proofs = {f"proof-{p.name}" for p in (*spec.proofs, *spec.step_proofs)}
+    return {each.name for each in (*spec.properties, *ghosts, *spec.definitions)} | proofs
+
+
+@pytest.mark.parametrize(
+    ("head", "inherited"),
+    [
+        ("open", WHOLE),
+        ("open without proof", "Bounded Node.moved seen is_seen"),
+        ("open without proof except Small, Positive", "Bounded Positive Small Node.moved seen is_seen proof-Small"),
+        ("open without Small, Positive", "Bounded Seen Node.moved seen is_seen"),
+        ("open without proof of Bounded", WHOLE.replace(" proof-Bounded", "")),
+        ("open\n    without proof, seen, is_seen, Node.moved", "Bounded"),
+        ("closed", "Bounded"),
+        ("closed without proof", "Bounded"),
+        ("closed with proof", WHOLE),
+        ("closed with proof without proof except Seen", "Bounded Seen Node.moved seen is_seen"),
+        ("closed, other", "Bounded Trivial"),
+        ("closed, other with proof", WHOLE + " Trivial"),
+        ("closed, other with proof of closed", WHOLE),
+        ("closed, other with proof of other", "Bounded Trivial"),
+        ("reopened", WHOLE + " Again"),
+        ("closed_too", "Bounded"),
+        ("closed_too with proof", WHOLE + " Again"),
+    ],
+)
+def test_what_is_inherited(head: str, inherited: str) -> None:
+    assert parts(loaded(f"spec New extends {head}\n")) == set(inherited.split())
+
+
+def test_a_private_proof_leaves_its_names_to_extensions() -> None:
+    own = "state seen: Bool = false\ninvariant Small\n    forall is_seen in Node: not seen\n"
+    assert loaded("spec New extends closed\n" + own) == loaded("spec New extends plain\n" + own)
+
+
+def test_a_ghost_variable_takes_its_assignments_and_their_branches_along() -> None:
+    (up,) = loaded("spec New extends open without Seen, seen, is_seen\n").actions
+    assert [getattr(each, "variable", None) for each in statements(up.history)] == ["Node.moved", "Positive.holds"]
+
+
+def test_what_is_left_out_can_be_declared_anew() -> None:
+    spec = loaded("spec New extends open without Small\nlemma Small\n    true\nproof Bounded from Seen\n")
+    assert [(p.name, p.premises) for p in spec.proofs] == [("Bounded", ("Seen",))]
+
+
+@pytest.mark.parametrize(
+    ("head", "code", "message"),
+    [
+        ("open without Bounded", "Q0220", "no lemma, ghost variable or definition `Bounded` is inherited"),
+        ("open without Node.count", "Q0220", "no lemma, ghost variable or definition `Node.count` is inherited"),
+        ("closed without Seen", "Q0220", "no lemma, ghost variable or definition `Seen` is inherited"),
+        ("open without proof except Smal", "Q0220", "no lemma `Smal` is inherited"),
+        ("open without proof of Seen", "Q0220", "no proof of `Seen` is inherited"),
+        ("open with proof of plain", "Q0220", "`plain` is not a base"),
+        ("open without Seen except Small", "Q0101", "`except` needs `without proof`"),
+        ("open without is_seen", "Q0201", "unknown definition `is_seen`"),
+        ("open\nprivate proof\nstate x: Bool = true", "Q0221", "this declaration cannot be part of a private proof"),
+    ],
+)
+def test_errors(head: str, code: str, message: str) -> None:
+    with pytest.raises(SpecError) as error:
+        loaded(f"spec New extends {head}\n")
+    assert [(d.code, d.message) for d in error.value.diagnostics] == [(code, message)]
