@@ -215,3 +215,10 @@ def test_errors(lines: str, code: str, message: str) -> None:
         spec(f"{CHAIN}{GOAL}{lines}\n")
     (found,) = error.value.diagnostics
     assert found.code == code and message in found.message
+
+
+def test_a_clause_is_not_defined_because_of_what_follows_from_it() -> None:
+    text = "spec Empty\norder Term from zero\nstate done: Set[Term] = {zero}\naction clear\n    done := {}\n"
+    text += "lemma HasMax\n    (max t in done) in done\ninvariant Some\n    done != {}\nproof Some from HasMax\n"
+    found = verdict(text, timeout=0.5)
+    assert "HasMax is defined" in failed(found) and holding(found) == set()

@@ -20,7 +20,8 @@ from quorate.prove.guidance import Goal, Guide
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
-from quorate.prove.logic.symbols import BuiltIn, Stored, Vocabulary
+from quorate.prove.logic.settled import usable_from
+from quorate.prove.logic.symbols import Stored, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue, has_range
 from quorate.prove.refusals import Part, Refusal, explained, translating, unprovable
@@ -431,22 +432,20 @@ class _Planner:
                 self.add_named(o, proof, Goal(p, i, p.clauses[i], self.here))
 
     def clause_definedness(self) -> None:
-        """Add the obligations that clauses are defined in every state that satisfies the properties.
-
-        To show that a clause is defined, only earlier clauses may be used, and those whose formula has a fixed meaning
-        (see `_is_settled`).
-        """
-        known = [f for f in self.invariants if _is_settled(f.formula)]
-        for p in self.stated:
-            for i, clause in enumerate(p.clauses):
-                if self.wanted(p) and not self.e.analysis.total(clause):
-                    with translating(p), placed(clause.span):
-                        condition = has_value(clause, self.here, self.e)
-                    name = f"{clause_name(p, i)} is defined"
-                    proofs = (each for each in (*self.spec.proofs, *self.spec.step_proofs) if each.name == p.name)
-                    facts = self.offering(known, p.name, *(name for each in proofs for name in each.premises))
-                    self.add(Obligation(name, "defined", clause.span, condition, self.ranges, facts, p.name, i))
-                known += [f for f in self.invariants if f.name == clause_name(p, i) and f not in known]
+        """Add the obligations that clauses are defined in every state that satisfies the properties."""
+        premises = {proof.name: proof.premises for proof in self.spec.proofs if proof.name in self.derived}
+        starts = usable_from([(f.source, f.formula) for f in self.invariants], premises)
+        facts = sorted(zip(starts, self.invariants, strict=True), key=lambda each: each[0])
+        clauses = ((p, i, clause) for p in self.stated for i, clause in enumerate(p.clauses))
+        for position, (p, i, clause) in enumerate(clauses):
+            if self.wanted(p) and not self.e.analysis.total(clause):
+                with translating(p), placed(clause.span):
+                    condition = has_value(clause, self.here, self.e)
+                proofs = (each for each in (*self.spec.proofs, *self.spec.step_proofs) if each.name == p.name)
+                named = (name for each in proofs for name in each.premises)
+                known = self.offering((f for start, f in facts if start <= position), p.name, *named)
+                name = f"{clause_name(p, i)} is defined"
+                self.add(Obligation(name, "defined", clause.span, condition, self.ranges, known, p.name, i))
 
     def without_solver(self) -> None:
         """Add an obligation for each inherited invariant, which holds if its refinement does, and for each refusal."""
@@ -457,19 +456,6 @@ class _Planner:
                 self.found.append(replace(o, rests_on=(by, start_of(by))))
         for name, refusal in self.refused.items():
             self.found.append(Obligation(name, "refused", refusal.why.span or self.spec.span, t.FALSE, about=name))
-
-
-def _is_settled(formula: Term) -> bool:
-    """Whether the formula has a fixed meaning even where its clause is undefined.
-
-    A formula with a greatest or least element implies that the element exists. The elements beyond the ends of an order
-    depend on how the solver represents orders. Other undefined values, such as the value in `none`, are arbitrary but
-    fixed.
-    """
-    return not any(
-        x.op == "the" or (isinstance(x.name, BuiltIn) and x.name.kind in ("next", "previous"))
-        for x in t.subterms(formula)
-    )
 
 
 def whole_kinds(spec: ir.Spec) -> Iterable[ty.Type]:

@@ -887,7 +887,7 @@ class ExpectLine(Tree):
 
 @frozen
 class CheckLine(Tree):
-    """`check P, Q`: only these properties."""
+    """`check P, Q`: only these properties. `check without lemmas` has no names."""
 
     names: tuple[Word, ...]
 
