@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.ci.jobs import Outline
-from quorate.report.formats.json import encode, obligation_from_json, verdict_from_json, verdict_to_json
+from quorate.report.formats.json import decode, encode, verdict_from_json, verdict_to_json
 from quorate.source import Diagnostic, Severity
 from quorate.support.cache_directory import Untrusted, directory, trusted
 from quorate.support.digests import digest, program_digest
@@ -66,7 +66,7 @@ class VerdictCache:
     def failure(self, key: str) -> ObligationResult | None:
         """The failed proof obligation with this key, or None."""
         data = self._read(key)
-        return None if data is None else obligation_from_json(data)
+        return None if data is None else decode(ObligationResult, data)
 
     def keep_failure(self, key: str, failed: ObligationResult) -> None:
         self._write(key, encode(failed))

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 _PREPARING = 300.0  # additional seconds without progress, after which a proof is considered to hang
 
 
-def _options(
+def proof_options(
     timeout: float | None, jobs: int | None, smt2: str | None, suggest: bool, profile: bool, **others: Any
 ) -> ProofOptions:
     """The options of the solver, with their defaults."""
@@ -103,7 +103,7 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
     from quorate.prove.prove import ProofProgress, growing, prove
     from quorate.prove.solver.budget import patience, steps
 
-    options = _options(**request.solver)
+    options = proof_options(**request.solver)
     options.profile.add("start and front end", time.process_time())
     # `timeout` is the time for each obligation. The time to generate obligations and check premises is not limited.
     hanging = _PREPARING + patience(steps(options.timeout))

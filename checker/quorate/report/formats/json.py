@@ -12,14 +12,13 @@ import typing
 from collections.abc import Mapping
 from enum import Enum
 from functools import cache
-from typing import Any
+from typing import Any, TypeVar
 
 from quorate.report.results import Report, Result, of_verdict
 from quorate.source import Diagnostic
 from quorate.verdict import (
     BagValue,
     MapValue,
-    ObligationResult,
     RecordValue,
     SeqValue,
     SetValue,
@@ -35,6 +34,7 @@ FORMAT = "quorate.verdicts"
 VERSION = 1
 
 JsonObject = dict[str, Any]
+_T = TypeVar("_T")
 
 
 class NotAVerdict(ValueError):
@@ -167,15 +167,13 @@ def read_document(data: object) -> tuple[Verdict, ...] | Trace:
 
 def verdict_from_json(data: Any) -> Verdict:
     """The inverse of `verdict_to_json`; raises NotAVerdict on anything else."""
-    verdict = _decode(Verdict, data, "verdict")
-    assert isinstance(verdict, Verdict)
-    return verdict
+    return decode(Verdict, data)
 
 
-def obligation_from_json(data: Any) -> ObligationResult:
-    """The inverse of `encode` for the result of an obligation; raises NotAVerdict on anything else."""
-    found = _decode(ObligationResult, data, "obligation")
-    assert isinstance(found, ObligationResult)
+def decode(kind: type[_T], data: Any) -> _T:
+    """The inverse of `encode` for a class of `verdict`; raises NotAVerdict on anything else."""
+    found = _decode(kind, data, kind.__name__.lower())
+    assert isinstance(found, kind)
     return found
 
 
