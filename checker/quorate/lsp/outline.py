@@ -105,10 +105,12 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
         case s.ExtendItem():
             return _unnamed(keyword, item, item.name.span)
         case s.AfterItem():
-            return _unnamed(keyword, item, item.target[0].span.to(item.target[-1].span))
+            found = (tree for tree in s.walk(item) if isinstance(tree, s.AssertStatement))
+            asserts = (_named("lemma", tree, tree.name, tree.name, "property") for tree in found)
+            return _unnamed(keyword, item, item.target[0].span.to(item.target[-1].span), tuple(asserts)[::-1])
         case s.ProofItem(_, name, step):
             return _unnamed(keyword, item, name.span.to((name, *step)[-1].span))
-        case s.FairItem() | s.FairChoiceItem():
+        case s.FairItem() | s.FairChoiceItem() | s.FoldedItem() | s.PrivateProofItem():
             return None
         case s.NetworkItem() | s.FaultItem() | s.GuardItem() | s.BufferedItem() | s.WaitItem():
             return None
