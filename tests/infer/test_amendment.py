@@ -97,3 +97,26 @@ def test_the_declarations_of_a_base_are_replaced() -> None:
 def test_an_inherited_proof_cannot_be_dropped() -> None:
     with pytest.raises(SpecError, match="the inherited `proof Safe` cannot be removed"):
         amend("spec More extends base\n", Premises("Safe", ()), base=STEPS + PROOF)
+
+
+HINTED = """
+sort Node
+define dark = not red
+folded dark
+lemma Dark
+    forall n in Node: dark
+private proof
+proof Safe unfolding dark  # no premise
+proof Dark by go from Dark(n), Safe
+    unfolding dark
+"""
+
+
+def test_the_hints_of_a_proof_stay() -> None:
+    found = amend(STEPS + HINTED, Premises("Safe", (0,)), Premises("Dark", ("Dark",), "go"))
+    assert found.text.endswith(
+        "private proof\nproof Safe unfolding dark  # no premise\n    from NeverGreen\n"
+        "proof Dark by go from Dark(n), Safe, Dark\n    unfolding dark\n" + NEW
+    )
+    found = amend(STEPS + HINTED.replace("(n), Safe", "(n), Gone") + "lemma Gone\n    red\n", removed=("Gone",))
+    assert found.proofs == ("proof Dark by go\n    from Dark(n)\n    unfolding dark",)

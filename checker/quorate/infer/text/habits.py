@@ -86,7 +86,7 @@ class Habits:
 
     @cached_property
     def _abbreviations(self) -> tuple[ir.DefinitionDecl, ...]:
-        """The definitions that a property calls, directly or not, and that are more than another name for a value."""
+        """The definitions that a property calls, directly or not, except mere aliases and those hidden from proofs."""
         called: dict[str, ir.DefinitionDecl] = {}
         todo = [clause for p in self.spec.properties for clause in p.clauses]
         while todo:
@@ -97,7 +97,7 @@ class Habits:
         useful = [d for d in self.spec.definitions if d.name in called and self.analysis.reads(d.body)]
         owners = {"", *(role.name for role in self.spec.roles)}  # the others are generated, as are names with blanks
         declared = (d for d in useful if d.name.rpartition(".")[0] in owners and " " not in d.name)
-        return tuple(d for d in declared if children(d.body))
+        return tuple(d for d in declared if children(d.body) and d.name not in self.spec.folded)
 
 
 def _initial(type_: ty.Type) -> str:

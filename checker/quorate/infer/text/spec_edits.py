@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterable, Sequence
 from collections.abc import Set as AbstractSet
 
-from quorate.infer.text.formulas import INDENT, WIDTH, filled
+from quorate.infer.text.formulas import INDENT, filled
 from quorate.language import ir
 from quorate.language.elaborate.steps import full_name
 from quorate.language.syntax import tree as s
@@ -53,15 +53,17 @@ class SpecEditor:
         new, shown, dropped = list[str](), list[str](), list[str]()
         added = dict(self._added)
         for item in (item for item in self._all if isinstance(item, s.ProofItem)):
-            key = item.name.text, full_name(item.step) if item.step else ""
-            old = [word.text for word in item.premises]
-            kept = [] if key in self._deleted else [name for name in old if name not in gone]
-            names = list(dict.fromkeys([*kept, *added.pop(key, [])]))
-            if item.name.text in gone or (old and not names and not item.ranking):
+            key = _key(item)
+            kept = [] if key in self._deleted else [p for p in item.premises if p.name.text not in gone]
+            whole = {premise.name.text for premise in kept if premise.arguments is None}
+            more = [name for name in dict.fromkeys(added.pop(key, [])) if name not in whole]
+            rest = key not in self._deleted and (item.unfolded or item.induction or item.ranking)
+            if item.name.text in gone or not (kept or more or rest):
                 edits += self._without_proof(item)
                 dropped += [] if item.name.text in gone else [_head(key)]
-            elif names != list(dict.fromkeys(old)):
-                changes = _with_premises(item, names)
+            elif more or len(kept) < len(item.premises):
+                same = len(kept) == len(item.premises)
+                changes = [_appended(item, more)] if same else _rewritten(item, [*(p.span.text for p in kept), *more])
                 shown.append(_text_after(item.span, changes))
                 if item.span.source is self._source:
                     edits += changes
@@ -98,11 +100,17 @@ class SpecEditor:
     def _insertions(self, lemmas: Sequence[str], proofs: Sequence[str]) -> list[Edit]:
         """Lemmas follow the last lemma, or else all but the instances. Proofs follow these and the last proof."""
         items = [item.item if isinstance(item, s.ReplaceItem) else item for item in self._own]
+        private = [i for i, item in enumerate(items) if isinstance(item, s.PrivateProofItem)]
+        items = items[min(private, default=0) :]  # a lemma above that line could not mention what is below it
         known = [item for item in items if isinstance(item, s.PropertyItem) and item.kind == "lemma"]
         before = (known or [item for item in items if not isinstance(item, s.InstanceItem)])[-1].span
         last = [before, *(i.span for i in items if isinstance(i, s.ProofItem) and i.span.line > before.line)][-1]
         places = ((before, lemmas), (last, proofs))
         return [Edit(_after(span), "".join(f"\n\n{text}" for text in texts)) for span, texts in places if texts]
+
+
+def _key(item: s.ProofItem) -> _Key:
+    return item.name.text, full_name(item.step) if item.step else ""
 
 
 def _head(key: _Key) -> str:
@@ -135,25 +143,33 @@ def _commented_out(span: Span) -> list[Edit]:
     return [Edit(_point(span.source, line, 1), "# ") for line in lines if span.source.line(line).strip()]
 
 
-def _with_premises(item: s.ProofItem, names: Sequence[str]) -> list[Edit]:
-    """The edits that give a `proof` these premises. If it only gains some, the old ones stay as they are."""
-    source, old = item.span.source, list(dict.fromkeys(word.text for word in item.premises))
-    if not old:
-        second = source.line(item.span.end_line)
-        indent = second[: len(second) - len(second.lstrip())] or INDENT
-        head = _point(source, item.span.line, len(source.line(item.span.line)) + 1)
-        return [Edit(head, "\n" + "\n".join(filled(_listed(names), f"{indent}from ", indent + INDENT)))]
+def _indentation(line: str) -> str:
+    return line[: len(line) - len(line.lstrip())]
+
+
+def _appended(item: s.ProofItem, names: Sequence[str]) -> Edit:
+    """The edit that adds premises after the last one."""
+    source, span = item.span.source, item.span
+    if not item.premises:
+        indent = _indentation(source.line(span.end_line)) or INDENT
+        return Edit(_after(span), "\n" + "\n".join(filled(_listed(names), f"{indent}from ", indent + INDENT)))
     first, last = item.premises[0].span, item.premises[-1].span
-    row = source.line(first.line)
-    later = row[: len(row) - len(row.lstrip())] + INDENT
-    if list(names[: len(old)]) == old:
-        width = min(WIDTH, last.end_column)
-        text = "\n".join(filled(["", *_listed(names[len(old) :])], " " * width, later))[width:]
-        return [Edit(_point(source, last.end_line, last.end_column), f",{text}")]
-    comments = [found[0] for n in range(first.line, last.line) if (found := re.search("#.*", source.line(n)))]
-    text = "\n".join(filled(_listed(names), " " * (first.column - 1), later)).lstrip()
-    above = [Edit(_point(source, item.span.line, 1), f"{comment}\n") for comment in comments]
-    return [*above, Edit(first.to(last), text)]
+    later = _indentation(source.line(first.line)) + INDENT
+    text = "\n".join(filled(["", *_listed(names)], " " * last.end_column, later))[last.end_column :]
+    return Edit(_point(source, last.end_line, last.end_column), f",{text}")
+
+
+def _rewritten(item: s.ProofItem, premises: Sequence[str]) -> list[Edit]:
+    """The edits that write a `proof` again with other premises. The comments within it move above it."""
+    source, span = item.span.source, item.span
+    names = f"({', '.join(word.text for word in item.names)})" if item.names else ""
+    lines = [f"proof {_head(_key(item))}{names}", *(_from(premises) if premises else ())]
+    for keyword, words in (("unfolding", item.unfolded), ("induction on", item.induction)):
+        lines += [f"{INDENT}{keyword} {', '.join(word.text for word in words)}"] if words else []
+    lines += [INDENT + line.span.text for line in item.ranking]
+    comments = (re.search("#.*", source.line(number)) for number in range(span.line, span.end_line))
+    above = [Edit(_point(source, span.line, 1), f"{found[0]}\n") for found in comments if found]
+    return [*above, Edit(span, "\n".join(lines))]
 
 
 def _text_after(span: Span, edits: Sequence[Edit]) -> str:
