@@ -114,6 +114,9 @@ class _Instance:
                 lines.expected.append(self._expect(line))
             case s.CheckLine(_, names):
                 lines.only = lines.only or []
+                if not names:
+                    others = (p.name for p in self.properties if p.kind not in ("assume", "terminal", "lemma"))
+                    lines.only += [*others, DEADLOCK]
                 for word in names:
                     with self.report.recovering():
                         lines.only.append(self._checkable(word))

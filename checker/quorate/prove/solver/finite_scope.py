@@ -79,18 +79,25 @@ class FiniteCheck:
         self.lock = threading.Lock()
 
     def decide(
-        self, facts: Sequence[Assumption], goal: Term, smallest: bool = True, own: str = "", model: bool = True
+        self,
+        facts: Sequence[Assumption],
+        goal: Term,
+        smallest: bool = True,
+        own: str = "",
+        model: bool = True,
+        work: float | None = None,
     ) -> FiniteResult:
         """Whether the goal follows from the facts in this scope. Facts whose source is `own` stay in the core.
 
-        Without `model`, a counterexample has no literals, which saves the time to read them.
+        Without `model`, a counterexample has no literals, which saves the time to read them. `work`: a lower limit
+        for this query, in seconds.
         """
         with self.lock:
             with self.profile.phase("grounding"):
                 literals = [self.grounder.literal(f.formula) for f in facts]
                 against = -self.grounder.literal(goal)
             kept = [x for x, f in zip(literals, facts, strict=True) if own and f.source == own]
-            answer = self.solve([*literals, against], smallest, kept, model)
+            answer = self.solve([*literals, against], smallest, kept, model, work)
         seconds = float(answer["seconds"])
         if answer["answer"] == "sat":
             return FiniteModel(self.scope, frozenset(answer.get("model", ())), seconds)
@@ -124,11 +131,17 @@ class FiniteCheck:
         return FiniteModel(self.scope, frozenset(answer["model"])) if answer["answer"] == "sat" else None
 
     def solve(
-        self, assumptions: Sequence[int], smallest: bool = False, kept: Sequence[int] = (), model: bool = True
+        self,
+        assumptions: Sequence[int],
+        smallest: bool = False,
+        kept: Sequence[int] = (),
+        model: bool = True,
+        work: float | None = None,
     ) -> SolverAnswer:
         """The solver's answer for the assumptions."""
         given, wanted = list(assumptions), self.grounder.variables() if model else []
-        request = Solve(op="solve", assumptions=given, smallest=smallest, kept=[*kept], model=wanted, steps=self.steps)
+        limit = self.steps if work is None else min(self.steps, steps(work))
+        request = Solve(op="solve", assumptions=given, smallest=smallest, kept=[*kept], model=wanted, steps=limit)
         return self.ask(request)
 
     def ask(self, request: Solve | Shrink) -> SolverAnswer:
