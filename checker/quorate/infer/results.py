@@ -5,82 +5,53 @@ from __future__ import annotations
 from dataclasses import field
 from typing import Literal
 
+from quorate.infer.text.amendment import Amendment
+from quorate.language import ir
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, Cut, PropertyResult, Verdict
+
+Stage = Literal["checking", "exploring", "searching", "reducing", "proving"]
 
 
 @frozen
 class RepairOptions:
     """`proof`: the options of each proof; its seed is also that of the search. `total`: elapsed seconds for all work.
 
-    `guesses`: formulas to try first, such as the `unproved` ones of an earlier search. Invalid ones are ignored.
+    `known`: clauses to try first, such as the `unproved` ones of an earlier search.
     """
 
     proof: ProofOptions = field(default_factory=ProofOptions)
     total: float | None = None
-    guesses: tuple[str, ...] = ()
+    known: tuple[ir.Expr, ...] = ()
 
 
 @frozen
 class RepairProgress:
     """What the search does. `lemmas`: the clauses that it uses at present. `subject`: its current obligation."""
 
-    stage: Literal["checking", "exploring", "searching", "reducing", "proving"]
+    stage: Stage
     counterexamples: int = 0
     lemmas: int = 0
     subject: str = ""
 
 
 @frozen
-class FoundLemma:
-    """A new lemma. Each of its `clauses` is the text of a formula, on one line."""
-
-    name: str
-    clauses: tuple[str, ...]
-
-
-@frozen
-class ProofLine:
-    """`proof NAME from PREMISES`, or `proof NAME by ACTION from PREMISES`.
-
-    It replaces the `proof` with this name and action, if there is one. Without premises, that `proof` is removed.
-    """
-
-    name: str
-    premises: tuple[str, ...]
-    action: str = ""
-
-
-@frozen
-class ProofChanges:
-    """Changes of the text of a spec. `removed`: lemmas to delete, with their own `proof` lines.
-
-    `proofs` has each other line that named a removed lemma.
-    """
-
-    lemmas: tuple[FoundLemma, ...] = ()
-    proofs: tuple[ProofLine, ...] = ()
-    removed: tuple[str, ...] = ()
-
-
-@frozen
 class Repair:
-    """The result of a search. `verdict` is that of the prover for `text`, which is the spec with the `changes`.
+    """The result of a search. `verdict` is that of the prover for the spec with the `amendment`.
 
-    If the search did not succeed, there are no changes, and the verdict is about the spec as it is. If the protocol is
-    wrong, that verdict has the run.
+    All lemmas of an amendment are proved. Without one, the verdict is about the spec as it is: it is proved already, or
+    has a run that violates a property, or has the obligations that still fail.
 
-    `false`: the lemmas of the spec that a run violates, each with this run. `unproved`: formulas that are true in all
-    explored states and seemed useful, if the search did not succeed. `stuck`: the obligation with a counterexample that
-    no formula excludes, if there is one. `cut`: the limit or interrupt that ended the search.
+    `false`: the lemmas of the spec that a run violates, each with this run. `unproved`: clauses that are true in all
+    sampled states and seemed useful, if the search did not succeed. `stuck`: an obligation for which no lemma was
+    found. `cut`: the limit or interrupt that ended the search.
     """
 
     verdict: Verdict
-    text: str
-    changes: ProofChanges = field(default_factory=ProofChanges)
+    amendment: Amendment | None = None
     false: tuple[PropertyResult, ...] = ()
-    unproved: tuple[str, ...] = ()
+    unproved: tuple[ir.Expr, ...] = ()
     stuck: str = ""
     cut: Cut = ""
     counterexamples: int = 0
