@@ -185,7 +185,8 @@ def failure(
     if budget.suggest > 0 and reachable is not True and o.kind in ("kept", "step", "derived"):
         proposed = suggestions(plan.spec, scope, [fact.general for fact in relevant], budget.suggest)
     facts = tuple(fact.text for fact in relevant)
-    excluded = min(_unnamed(plan, o, found), key=o.about.__ne__, default="") if o.named else ""
+    restricted = o.named or o.hypotheses is plan.offered  # the latter lack the explicit lemmas
+    excluded = min(_unnamed(plan, o, found), key=o.about.__ne__, default="") if restricted else ""
     return InductionFailure(
         trace=trace,
         sizes=sizes,
