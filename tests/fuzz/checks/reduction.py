@@ -33,7 +33,7 @@ MODES = (Reductions.NONE, *EACH, *(Reductions.ALL & ~each for each in EACH), Red
 INTERPRETED, COMPILED = 1_000, 20_000
 """The most states of a search by the interpreter, and by the kernel."""
 
-OPTIONS = Options(stop_at_first=False, deadlock=False, threads=1, states=COMPILED)
+OPTIONS = Options(stop_at_first=False, deadlock=False, threads=1, states=COMPILED, memory=2 << 30)
 
 
 @dataclass
