@@ -12,6 +12,7 @@ from quorate.source import SpecError
 
 from tests.fuzz.case import CLAIMS, Case, Finding
 from tests.fuzz.checks import (
+    counting,
     export,
     hunting,
     interruption,
@@ -24,6 +25,7 @@ from tests.fuzz.checks import (
     temporal,
     variants,
 )
+from tests.fuzz.counting_specs import counting_text
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
@@ -80,6 +82,7 @@ TEMPORAL: Mapping[Check, int] = {
     reduction.reductions_agree: 17,
 }
 PROTOCOLS: Mapping[Check, int] = {reduction.reductions_agree: 1}
+COUNTING: Mapping[Check, int] = {counting.counts_hold: 1, safety.meanings_agree: 1}
 
 KINDS = {
     "safety": (spec_text, SAFETY),
@@ -91,11 +94,12 @@ KINDS = {
     "quantifiers": (quantifiers_text, QUANTIFIERS),
     "temporal": (temporal_text, TEMPORAL),
     "protocols": (protocol_text, PROTOCOLS),
+    "counting": (counting_text, COUNTING),
 }
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th
 spec."""
 
-CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS, *LINKS, *TEMPORAL)}
+CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS, *LINKS, *TEMPORAL, *COUNTING)}
 
 ALIKE = 3
 """The maximum number of similar findings that are shown, because they may have different causes."""

@@ -111,7 +111,7 @@ class FactSearch:
             m for n in (1, 2) for group in combinations_with_replacement(possible, n) for m in self.meetings(group)
         ]
         ways = Counter(m.fact.thresholds for m in found)
-        for group in combinations_with_replacement([each for each in possible if len(each.steps) == 1], 3):
+        for group in combinations_with_replacement([each for each in possible if _are_flat([each])], 3):
             if all(ways[pair] == 1 for pair in combinations(group, 2)):  # a third quorum multiplies the instances
                 found += self.meetings(group)
         needed = [m.fact for m in found if not any(_implies(other, m) for other in found)]
@@ -122,11 +122,12 @@ class FactSearch:
 
     def limits(self) -> Iterator[CountingFact]:
         """The best small literal bounds for the sort, the constant sets and their complements."""
+        most = MOST_WITNESSES
         for members in (t.TRUE, *self.sets):
             lower = (self.at_least(k, members) for k in range(1 + (members is t.TRUE), MOST_WITNESSES + 1))
-            upper = (self.at_most(k, members) for k in range(MOST_WITNESSES, -1, -1))
-            for stronger in (lower, upper):
-                yield from list(takewhile(self.holds, stronger))[-1:]
+            upper = list(takewhile(self.holds, (self.at_most(k, members) for k in range(most, -1, -1))))
+            most -= len(upper) if members is t.TRUE else 0  # a set has the limit of its sort anyway
+            yield from (*list(takewhile(self.holds, lower))[-1:], *upper[-1:])
 
     def at_least(self, number: int, members: Term) -> CountingFact:
         elements = [t.var(LogicVariable("v", i), self.sort) for i in range(number)]
@@ -135,8 +136,9 @@ class FactSearch:
         return CountingFact(self.sort, (), t.le(t.integer(number), self.size(members)), stated)
 
     def at_most(self, number: int, members: Term) -> CountingFact:
-        more = self.at_least(number + 1, members).formula
-        return CountingFact(self.sort, (), t.le(self.size(members), t.integer(number)), t.not_(more))
+        elements = [t.var(LogicVariable("v", i), self.sort) for i in range(number)]
+        named = t.forall((self.element,), t.implies(members, t.or_(*(t.eq(self.element, x) for x in elements))))
+        return CountingFact(self.sort, (), t.le(self.size(members), t.integer(number)), t.exists(elements, named))
 
     def ranges(self) -> Iterator[CountingFact]:
         """The ranges of the integers that stand for the sizes of the constant sets."""
@@ -148,7 +150,7 @@ class FactSearch:
         """How the quorums meet within the sets, and within further ones."""
         if (found := self.meeting(group, sets)) is not None:
             yield found
-            for i in range(start, len(self.sets) if len(sets) < 2 else 0):
+            for i in range(start, len(self.sets) if len(sets) < 2 and _are_flat(group) else 0):
                 if t.not_(self.sets[i]) not in sets:
                     yield from self.meetings(group, (*sets, self.sets[i]), i + 1)
 
@@ -182,5 +184,9 @@ def _lacks(threshold: Threshold, levels: Sequence[Term]) -> list[tuple[Fraction,
 
 def _implies(strong: _Meeting, weak: _Meeting) -> bool:
     same_kinds = set(strong.fact.thresholds) == set(weak.fact.thresholds)
-    is_flat = all(len(each.steps) == 1 for each in strong.fact.thresholds)
-    return weak.is_plain and is_flat and same_kinds and weak.parts < strong.parts
+    return weak.is_plain and _are_flat(strong.fact.thresholds) and same_kinds and weak.parts < strong.parts
+
+
+def _are_flat(thresholds: Iterable[Threshold]) -> bool:
+    """Whether each quorum of these thresholds is one set."""
+    return all(len(each.steps) == 1 for each in thresholds)
