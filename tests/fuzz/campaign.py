@@ -14,6 +14,7 @@ from tests.fuzz.case import CLAIMS, Case, Finding
 from tests.fuzz.checks import (
     counting,
     export,
+    guidance,
     hunting,
     interruption,
     liveness,
@@ -29,6 +30,7 @@ from tests.fuzz.counting_specs import counting_text
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
+from tests.fuzz.hint_specs import hints_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
 from tests.fuzz.protocol_specs import protocol_text
 from tests.fuzz.temporal_specs import temporal_text
@@ -81,6 +83,15 @@ TEMPORAL: Mapping[Check, int] = {
     export.export_agrees: 3,
     reduction.reductions_agree: 17,
 }
+HINTS: Mapping[Check, int] = {
+    guidance.hints_prove_nothing_false: 1,
+    safety.proofs_hold: 3,
+    safety.history_changes_nothing: 3,
+    safety.induction_agrees: 5,
+    safety.bounded_runs_agree: 5,
+    export.export_agrees: 5,
+    safety.compiled_code_agrees: 7,
+}
 PROTOCOLS: Mapping[Check, int] = {reduction.reductions_agree: 1}
 COUNTING: Mapping[Check, int] = {counting.counts_hold: 1, safety.meanings_agree: 1}
 
@@ -93,13 +104,14 @@ KINDS = {
     "formulas": (formulas_text, FORMULAS),
     "quantifiers": (quantifiers_text, QUANTIFIERS),
     "temporal": (temporal_text, TEMPORAL),
+    "hints": (hints_text, HINTS),
     "protocols": (protocol_text, PROTOCOLS),
     "counting": (counting_text, COUNTING),
 }
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th
 spec."""
 
-CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS, *LINKS, *TEMPORAL, *COUNTING)}
+CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS, *LINKS, *TEMPORAL, *HINTS, *COUNTING)}
 
 ALIKE = 3
 """The maximum number of similar findings that are shown, because they may have different causes."""
