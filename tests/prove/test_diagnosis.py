@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from proving import verdict
+from proving import spec, verdict
+from quorate.prove.failures.advice import Adviser
+from quorate.prove.prove import planned
 from quorate.report.text.proof import report
 from quorate.report.text.style import Look
 from quorate.verdict import Assurance, Status
@@ -35,7 +37,7 @@ def failure(text: str, **options: object):
 def test_a_list_is_blamed_with_all_that_it_lacks():
     failed, words = failure(CHAIN.replace("GUARD", "false") + "proof B by go from B\n")
     assert failed.failure.missing == ("A", "C")
-    assert "`from` is too short: the obligation is proved if it also names `A`, `C`" in words
+    assert "a premise is missing: the obligation is proved if `from` also names `A`, `C`" in words
 
 
 @pytest.mark.parametrize("named", ["B", "A", "A, B, C"])
@@ -50,3 +52,89 @@ def test_a_property_that_rests_on_the_goal_is_not_offered_as_its_premise():
     failed, words = failure(CHAIN.replace("GUARD", "false") + derived)
     assert failed.failure.missing == ()
     assert "no property that `from` could name excludes this state" in words
+
+
+def test_an_explicit_lemma_that_a_step_needs_is_named():
+    failed, _ = failure(CHAIN.replace("GUARD", "false").replace("lemma C", "explicit lemma C"))
+    assert failed.failure.missing == ("C",)
+
+
+# --- undecided --------------------------------------------------------------------------------------
+
+SETS = """spec Sets
+sort Node
+state up: Map[Node, Node] = any
+state knows: Map[Node, Set[Node]] = any
+state red: Set[Node] = any
+state blue: Set[Node] = any
+define covers(a in Node, b in Node) = forall n in knows[b]: n in knows[a]
+"""
+
+
+def diagnosis(text: str, advised: str):
+    """The diagnosis of `Goal` if no query has enough work. With the `advised` lines, the first query proves it."""
+    failed, words = failure(SETS + text, only=("Goal",), timeout=1e-6)
+    (proved,) = verdict(SETS + advised, only=("Goal",)).obligations
+    assert (proved.status, proved.how) == (Status.HOLDS, "marks, all")
+    assert failed.status is Status.UNKNOWN and failed.diagnosis.advice in words
+    return failed.diagnosis
+
+
+def test_a_premise_without_instances_is_named_with_its_variables():
+    text = """lemma Other
+    forall n in red: n in blue
+lemma Shy
+    forall a in Node: up[up[a]] in red
+lemma Goal
+    forall b in Node: exists n in Node: n in blue or b != b
+proof Goal from Other, Shy
+"""
+    found = diagnosis(text, text.replace("Other, Shy", "Other, Shy(b)"))
+    assert (found.cause, found.idle, found.runaway) == ("instances", ("Other", "Shy"), ())
+    assert found.advice.startswith("`from Other(n), Shy(a)`")
+
+
+def test_a_shared_definition_with_a_quantifier_is_to_be_folded():
+    text = """lemma First
+    forall a in red: covers(up[a], a)
+lemma Second
+    forall a, b in Node: covers(a, b) => exists n in Node: n in blue
+lemma Goal
+    forall a in red: exists n in Node: n in blue
+proof Goal from First, Second
+"""
+
+    def advice(more: str) -> str:
+        plan = planned(spec(SETS + text + more), only=["Goal"])
+        (o,) = plan.obligations
+        return Adviser(plan.spec, o, o.hypotheses).for_too_few(["Second"])
+
+    assert advice("").startswith("`folded covers`, so that the solver sees that Second and First share it")
+    assert advice("folded covers\n").startswith("`from Second(a, b)`")
+
+
+def test_a_premise_that_runs_away_is_named_with_its_instances():
+    text = """lemma Wild
+    forall a, b in red: exists c in red: c in knows[a] and c in knows[b]
+lemma Shy
+    forall a in Node: up[up[a]] in blue
+lemma Goal
+    forall a, b in red: exists c in knows[a], d in blue: c in knows[b]
+proof Goal from Wild, Shy
+"""
+    found = diagnosis(text, text.replace("Wild, Shy", "Wild(a, b), Shy(a)"))
+    assert found.cause == "work" and found.runaway[0][0] == "Wild" and found.runaway[0][1] > 500
+    assert found.advice.startswith("`from Wild(a, b)`")
+
+
+def test_hints_that_hide_too_much_are_named_without_a_long_search():
+    text = """folded covers
+lemma First
+    forall a in Node: covers(up[a], a)
+lemma Goal
+    forall a in Node, n in knows[a]: n in knows[up[a]]
+proof Goal from First(n)
+"""
+    failed, _ = failure(SETS + text, only=("Goal",), timeout=1000)
+    assert (failed.failure, failed.diagnosis.cause, failed.diagnosis.plausible) == (None, "hints", True)
+    assert "`unfolding` with some of covers" in failed.diagnosis.advice and "`First(n)`" in failed.diagnosis.advice

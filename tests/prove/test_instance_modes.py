@@ -463,7 +463,7 @@ lemma B
 def test_missing_premise_of_a_proof_is_reported(named: str, missing: str) -> None:
     found = verdict(f"{STEPS}proof B by go from {named}\n")
     assert failed(found) == ["B by go"]
-    assert f"is proved if it also names {missing}" in " ".join(report(found, Look(500)).split())
+    assert f"is proved if `from` also names {missing}" in " ".join(report(found, Look(500)).split())
 
 
 def test_proofs_include_crashes_of_nodes_without_volatile_fields() -> None:

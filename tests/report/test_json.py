@@ -108,7 +108,7 @@ def everything() -> Verdict:
         "why",
         ("plain",),
         failure,
-        Diagnosis(2.0, True, False, ("Small",), (("Large", 900),), "`folded near`"),
+        Diagnosis(2.0, True, "work", ("Small",), (("Large", 900),), "`folded near`"),
         True,
     )
     return Verdict(

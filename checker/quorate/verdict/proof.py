@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Literal
+
 from quorate.support.frozen import frozen
 from quorate.verdict.outcome import Status
 from quorate.verdict.trace import Clause, Place, Trace
@@ -37,14 +39,15 @@ class InductionFailure:
 class Diagnosis:
     """What is known about an obligation that `work` seconds of solver work did not decide.
 
-    `plausible`: it holds for a few elements of each sort. `exhausted`: the solver ran out of instances of quantifiers,
-    not out of work. `idle` has the premises that it probably needs and never instantiated, and `runaway` those with the
-    most instances, with their numbers. `advice` is the change that is most likely to help.
+    `plausible`: it holds for a few elements of each sort. `cause`: the solver ran out of `instances` of quantifiers or
+    out of `work`, or the `hints` of the proof hide what it needs. `idle` has the premises that it probably needs and
+    never instantiated, and `runaway` those with the most instances, with their numbers. `advice` is the change that is
+    most likely to help.
     """
 
     work: float
     plausible: bool
-    exhausted: bool
+    cause: Literal["instances", "work", "hints"]
     idle: tuple[str, ...]
     runaway: tuple[tuple[str, int], ...]
     advice: str

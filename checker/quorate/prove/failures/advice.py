@@ -6,89 +6,104 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from quorate.language import ir
-from quorate.language.traverse import subterms
-from quorate.prove.obligations import Obligation, ProofPlan, clause_name
-from quorate.prove.transitions import Assumption
+from quorate.language import types as ty
+from quorate.language.traverse import leading, subterms
+from quorate.prove.obligations import Obligation
+from quorate.prove.transitions import Assumption, clause_name
+
+_MOST_CALLS = 3
 
 
 @dataclass
 class Adviser:
     """Advice for one obligation, whose proof probably has the `needed` premises."""
 
-    plan: ProofPlan
+    spec: ir.Spec
     o: Obligation
     needed: Sequence[Assumption]
 
-    def for_too_few(self, rarest_first: Sequence[Assumption], idle: Sequence[str]) -> str:
-        """The solver ran out of instances: it does not find the terms for a premise, or a premise is missing."""
-        suspects = [f for f in rarest_first if f.name in idle]
-        if found := self._folding(suspects or rarest_first):
-            return found
-        if suspects:
-            return self._instance(suspects[0])
-        step = "an `assert` in the `after` block of the step" if self.o.action else "a lemma"
+    def for_too_few(self, idle: Sequence[str]) -> str:
+        """The solver ran out of instances. The more variables a premise has, the harder its terms are to find."""
+        suspects = sorted((f for f in self.needed if f.name in idle), key=lambda f: -len(self._variables(f)))
+        first = "an `assert` in the `after` block of the step" if self.o.action else "a lemma"
         return (
-            f"state the first step of the argument as {step}: it needs a term that no formula has, or another premise"
+            self._folding(suspects or self.needed)
+            or self._instances(suspects)
+            or f"state the first step of the argument as {first}: it needs a term that no formula has, or a premise"
         )
 
     def for_too_many(self, runaway: Sequence[str]) -> str:
         """The solver ran out of work: premises give it too many terms."""
         suspects = [f for name in runaway for f in self.o.hypotheses if f.name == name]
-        if found := self._folding(suspects[:1]):
+        if found := self._folding(suspects[:1]) or self._instances(suspects):
             return found
         if suspects:
-            return self._instance(suspects[0])
+            return f"give all arguments of {suspects[0].name}, or state what the proof needs of it as a lemma"
         if self.o.action:
             return "state what the step does with an `assert` in its `after` block, which splits the proof in two"
         return "split the property into its cases, each with a lemma: no premise is in the way"
 
+    def for_hints(self) -> str:
+        """The obligation does not follow from folded definitions and the given instances."""
+        given = dict.fromkeys(f"`{f.name}`" for f in self.o.hypotheses if f.name.endswith(")"))
+        changes = [f"`unfolding` with some of {', '.join(self.o.folded)}"] if self.o.folded else []
+        changes += [f"other arguments or `_` in {', '.join(given)}, or a further instance"] if given else []
+        return "; or ".join(changes) or "remove the hints of its `proof`"
+
     def _folding(self, suspects: Sequence[Assumption]) -> str:
-        """A definition with a quantifier that links a suspect with another premise or the goal."""
-        uses = {f.name: set(self._quantified_calls(f.name)) for f in self.needed}
-        if not self.o.action:  # a step changes what the definitions in its goal mean
-            uses["the goal"] = set(self._quantified_calls(self._goal()))
+        """A definition with a quantifier that links a suspect with another premise or the goal, if there is one."""
+        if not self.o.named:
+            return ""  # only a `proof` keeps definitions folded
+        uses = {f.name: set(self._foldable(f.name)) for f in self.needed}
+        goals = [clause_name(p, self.o.clause) for p in self.spec.properties if p.name == self.o.about]
+        if goals and not self.o.action:  # a step changes what the definitions in its goal mean
+            uses["the goal"] = set(self._foldable(goals[0]))
         for f in suspects:
-            for name in self._quantified_calls(f.name):
+            for name in self._foldable(f.name):
                 if others := [other for other, names in uses.items() if other != f.name and name in names]:
                     return (
-                        f"`folded {name}`: the solver does not see that {f.name} and {others[0]} share `{name}`, "
-                        f"because it has a quantifier. Add `unfolding {name}` to the proofs that need its meaning"
+                        f"`folded {name}`, so that the solver sees that {f.name} and {others[0]} share it; "
+                        f"the proofs that need its body then say `unfolding {name}`"
                     )
         return ""
 
-    def _instance(self, premise: Assumption) -> str:
-        """The `proof` that gives the arguments of a premise."""
-        o, clause = self.o, self._clause(premise.name)
-        if not (isinstance(clause, ir.Quantified) and clause.kind == "forall"):
-            return f"state what the proof needs of {premise.name} as a lemma that starts with `forall`, and name that"
-        names = [b.name for b in clause.binders]
-        call = f"{premise.source}({', '.join(names)})"
-        terms = f"with the terms that the argument uses for {', '.join(names)}, or `_` for any"
-        if o.named:
-            return f"`{call}` in place of `{premise.source}` after `from`, {terms}"
-        if o.kind not in ("kept", "step"):
-            return f"state what the proof needs of {premise.name} as a lemma with fewer variables"
-        sources = dict.fromkeys(f.source for f in self.needed if f.source != premise.source)
-        return f"`proof {o.about} by {o.action}` with `from {', '.join([call, *sources])}`, {terms}"
+    def _instances(self, suspects: Sequence[Assumption]) -> str:
+        """The `proof` that gives the arguments of some premises, if they can have any."""
+        o, calls = self.o, dict[str, str]()
+        for f in suspects:
+            if (names := self._variables(f)) and len(calls) < _MOST_CALLS:
+                calls.setdefault(f.source, f"{f.source}({', '.join(names)})")
+        values = "with the terms of the argument for these names, or `_` for any"
+        if calls and o.named:
+            return f"`from {', '.join(calls.values())}`, {values}; keep the other premises"
+        if calls and o.kind in ("kept", "step"):
+            premises = {f.source: f.source for f in self.needed} | calls
+            return f"`proof {o.about} by {o.action} from {', '.join(premises.values())}`, {values}"
+        return ""
 
-    def _goal(self) -> str:
-        return next((clause_name(p, self.o.clause) for p in self.plan.spec.properties if p.name == self.o.about), "")
+    def _variables(self, premise: Assumption) -> list[str]:
+        clause = self._clause(premise.name)
+        return [] if clause is None else [binder.name for binder in leading(clause)]
 
     def _clause(self, name: str) -> ir.Expr | None:
-        clauses = ((clause_name(p, i), c) for p in self.plan.spec.properties for i, c in enumerate(p.clauses))
+        """The clause with this name. An instance, an assertion or the hypothesis of an induction has none."""
+        clauses = ((clause_name(p, i), c) for p in self.spec.properties for i, c in enumerate(p.clauses))
         return next((clause for each, clause in clauses if each == name), None)
 
-    def _quantified_calls(self, name: str) -> Iterator[str]:
-        """The conditions with a quantifier that a clause calls."""
+    def _foldable(self, name: str) -> Iterator[str]:
+        """The definitions with a quantifier that a clause calls, and that could be folded."""
         clause = self._clause(name)
-        for part in () if clause is None else subterms(clause):
-            if isinstance(part, ir.Call) and self._has_quantifier(part.name):
-                yield part.name
+        calls = (part for part in subterms(clause) if isinstance(part, ir.Call)) if clause else ()
+        for call in (call for call in calls if call.name not in self.spec.folded):
+            if self._quantifies(call) and all(self._is_scalar(each.type) for each in call.arguments):
+                yield call.name
 
-    def _has_quantifier(self, name: str) -> bool:
-        body = next(d.body for d in self.plan.spec.definitions if d.name == name)
-        return any(
-            isinstance(part, ir.Quantified | ir.Extreme)
-            or (isinstance(part, ir.Call) and self._has_quantifier(part.name))
-            for part in subterms(body)
-        )
+    def _quantifies(self, part: ir.Expr) -> bool:
+        if isinstance(part, ir.Call) and part.name not in self.o.folded:
+            body = next(d.body for d in self.spec.definitions if d.name == part.name)
+            return any(map(self._quantifies, subterms(body)))
+        return isinstance(part, ir.Quantified | ir.Extreme)
+
+    def _is_scalar(self, type_: ty.Type) -> bool:
+        is_collection = isinstance(type_, ty.Set | ty.Map | ty.Seq)
+        return not is_collection and all(map(self._is_scalar, ty.component_types(type_, self.spec)))

@@ -14,6 +14,7 @@ from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.budget import steps
 from quorate.prove.solver.phases import Query
 from quorate.prove.solver.queries import ObligationWork, QuerySession
+from quorate.prove.solver.results import Discharged
 from quorate.prove.transitions import Assumption
 from quorate.verdict import Diagnosis
 
@@ -22,8 +23,19 @@ _MANY = 500  # instances of one premise; most proofs need a few dozen
 _SHARE = 4  # a premise runs away if it has a quarter of the instances of the busiest one
 
 
-def diagnosis(plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float) -> Diagnosis:
-    """The evidence about an obligation that `timeout` seconds of work did not decide, and the advice that follows."""
+def undecided(plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float) -> Discharged:
+    """The result for an obligation that `timeout` seconds of work did not decide, with its likely cause."""
+    o = work.obligation
+    if work.misguided:
+        reason = "the hints of its `proof` hide too much"
+        why = Diagnosis(timeout, work.core is not None, "hints", (), (), Adviser(plan.spec, o, ()).for_hints())
+    else:
+        reason = f"no strategy decided it within {timeout:g} s of work"
+        why = _from_instances(plan, work, session, timeout)
+    return Discharged(o, "unknown", seconds=work.seconds, tried=tuple(work.tried), reason=reason, diagnosis=why)
+
+
+def _from_instances(plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float) -> Diagnosis:
     o = work.obligation
     query = Query("marks", "all" if o.named or work.core is None else "core", _WORK, session.seed)
     facts = session.writer.premises(work, query.premises)
@@ -37,16 +49,14 @@ def diagnosis(plan: ProofPlan, work: ObligationWork, session: QuerySession, time
     exhausted = answer.get("steps", steps(_WORK)) < steps(_WORK)
     idle = tuple(dict.fromkeys(f.name for f in needed if counts.get(f.name) == 0))
     runaway = () if exhausted else _runaway(counts)
-    adviser = Adviser(plan, o, needed)
+    adviser = Adviser(plan.spec, o, needed)
     if answer["answer"] == "unsat":
         advice = f"`--timeout {2 * max(timeout, 1):g}`: a further attempt found a proof"
     elif exhausted:
-        advice = adviser.for_too_few(
-            sorted((f for f in needed if f.name in counts), key=lambda f: counts[f.name]), idle
-        )
+        advice = adviser.for_too_few(idle)
     else:
         advice = adviser.for_too_many([name for name, _ in runaway])
-    return Diagnosis(timeout, work.core is not None, exhausted, idle, runaway, advice)
+    return Diagnosis(timeout, work.core is not None, "instances" if exhausted else "work", idle, runaway, advice)
 
 
 def _needed(work: ObligationWork, facts: Sequence[Assumption]) -> list[Assumption]:

@@ -23,7 +23,8 @@ def reconsidered(
 
 
 def _with_all_properties(plan: ProofPlan, o: Obligation) -> Obligation:
-    """The obligation with all hypotheses that its `from` could name without a cycle."""
+    """The obligation without hints, and with all hypotheses that its `from` could name without a cycle."""
+    o = o.unguided or o
     below = {proof.name: proof.premises for proof in plan.spec.proofs}
     circular = {o.about} if o.kind == "derived" else set()
     while more := {name for name, premises in below.items() if circular.intersection(premises)} - circular:
@@ -37,6 +38,6 @@ def _merged(first: Discharged, second: Discharged) -> Discharged:
     assert first.failure is not None
     if second.failure is not None:
         return replace(first, failure=second.failure)
-    named = {f.source for f in first.obligation.hypotheses}
+    named = {f.source for f in (first.obligation.unguided or first.obligation).hypotheses}
     used = (f.source for f in second.obligation.hypotheses if f.name in second.used and f.source not in named)
     return replace(first, failure=replace(first.failure, missing=tuple(dict.fromkeys(used))))

@@ -77,8 +77,8 @@ class CachedProofs:
         heads = [head for base in plan.spec.bases if (head := parse_head(base)) is not None]
         self.specs = (plan.spec.name, *(head.name.text for head in heads))  # most inherited obligations are unchanged
         self.keys: dict[Obligation, str] = {}
-        self.invariants = plan.invariants  # the hypotheses of most obligations
-        self.invariants_key = digest(writer.statement(plan.invariants, FALSE))
+        self.invariants = plan.offered  # the hypotheses of most obligations
+        self.invariants_key = digest(writer.statement(plan.offered, FALSE))
 
     def key(self, o: Obligation) -> str:
         """The digest of the obligation's formulas. It only finds a hint, whose seal decides whether it is a proof."""

@@ -8,19 +8,21 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Iterable
-from contextlib import AbstractContextManager, closing
-from dataclasses import field, replace
+from contextlib import AbstractContextManager
+from dataclasses import field
 from functools import cached_property, partial
+from itertools import takewhile
 from pathlib import Path
 from queue import LifoQueue
 from typing import assert_never
 
 from quorate.prove.failures.recall import EarlierFailures, Effort, FailureStore
+from quorate.prove.failures.refutation import Refuter
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.solver import phases
 from quorate.prove.solver.budget import Budget, steps
 from quorate.prove.solver.cache import CachedProofs, HintCache
-from quorate.prove.solver.finite_scope import Core, FiniteCheck, FiniteModel, further_scopes, scope
+from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import instances
 from quorate.prove.solver.phases import Action, Phase, Query
 from quorate.prove.solver.process.worker_pool import Child
@@ -34,6 +36,7 @@ from quorate.verdict import Cut
 _BATCH = 60  # the number of easy obligations that are worth a solver context, or a process, of their own
 _CHEAP = 300_000  # instances of subformulas that take about as long to ground as a few failed attempts
 _DOUBTFUL = 5.0  # seconds for an obligation that fails in a finite scope, but only in structures that are not states
+_MISGUIDED = 0.3  # seconds for one that fails there only with its hints; the scope may lack an integer
 _UNFINISHED = {"time": "out of time for the whole proof", "interrupted": "interrupted", "": "no easy query decided it"}
 
 
@@ -77,9 +80,9 @@ class Discharger:
         self.cache = CachedProofs(plan, self.writer, hints)
         effort = Effort(options.timeout, options.seed, options.budget, in_part=bool(options.only))
         self.earlier = EarlierFailures(plan, effort, self.cache, options.failures)
-        self.checks = {n: FiniteCheck(scope(plan, n), min(10.0, options.timeout), options.profile) for n in (2, 3)}
+        self.refuter = Refuter(plan, options.timeout, options.budget, options.profile)
+        self.checks = self.refuter.checks
         self.children = [Child(options.profile) for _ in range(options.jobs)]
-        self.budget = options.budget
         self.cut: Cut = ""
         self.stopped = False
         self.doubt: Callable[[], None] = lambda: None
@@ -129,15 +132,17 @@ class Discharger:
         """The result of the first step of a phase that has one."""
         if model is not None and phase.scope is not None:
             self.doubt()
-            if not self.stopped and (found := self.refuted(work, model, self.checks[phase.scope])):
-                return found
+            if not self.stopped and (found := self.refuter.refuted(work, model, self.checks[phase.scope])):
+                return self.failed(found)
             work.left = min(work.left, steps(_DOUBTFUL))  # the structure is not a state, so the obligation may hold
+        elif work.misguided:
+            work.left = min(work.left, steps(_MISGUIDED))
         for step in phase.steps:
             if not self.stopped and (found := self.step(step, session, work)):
                 if phase.batch == "property":  # no other thread has this property
                     self.writer.needed[work.obligation.about].update(found.used)
                 return found
-        return None
+        return self.undecided(work, session) if work.misguided and model is None and not self.stopped else None
 
     def step(self, step: Query | Action, session: QuerySession, work: ObligationWork) -> Discharged | None:
         match step:
@@ -149,7 +154,8 @@ class Discharger:
                 self.doubt()
                 return None
             case Action.SEARCH_OTHER_SCOPES:
-                return self.refuted_elsewhere(work)
+                results = takewhile(lambda _: not self.stopped, self.refuter.elsewhere(work))
+                return next(map(self.failed, filter(None, results)), None)
             case Action.RUN_PORTFOLIO:
                 return self.proved(work, session.first_proof(work, phases.portfolio())) or self.undecided(work, session)
             case _:
@@ -186,55 +192,14 @@ class Discharger:
         return Discharged(o, "proved", how, proof.used, work.seconds, recalled=recalled, script=proof.script)
 
     def counterexample(self, work: ObligationWork, size: int | None) -> FiniteModel | None:
-        """Check the obligation in a finite scope, once. If it holds there, record the facts that it needs."""
-        if size is None or size in work.scopes or self.stopped:
-            return None
-        work.scopes.add(size)
-        facts = work.obligation.facts
-        outcome = self.checks[size].decide(facts, work.obligation.goal, smallest=size > 2)
-        work.seconds += outcome.seconds
-        if isinstance(outcome, Core):
-            work.core = frozenset(facts[i].name for i in outcome.facts).union(work.core or ())
-            work.minimal_core = frozenset(outcome.few)
-        return outcome if isinstance(outcome, FiniteModel) else None
-
-    def refuted_elsewhere(self, work: ObligationWork) -> Discharged | None:
-        """Search for a counterexample in further scopes, for obligations that hold with two and with three elements."""
-        o = work.obligation
-        for other in further_scopes(self.plan, [*(f.formula for f in o.facts), o.goal]):
-            if self.stopped:
-                break
-            with closing(FiniteCheck(other, min(10.0, self.options.timeout))) as check:
-                outcome = check.decide(o.facts, o.goal, smallest=False)
-                work.seconds += outcome.seconds
-                if isinstance(outcome, FiniteModel) and (found := self.refuted(work, outcome, check)):
-                    return found
-        return None
-
-    def refuted(self, work: ObligationWork, model: FiniteModel, check: FiniteCheck) -> Discharged | None:
-        """The refuted obligation with its counterexample, if the structure represents one."""
-        from quorate.prove.counterexample import failure  # most proofs do not need it
-
-        o = work.obligation
-        broken = failure(self.plan, o, model, check, self.budget)
-        if broken is None:
-            return None
-        if broken.reachable is None and o.kind in ("kept", "step", "derived"):  # later searches rarely end either
-            self.budget = replace(self.budget, explore=max(self.budget.explore / 2, self.options.budget.explore / 10))
-        return self.failed(Discharged(o, "refuted", seconds=work.seconds, failure=broken, tried=tuple(work.tried)))
+        return None if size is None or self.stopped else self.refuter.structure(work, size)
 
     def undecided(self, work: ObligationWork, session: QuerySession) -> Discharged:
         """The result for an undecided obligation, with its likely cause."""
-        from quorate.prove.failures.diagnosis import diagnosis  # most proofs do not need it
+        from quorate.prove.failures.diagnosis import undecided  # most proofs do not need it
 
-        o, timeout = work.obligation, self.options.timeout
-        why, reason = (
-            diagnosis(self.plan, work, session, timeout),
-            f"no strategy decided it within {timeout:g} s of work",
-        )
-        return self.failed(
-            Discharged(o, "unknown", seconds=work.seconds, tried=tuple(work.tried), reason=reason, diagnosis=why)
-        )
+        found = undecided(self.plan, work, session, self.options.timeout)
+        return found if work.misguided else self.failed(found)  # its key does not cover what the hints hide
 
 
 class _Schedule:

@@ -44,7 +44,8 @@ class ObligationWork:
 
     `scopes`: the finite scopes that were tried. `core`: the names of the facts in their unsat cores, if there was one.
     `minimal_core`: the positions of the facts in the last one. `failed`: the steps of each query that failed.
-    `gave_up`: the last query ended before its limit.
+    `gave_up`: the last query ended before its limit. `resists_scopes`: a finite scope did not decide it.
+    `misguided`: it is false in a finite scope with the hints of its `proof`.
     """
 
     obligation: Obligation
@@ -56,6 +57,8 @@ class ObligationWork:
     tried: dict[str, None] = field(default_factory=dict)
     failed: dict[object, int] = field(default_factory=dict)
     gave_up: bool = False
+    resists_scopes: bool = False
+    misguided: bool = False
 
 
 class QueryWriter:
@@ -71,6 +74,8 @@ class QueryWriter:
     def premises(self, work: ObligationWork, selection: Premises) -> Sequence[Assumption]:
         """The facts for a query: usually all givens, and the selected hypotheses."""
         o, relevance, names = work.obligation, self.relevance, set[str]()
+        if o.named and work.scopes and not work.core:  # a core of nothing, or none, is no guide
+            return o.facts
         match selection:
             case "all":
                 return o.facts

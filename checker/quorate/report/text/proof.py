@@ -28,6 +28,11 @@ _MOST_NAMED = 4  # further obligations that a short report names
 _MOST_ROWS = 12  # of the table of a failed proof, before properties with the same result are only counted
 _MOST_DEPENDENCIES = 20  # lines of the tree in a short report
 _OF_RANKINGS = ("start", "pending", "ranking", "helpful", "stays", "stable")  # kinds of obligations
+_CAUSES = {
+    "instances": "the solver ran out of instances",
+    "work": "the solver ran out of work",
+    "hints": "with the hints, it is false for a few elements of each sort",
+}
 _PREMISES = {"axioms": "the axioms of orders", "goal": "the goal"}  # those that the spec does not name
 
 
@@ -181,7 +186,7 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
         return f"a run{larger} violates the property: the protocol or the property is wrong"
     if failure.missing:
         names = (f"`{name}`{' itself' if name == o.property else ''}" for name in failure.missing)
-        return f"`from` is too short: the obligation is proved if it also names {', '.join(names)}"
+        return f"a premise is missing: the obligation is proved if `from` also names {', '.join(names)}"
     if failure.excluded_by:
         return (
             f"`{failure.excluded_by}` excludes this state, and `from` does not name it; "
@@ -224,9 +229,9 @@ def _diagnosis(o: ObligationResult) -> Iterator[tuple[str, str]]:
     if found is None:
         yield "means:", o.message
         return
-    small = "it holds" if found.plausible else "it is not even known to hold"
-    yield "means:", f"{o.message}; {small} for a few elements of each sort"
-    causes = ["the solver ran out of instances" if found.exhausted else "the solver ran out of work"]
+    small = "it holds" if found.plausible else "no counterexample was found"
+    yield "means:", f"{o.message}; {small} with a few elements of each sort"
+    causes = [_CAUSES[found.cause]]
     if found.runaway:
         names = (f"{_PREMISES.get(name, name)} ({instances:,})" for name, instances in found.runaway)
         causes.append(f"most instances: {', '.join(names)}")
@@ -300,6 +305,8 @@ def _graph(verdict: Verdict, look: Look, view: View) -> str:
     for name, _ in verdict.graph.needs:
         if kinds.get(name) in ("invariant", "step", "liveness") and name not in shown:
             lines += ["    " + line for line in tree(verdict.graph, name, shown)]
+    if len(lines) == 1:
+        return ""
     if len(lines) > _MOST_DEPENDENCIES and not view.full:
         return "  " + look.paint("--full shows the dependencies of the proofs", "soft")
     return "\n".join(lines)

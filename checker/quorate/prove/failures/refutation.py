@@ -1,0 +1,79 @@
+"""The search for a counterexample to an obligation in finite scopes. Where there is none, it learns the premises."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing
+from dataclasses import replace
+
+from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.solver.budget import Budget
+from quorate.prove.solver.finite_scope import Core, FiniteCheck, FiniteModel, FiniteUnknown, further_scopes, scope
+from quorate.prove.solver.profile import Profile
+from quorate.prove.solver.queries import ObligationWork
+from quorate.prove.solver.results import Discharged
+
+_MOST = 10.0  # seconds of work for one query
+_BRIEF = 0.3  # for one whose core is not needed: most structures are found at once, but their absence can take long
+_AFTER_UNKNOWN = 2.0  # for one about an obligation that a smaller scope did not decide
+
+
+class Refuter:
+    """The finite scopes of one plan, and the work that is left for explaining counterexamples."""
+
+    def __init__(self, plan: ProofPlan, timeout: float, budget: Budget, profile: Profile) -> None:
+        self.plan, self.seconds = plan, min(_MOST, timeout)
+        self.checks = {n: FiniteCheck(scope(plan, n), self.seconds, profile) for n in (2, 3)}
+        self.budget, self.least_explore = budget, budget.explore / 10
+
+    def structure(self, work: ObligationWork, size: int) -> FiniteModel | None:
+        """A structure in which the obligation is false without its hints. If it holds, record the facts that it needs.
+
+        The premises of a `from` need no core, so the smallest scope gets little work.
+        """
+        if size in work.scopes:
+            return None
+        work.scopes.add(size)
+        o, check = work.obligation, self.checks[size]
+        limit = _BRIEF if o.named and size == 2 else _limit(work)
+        outcome = check.decide(o.facts, o.goal, smallest=size > 2, work=limit)
+        work.seconds += outcome.seconds
+        work.resists_scopes |= isinstance(outcome, FiniteUnknown)
+        if isinstance(outcome, Core):
+            work.core = frozenset(o.facts[i].name for i in outcome.facts).union(work.core or ())
+            work.minimal_core = frozenset(outcome.few)
+        if isinstance(outcome, FiniteModel) and o.unguided is not None:
+            outcome = check.decide(o.unguided.facts, o.unguided.goal, smallest=False)
+            work.seconds += outcome.seconds
+            work.misguided, work.core = True, frozenset() if isinstance(outcome, Core) else None
+        return outcome if isinstance(outcome, FiniteModel) else None
+
+    def elsewhere(self, work: ObligationWork) -> Iterator[Discharged | None]:
+        """The result of each further scope, for an obligation that holds with two and with three elements."""
+        o = _plain(work.obligation)
+        for other in further_scopes(self.plan, [*(f.formula for f in o.facts), o.goal]):
+            with closing(FiniteCheck(other, self.seconds)) as check:
+                outcome = check.decide(o.facts, o.goal, smallest=False, work=_limit(work))
+                work.seconds += outcome.seconds
+                found = self.refuted(work, outcome, check) if isinstance(outcome, FiniteModel) else None
+            yield found
+
+    def refuted(self, work: ObligationWork, model: FiniteModel, check: FiniteCheck) -> Discharged | None:
+        """The refuted obligation with its counterexample, if the structure represents one."""
+        from quorate.prove.counterexample import failure  # most proofs do not need it
+
+        o = work.obligation
+        broken = failure(self.plan, _plain(o), model, check, self.budget)
+        if broken is None:
+            return None
+        if broken.reachable is None and o.kind in ("kept", "step", "derived"):  # later searches rarely end either
+            self.budget = replace(self.budget, explore=max(self.budget.explore / 2, self.least_explore))
+        return Discharged(o, "refuted", seconds=work.seconds, failure=broken, tried=tuple(work.tried))
+
+
+def _limit(work: ObligationWork) -> float | None:
+    return _AFTER_UNKNOWN if work.resists_scopes else None
+
+
+def _plain(o: Obligation) -> Obligation:
+    return o.unguided or o
