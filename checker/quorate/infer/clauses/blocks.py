@@ -1,0 +1,144 @@
+"""Blocks: states of an instance in the tables that circuits read."""
+
+from __future__ import annotations
+
+import itertools
+import weakref
+from array import array
+from collections.abc import Iterable, Iterator
+from enum import IntEnum
+
+from quorate.infer.clauses.core import CCircuit, CPacking, CPart, CTable, core, integers
+from quorate.infer.clauses.gates import GateList
+from quorate.infer.clauses.tables import Slots, Tables, Tabulated
+from quorate.interpret.domains import Value
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import State
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.lower.encoding import WORLD, Encoding
+from quorate.native.compiler.state_packing import Layout, lay_out
+
+MOST_ELEMENTS = 100
+"""Of a range with more, only the first ones are keys of tables and values of variables."""
+
+
+class _Form(IntEnum):
+    IGNORED = 0
+    SCALAR = 1
+    OPTION = 2
+    RECORD = 3
+    MAP = 4
+    SEQUENCE = 5
+    BIT_SET = 6
+    SLOTS_OF_BITS = 7
+    SLOTS_OF_LIST = 8
+
+
+class LoadedCircuit:
+    """The gates and tables of a spec as the compiled code reads them."""
+
+    def __init__(self, gates: GateList) -> None:
+        self.gates, self.tables = gates, gates.tables
+        keys = self.tables.keys
+        listed = (CTable * len(keys))(*((len(each), each) for each in keys))
+        self._numbers = array("i")
+        self._struct = CCircuit(None, listed, len(keys), len(self.tables.domains))
+
+    @property
+    def struct(self) -> CCircuit:
+        """The circuit with all gates that were made so far."""
+        self._numbers.extend(itertools.chain.from_iterable(self.gates.listed[len(self._numbers) // 4 :]))
+        self._struct.gates = self._numbers.buffer_info()[0]
+        return self._struct
+
+
+class StateBlock:
+    """Some packed states of one instance, at most `LANES`."""
+
+    def __init__(self, circuit: LoadedCircuit, packing: CPacking, states: bytes) -> None:
+        self.circuit, self.count = circuit, len(states) // (8 * packing.state_words)
+        self.address: int = core().new_block(circuit.struct, packing, states, self.count)
+        if not self.address:
+            raise MemoryError
+        weakref.finalize(self, core().free_block, self.address)
+
+    def count_true(self, gate: int) -> int:
+        """The number of states in which a closed formula is true."""
+        count: int = core().count_true(self.circuit.struct, self.address, gate)
+        return count
+
+
+def packed(layout: Layout, values: Iterable[Value]) -> bytes:
+    """The values of the fields of a layout, in whole words. Raises TooLong."""
+    return layout.encode(values).ljust(8 * layout.state_words, b"\0")
+
+
+def block_of(circuit: LoadedCircuit, instance: Instance, state: State) -> StateBlock:
+    """The block of one state of the interpreter."""
+    tables, world = circuit.tables, instance.worlds[state[-1]]
+    alone = Instance(instance.spec, instance.decl, (world,), instance.open)
+    values = {v.name: value for v, value in zip(instance.spec.variables, state, strict=False) if v.name in tables.roots}
+    shapes = sh.Shapes(world.domains, max(1, *map(_most_items, values.values()), 1))
+    layout = lay_out((name, shapes.of(tables.roots[name].type)) for name in values)
+    return StateBlock(circuit, packing_of(tables, alone, layout), packed(layout, values.values()))
+
+
+def _most_items(value: Value) -> int:
+    """The greatest size of a set in a value."""
+    if not isinstance(value, tuple | frozenset):
+        return 0
+    return max(len(value) if isinstance(value, frozenset) else 0, *map(_most_items, value), 0)
+
+
+def packing_of(tables: Tables, instance: Instance, layout: Layout) -> CPacking:
+    """How to unpack the states of an instance. Constants and quorums are packed here, once for each world."""
+    spec, domains = instance.spec, instance.worlds[0].domains
+    fixed = [
+        (tables.roots[c.name], [w.constants[c.name] for w in instance.worlds])
+        for c in spec.constants
+        if c.name in tables.roots
+    ]
+    fixed += [(stored, [domains.families[name]] * len(instance.worlds)) for name, stored in tables.members.items()]
+    room = max(1, *(_most_items(value) for _, values in fixed for value in values), 1)
+    encoding = Encoding(instance, domains, sh.Shapes(domains, room), layout, Analysis(spec))
+    of_world = lay_out((str(i), encoding.fitting(stored.type, values)) for i, (stored, values) in enumerate(fixed))
+    worlds = b"".join(packed(of_world, (values[i] for _, values in fixed)) for i in range(len(instance.worlds)))
+    placed = [(tables.roots[field.name], field, False) for field in layout.fields if field.name in tables.roots]
+    placed += [(stored, field, True) for (stored, _), field in zip(fixed, of_world.fields, strict=True)]
+    parts = list(_parts([(stored, field.shape) for stored, field, _ in placed]))
+    roots = [number for i, (_, field, constant) in enumerate(placed) for number in (i, field.at, constant)]
+    lows = [domains.bounds(each)[0] if isinstance(each, ty.Range) else 0 for each in tables.domains]
+    sizes = [0 if isinstance(each, Slots) else min(MOST_ELEMENTS, domains.size(each)) for each in tables.domains]
+    world = layout.by_name.get(WORLD)
+    return CPacking(
+        (CPart * (len(parts) + 1))(*parts),
+        *(integers(roots), worlds, integers(lows), integers(sizes)),
+        *(len(placed), layout.state_words, of_world.state_words),
+        *((0, 0) if world is None else (world.at, world.shape.bits)),
+    )
+
+
+def _parts(queue: list[tuple[Tabulated, sh.Shape]]) -> Iterator[CPart]:
+    """The descriptions of shapes and of all their parts, in breadth-first order."""
+    for stored, shape in queue:  # grows
+        part = CPart(shape.codes or 0, _Form.IGNORED, stored.table, stored.domain, len(queue), bits=shape.bits)
+        inner: list[sh.Shape] = []
+        if isinstance(shape, sh.Finite | sh.Integer):
+            part.form, part.low = _Form.SCALAR, shape.low if isinstance(shape, sh.Integer) else 0
+        elif isinstance(shape, sh.Optional):
+            part.form, inner = _Form.OPTION, [shape.item]
+        elif isinstance(shape, sh.Tuple):
+            part.form, part.count, inner = _Form.RECORD, len(shape.fields), [each for _, each in shape.fields]
+        elif isinstance(shape, sh.Mapping):
+            part.form, part.count, inner = _Form.MAP, sh.size(shape.key), [shape.value]
+        elif isinstance(shape, sh.Sequence):
+            part.form, part.count, part.head, inner = _Form.SEQUENCE, shape.longest, sh.length_bits(shape), [shape.item]
+        elif isinstance(shape, sh.Collection) and shape.room is None:
+            part.form, part.count = _Form.SLOTS_OF_BITS if stored.parts else _Form.BIT_SET, sh.size(shape.item)
+            inner = [shape.item] if stored.parts else []
+        elif isinstance(shape, sh.Collection) and stored.parts:
+            part.form, part.head, inner = _Form.SLOTS_OF_LIST, sh.length_bits(shape), [shape.item]
+        queue += zip(stored.parts, inner, strict=False)
+        yield part

@@ -1,0 +1,156 @@
+"""The compiled search for clauses: the structures and functions of `runtime/`."""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Sequence
+from ctypes import POINTER, Structure, c_bool, c_char_p, c_int32, c_size_t, c_uint8, c_uint64, c_void_p
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from quorate.explore.engine import Unavailable
+from quorate.infer.clauses.gates import MOST_HOLES
+from quorate.infer.clauses.tables import MOST_KEYS
+from quorate.native.build import BuildError, Work, build
+from quorate.support.digests import digest
+
+LANES, MOST_VARIABLES, MOST_LITERALS, MOST_OTHERS, MOST_PRICE = 256, 8, 8, 8, 160
+
+
+def runtime() -> Work:
+    sources = sorted((Path(__file__).parent / "runtime").glob("*.[ch]"))
+    version = digest(*(source.read_bytes() for source in sources))
+    return Work(f'#include "../../infer/clauses/runtime/core.c" /* {version} */\n', (), "-O2", kernel=None)
+
+
+def _integers(names: str) -> list[tuple[str, Any]]:
+    return [(name, c_int32) for name in names.split()]
+
+
+def integers(values: Sequence[int]) -> ctypes.Array[c_int32]:
+    return (c_int32 * len(values))(*values)
+
+
+class CTable(Structure):
+    _fields_ = (("keys", c_int32), ("domain", c_int32 * MOST_KEYS))
+
+
+class CCircuit(Structure):
+    _fields_ = (("gates", c_void_p), ("tables", POINTER(CTable)), *_integers("table_count domain_count"))
+
+
+class CPart(Structure):
+    _fields_ = (("codes", c_uint64), *_integers("form table domain child count bits head low"))
+
+
+class CPacking(Structure):
+    _fields_ = (
+        ("parts", POINTER(CPart)),
+        ("roots", POINTER(c_int32)),
+        ("worlds", c_char_p),
+        ("low", POINTER(c_int32)),
+        ("size", POINTER(c_int32)),
+        *_integers("root_count state_words world_words world_at world_bits"),
+    )
+
+
+class CSampling(Structure):
+    _fields_ = (
+        ("model", c_void_p),
+        ("starts", c_char_p),
+        ("views", c_char_p),
+        ("states", c_void_p),
+        ("seed", c_uint64),
+        *_integers("start_count view_count nodes count wanted"),
+    )
+
+
+class CFamily(Structure):
+    _fields_ = (
+        *_integers("guard gate"),
+        ("literal", c_int32 * 2),
+        ("price", c_int32 * 2),
+        *_integers("twins holes"),
+        ("domain", c_int32 * MOST_HOLES),
+    )
+
+
+class CTemplate(Structure):
+    _fields_ = (
+        ("variables", c_int32),
+        ("domain", c_int32 * MOST_VARIABLES),
+        *_integers("listed atom_count"),
+        ("atoms", c_void_p),
+        ("words", c_size_t),
+        ("refutations", c_size_t),
+        ("rows", c_void_p),
+        ("columns", c_void_p),
+    )
+
+
+class CSamples(Structure):
+    _fields_ = (
+        ("circuit", POINTER(CCircuit)),
+        ("families", POINTER(CFamily)),
+        ("blocks", POINTER(c_void_p)),
+        *_integers("family_count block_count"),
+        ("work", c_uint64),
+        *_integers("failed lucky"),
+        ("stamp", c_uint64),
+        ("verdicts", c_void_p),
+        ("memo", c_void_p),
+    )
+
+
+class CResult(Structure):
+    _fields_ = (
+        *_integers("cost count"),
+        ("family", c_int32 * MOST_LITERALS),
+        ("sign", c_int32 * MOST_LITERALS),
+        ("variable", c_uint8 * MOST_HOLES * MOST_LITERALS),
+    )
+
+
+class CQuery(Structure):
+    _fields_ = (
+        ("state", c_void_p),
+        ("others", c_void_p * MOST_OTHERS),
+        ("surcharges", c_char_p),
+        ("results", POINTER(CResult)),
+        ("most_work", c_uint64),
+        *_integers("other_count penalty most_literals result_count result_room"),
+    )
+
+
+class CProgress(Structure):
+    _fields_ = (
+        *((name, c_void_p) for name in ("rows", "choices", "places", "truths")),
+        *_integers("row_count filled truth_count cut"),
+    )
+
+
+_FUNCTIONS: dict[str, tuple[Any, ...]] = {
+    "count_true": (c_int32, POINTER(CCircuit), c_void_p, c_int32),
+    "new_block": (c_void_p, POINTER(CCircuit), POINTER(CPacking), c_char_p, c_int32),
+    "free_block": (None, c_void_p),
+    "sample": (c_bool, POINTER(CSampling)),
+    "open_samples": (c_bool, POINTER(CSamples)),
+    "close_samples": (None, POINTER(CSamples)),
+    "close_template": (None, POINTER(CTemplate)),
+    "close_progress": (None, POINTER(CProgress)),
+    "search": (None, POINTER(CSamples), POINTER(CTemplate), POINTER(CQuery), POINTER(CProgress), c_int32),
+}
+
+
+@cache
+def core() -> ctypes.CDLL:
+    """The library. Raises Unavailable if it cannot be compiled."""
+    try:
+        library = build(runtime())
+    except BuildError as reason:
+        raise Unavailable(str(reason)) from None
+    for name, (result, *parameters) in _FUNCTIONS.items():
+        function = getattr(library, name)
+        function.restype, function.argtypes = result, parameters
+    return library

@@ -1,0 +1,237 @@
+"""Circuits over tables, and the symbolic values that are made of their gates. runtime/circuit.h evaluates them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from enum import IntEnum
+from functools import reduce
+from typing import Any, TypeAlias
+
+from quorate.infer.clauses.tables import Tables, Tabulated, Untabulated, is_scalar
+from quorate.language import types as ty
+from quorate.support.frozen import frozen_by_identity
+
+MOST_HOLES, MOST_REGISTERS = 8, 64  # as in the runtime
+FALSE, TRUE = 0, 1
+"""The gates of the numbers 0 and 1."""
+
+
+class Gate(IntEnum):
+    """The operations of gates. Those with a register and a domain apply their body to each element."""
+
+    CONSTANT = 0  # number
+    REGISTER = 1  # register
+    ELEMENTS = 2  # domain
+    LOAD = 3  # table, first key
+    KEY = 4  # gate, next key
+    NOT = 5
+    AND = 6
+    OR = 7
+    EQUAL = 8
+    LESS = 9
+    ADD = 10
+    SUBTRACT = 11
+    MULTIPLY = 12
+    SELECT = 13
+    SOME = 14  # register, domain, body
+    SUM = 15  # register, domain, body
+
+
+Wires: TypeAlias = Any
+"""A symbolic value: a gate for a scalar, a tuple for a record, a function for a map, or one of the classes below."""
+
+Test: TypeAlias = Callable[[Wires], int]
+
+
+@frozen_by_identity
+class OptionWires:
+    """`item` is None if the option is always none."""
+
+    present: int
+    item: Wires
+
+
+@frozen_by_identity
+class SequenceWires:
+    length: int
+    at: Callable[[int], Wires]
+
+
+@frozen_by_identity
+class SetWires:
+    """`has` tests one value, and `some` whether a test is true for some item."""
+
+    has: Test
+    some: Callable[[Test], int]
+
+
+class GateList:
+    """A growing circuit. A gate is its position in `listed`, and equal gates are made only once."""
+
+    def __init__(self, tables: Tables) -> None:
+        self.tables, self.spec = tables, tables.spec
+        self._numbers: dict[tuple[int, int, int, int], int] = {}
+        self.listed: list[tuple[int, int, int, int]] = []
+        self._free = MOST_HOLES
+        self.constant(FALSE)
+        self.constant(TRUE)
+
+    def gate(self, operation: Gate, a: int, b: int = 0, c: int = 0) -> int:
+        key = (operation, a, b, c)
+        if (number := self._numbers.get(key)) is None:
+            number = self._numbers[key] = len(self.listed)
+            self.listed.append(key)
+        return number
+
+    def constant(self, number: int) -> int:
+        if not -128 <= number < 128:
+            raise Untabulated
+        return self.gate(Gate.CONSTANT, int(number))
+
+    # --- truth values
+
+    def negated(self, a: int) -> int:
+        if a <= TRUE:
+            return TRUE - a
+        return self.listed[a][1] if self.listed[a][0] is Gate.NOT else self.gate(Gate.NOT, a)
+
+    def both(self, a: int, b: int) -> int:
+        return b if a in (TRUE, b) or b == FALSE else a if b == TRUE or a == FALSE else self.gate(Gate.AND, a, b)
+
+    def either(self, a: int, b: int) -> int:
+        return self.negated(self.both(self.negated(a), self.negated(b)))
+
+    def every(self, gates: Iterable[int]) -> int:
+        return reduce(self.both, gates, TRUE)
+
+    def conjuncts(self, a: int) -> frozenset[int]:
+        operation, left, right, _ = self.listed[a]
+        return self.conjuncts(left) | self.conjuncts(right) if operation is Gate.AND else frozenset((a,))
+
+    def over(self, operation: Gate, domain: int, body: Callable[[int], int]) -> int:
+        """A gate that applies a body to each element of a domain."""
+        register = self._free
+        if register == MOST_REGISTERS:
+            raise Untabulated
+        self._free += 1
+        try:
+            return self.gate(operation, register, domain, body(self.gate(Gate.REGISTER, register)))
+        finally:
+            self._free = register
+
+    def some(self, type_: ty.Type, test: Test) -> int:
+        """Whether the test is true for some value of a type."""
+        if isinstance(type_, ty.Option):
+            inside = self.some(type_.item, lambda item: test(OptionWires(TRUE, item)))
+            return self.either(test(OptionWires(FALSE, None)), inside)
+        if isinstance(type_, ty.Record | ty.Message) and not ty.union(self.spec, type_):
+            fields = ty.fields(self.spec, type_)
+
+            def chosen(values: tuple[Wires, ...]) -> int:
+                if len(values) == len(fields):
+                    return test(values)
+                return self.some(fields[len(values)][1], lambda value: chosen((*values, value)))
+
+            return chosen(())
+        return self.over(Gate.SOME, self.tables.domain(type_), test)
+
+    # --- values
+
+    def read(self, stored: Tabulated, keys: tuple[int, ...] = ()) -> Wires:
+        """The value that tables have at these keys."""
+        type_ = stored.type
+        if is_scalar(type_):
+            return self._load(stored, keys)
+        if isinstance(type_, ty.Option):
+            return OptionWires(self._load(stored, keys), self.read(stored.parts[0], keys))
+        if isinstance(type_, ty.Record | ty.Message):
+            return tuple(self.read(part, keys) for part in stored.parts)
+        if isinstance(type_, ty.Set):
+            return self._read_set(stored, type_.item, keys)
+
+        def at(key: int) -> Wires:
+            return self.read(stored.parts[0], (*keys, key))
+
+        return SequenceWires(self._load(stored, keys), at) if isinstance(type_, ty.Seq) else at
+
+    def slot(self, stored: Tabulated, keys: tuple[int, ...]) -> OptionWires:
+        """The item of a set in the slot that is the last of the keys."""
+        return OptionWires(self._load(stored, keys), self.read(stored.parts[0], keys))
+
+    def _read_set(self, stored: Tabulated, item: ty.Type, keys: tuple[int, ...]) -> SetWires:
+        def has(value: Wires) -> int:
+            if is_scalar(item):
+                return self._load(stored, (*keys, value))
+            return some(lambda each: self.equal(item, each, value))
+
+        def some(test: Test) -> int:
+            def passes(key: int) -> int:
+                value = key if is_scalar(item) else self.read(stored.parts[0], (*keys, key))
+                return self.both(self._load(stored, (*keys, key)), test(value))
+
+            return self.over(Gate.SOME, stored.domain, passes)
+
+        return SetWires(has, some)
+
+    def _load(self, stored: Tabulated, keys: tuple[int, ...]) -> int:
+        link = FALSE
+        for key in reversed(keys):
+            link = self.gate(Gate.KEY, key, link)
+        return self.gate(Gate.LOAD, stored.table, link)
+
+    def as_set(self, type_: ty.Type, value: Wires) -> SetWires:
+        """A set, or the members of a quorum."""
+        found: SetWires = self.read(self.tables.members[type_.name])(value) if isinstance(type_, ty.Quorum) else value
+        return found
+
+    def subset(self, part: SetWires, whole: SetWires) -> int:
+        return self.negated(part.some(lambda item: self.negated(whole.has(item))))
+
+    def equal(self, type_: ty.Type, a: Wires, b: Wires) -> int:
+        if is_scalar(type_):
+            return TRUE if a == b else self.gate(Gate.EQUAL, min(a, b), max(a, b))
+        if isinstance(type_, ty.Option):
+            absent = self.both(self.negated(a.present), self.negated(b.present))
+            if a.item is None or b.item is None:
+                return absent
+            return self.either(absent, self.every((a.present, b.present, self.equal(type_.item, a.item, b.item))))
+        if isinstance(type_, ty.Record | ty.Message):
+            fields = zip(ty.fields(self.spec, type_), a, b, strict=True)
+            return self.every(self.equal(part, x, y) for (_, part), x, y in fields)
+        if isinstance(type_, ty.Set):
+            return self.both(self.subset(a, b), self.subset(b, a))
+        if isinstance(type_, ty.Map):
+            return self.negated(self.some(type_.key, lambda k: self.negated(self.equal(type_.value, a(k), b(k)))))
+        if not isinstance(type_, ty.Seq):
+            raise Untabulated
+
+        def differ(k: int) -> int:
+            return self.both(self.is_position(k, a), self.negated(self.equal(type_.item, a.at(k), b.at(k))))
+
+        return self.both(self.equal(ty.Int(), a.length, b.length), self.negated(self.some(type_.index, differ)))
+
+    def is_position(self, key: int, sequence: SequenceWires) -> int:
+        return self.both(self.less(FALSE, key), self.negated(self.less(sequence.length, key)))
+
+    def less(self, a: Wires, b: Wires) -> int:
+        """The order of scalars, and of options of these."""
+        if isinstance(a, int):
+            return self.gate(Gate.LESS, a, b)
+        inside = FALSE if a.item is None or b.item is None else self.less(a.item, b.item)
+        return self.both(b.present, self.either(self.negated(a.present), inside))
+
+    def select(self, test: int, a: Wires, b: Wires) -> Wires:
+        """The value `if test then a else b`."""
+        if a is None or b is None:
+            return b if a is None else a
+        if isinstance(a, int):
+            return a if a == b else self.gate(Gate.SELECT, test, a, b)
+        if isinstance(a, tuple):
+            return tuple(self.select(test, x, y) for x, y in zip(a, b, strict=True))
+        if isinstance(a, OptionWires):
+            return OptionWires(self.select(test, a.present, b.present), self.select(test, a.item, b.item))
+        if isinstance(a, SequenceWires):
+            return SequenceWires(self.select(test, a.length, b.length), self.select(test, a.at, b.at))
+        if isinstance(a, SetWires):
+            return SetWires(self.select(test, a.has, b.has), self.select(test, a.some, b.some))
+        return lambda argument: self.select(test, a(argument), b(argument))

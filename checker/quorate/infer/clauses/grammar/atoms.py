@@ -1,0 +1,264 @@
+"""The atoms of a spec in ascending order of price: operators applied to terms, comparisons, and quantified atoms."""
+
+from __future__ import annotations
+
+import itertools
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from enum import IntEnum
+from functools import cache
+
+from quorate.infer.clauses.grammar.operators import FIELD, GUARD, Operators
+from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase, applied
+from quorate.infer.clauses.grammar.usage import Usage
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.support.frozen import frozen_by_identity
+
+ATOM, VARIABLES, UNUSUAL_PLACE, UNUSUAL_PAIR, PATTERN_PREMISE = 6, 5, 4, 3, 3
+"""The prices of an atom, and of a comparison of two variables. The surcharges for a term in a place, or next to a term,
+where the spec has none like it, and for a premise that a variable for a message can express too."""
+
+BY_QUORUM, FOR_SOME = 5, 8
+"""The surcharges for `exists q: forall x in q` and for `exists x`."""
+
+MOST_TERM, MOST_ATOM, NEVER = 12, 24, 200
+MOST_HOLES = 6
+MOST_IN_QUORUMS = 28
+"""The number of literals of which pairs are put under `exists x in q`."""
+
+
+class Twins(IntEnum):
+    """Whether an atom compares a phrase with itself. If so, its halves must get different variables."""
+
+    UNLIKE = 0
+    ORDERED = 1
+    SYMMETRIC = 2
+
+
+@frozen_by_identity
+class AtomPattern:
+    """An atom with holes, and its price as a conclusion and as a premise."""
+
+    phrase: Phrase
+    prices: tuple[int, int]
+    twins: Twins = Twins.UNLIKE
+
+
+class Atoms:
+    def __init__(self, operators: Operators, usable: Sequence[Operator], make: ExpressionMaker, usage: Usage) -> None:
+        self._make, self._usage, self._operators, self._spec = make, usage, operators, operators.spec
+        self._lift, self._unwrap, self._comparison = (
+            cache(self._lifting),
+            cache(self._unwrapping),
+            cache(self._comparing),
+        )
+        self._tests = [each for each in usable if each.type == ty.Bool() and not isinstance(each.expr, ir.Const)]
+        functions = [each for each in usable if each not in self._tests]
+        holes = [Phrase(type_) for type_ in operators.variables]
+        plain = self._applications((each for each in functions if _is_plain(each)), holes, MOST_TERM)
+        others = [each for each in functions if not _is_plain(each)]
+        self._arguments = [*holes, *plain, *self._applications(others, [*holes, *plain], MOST_TERM)]
+        self._terms = [*holes, *plain, *self._applications(others, self._arguments, MOST_TERM)]
+
+    def in_order(self) -> Iterator[AtomPattern]:
+        waiting: dict[int, list[AtomPattern]] = defaultdict(list)
+        groups: dict[ty.Type, dict[int, list[Phrase]]] = defaultdict(lambda: defaultdict(list))
+        for term in self._terms:
+            if not isinstance(term.type, ty.Message | ty.Bool):
+                groups[ty.erased(_item(term.type))][term.price].append(term)
+        simple: list[AtomPattern] = []
+        for price in range(MOST_ATOM - ATOM + 1):
+            found = [self._test(each) for each in self._applications(self._tests, self._arguments, price, price)]
+            for type_, by_price in groups.items():
+                found += self._comparisons(type_, by_price, price)
+            if price <= 5:
+                simple += found
+            if price == 5:
+                found += self._quantified(simple)
+            for atom in found:
+                waiting[min(atom.prices)].append(atom)
+            for due in sorted(each for each in waiting if each <= ATOM + price):
+                yield from waiting.pop(due)
+
+    # --- applications
+
+    def _applications(
+        self, operators: Iterable[Operator], terms: Sequence[Phrase], most: int, least: int = 0
+    ) -> list[Phrase]:
+        by_type: dict[ty.Type, list[Phrase]] = defaultdict(list)
+        for term in terms:
+            if term.price <= most:
+                by_type[ty.erased(_item(term.type))].append(term)
+        found = []
+        for operator in operators:
+            partial: list[tuple[tuple[Phrase, ...], int, frozenset[str]]] = [((), operator.price, frozenset())]
+            for binder, place in zip(operator.parameters, operator.places, strict=True):
+                fitting = self._fitting(
+                    binder.type, place, by_type[ty.erased(_item(binder.type))], most - operator.price
+                )
+                partial = [
+                    ((*given, argument), price + more, kinds | argument.messages)
+                    for given, price, kinds in partial
+                    for more, argument in itertools.takewhile(lambda pair, left=most - price: pair[0] <= left, fitting)
+                    if not kinds or argument.messages <= kinds
+                ]
+            made = (
+                Phrase(operator.type, operator, given, price) for given, price, _ in partial if least <= price <= most
+            )
+            found += (each for each in made if len(each.holes) <= MOST_HOLES)
+        return found
+
+    def _fitting(self, wanted: ty.Type, place: str, terms: Iterable[Phrase], most: int) -> list[tuple[int, Phrase]]:
+        """The terms that can be in a place, each with what it costs there, the cheapest first."""
+        found = [(0, self._constant(ir.NoneValue, wanted))] if isinstance(wanted, ty.Option) else []
+        for term in terms:
+            usual = not term.head or self._usage.are_related(place, term.head)
+            usual &= not (_is_constant(term) and term.price)
+            price = term.price + (0 if usual else 1 if term.price == FIELD else UNUSUAL_PLACE)
+            in_range = not isinstance(_item(wanted), ty.Range) or _item(term.type) == _item(wanted)
+            if price <= most and in_range:
+                argument = self._as(wanted, term)
+                found.append((price + argument.price - term.price, argument))
+        return sorted(found, key=lambda pair: pair[0])
+
+    def _as(self, wanted: ty.Type, term: Phrase) -> Phrase:
+        if isinstance(wanted, ty.Option) == isinstance(term.type, ty.Option):
+            return term
+        return applied((self._lift if isinstance(wanted, ty.Option) else self._unwrap)(term.type), (term,))
+
+    def _lifting(self, type_: ty.Type) -> Operator:
+        item, option = self._make.binder(type_), ty.Option(type_)
+        return Operator(
+            (item,), ir.Lift(self._make.local(item), type=ty.erased(option), span=self._make.span), option, 0
+        )
+
+    def _unwrapping(self, type_: ty.Type) -> Operator:
+        option = self._make.binder(type_)
+        item, present = self._make.unwrapped(self._make.local(option))
+        return Operator((option,), item, _item(type_), GUARD, (present,))
+
+    def _constant(self, kind: type[ir.NoneValue | ir.SetLiteral], type_: ty.Type) -> Phrase:
+        type_, span = ty.erased(type_), self._make.span
+        value = (
+            ir.NoneValue(type=type_, span=span) if kind is ir.NoneValue else ir.SetLiteral((), type=type_, span=span)
+        )
+        return applied(Operator((), value, type_, 0))
+
+    def _test(self, phrase: Phrase) -> AtomPattern:
+        assert phrase.operator is not None
+        expr, price = phrase.operator.expr, ATOM + phrase.price
+        twice = isinstance(expr, ir.SentMatch) and ty.component_types(expr.messages.type)[0] in self._operators.messages
+        return AtomPattern(phrase, (price, price + PATTERN_PREMISE * twice))
+
+    # --- comparisons
+
+    def _comparing(self, relation: ir.BinaryOperator, type_: ty.Type) -> Operator:
+        left, right = self._make.binder(type_), self._make.binder(type_)
+        return Operator(
+            (left, right), self._make.test(relation, self._make.local(left), self._make.local(right)), ty.Bool(), 0
+        )
+
+    def _comparisons(self, type_: ty.Type, by_price: dict[int, list[Phrase]], price: int) -> Iterator[AtomPattern]:
+        """The comparisons of terms whose prices have this sum."""
+        for term in by_price[price]:
+            if isinstance(term.type, ty.Option | ty.Set):
+                empty = self._constant(ir.NoneValue if isinstance(term.type, ty.Option) else ir.SetLiteral, term.type)
+                yield self._compared("==", term, empty, ATOM + price)
+        for low in range(price // 2 + 1):
+            lower, higher = by_price[low], by_price[price - low]
+            pairs = (
+                itertools.combinations_with_replacement(lower, 2)
+                if lower is higher
+                else itertools.product(lower, higher)
+            )
+            for a, b in pairs:
+                if (cost := self._pair_price(a, b)) is not None:
+                    yield from self._relations(type_, b, a, cost)
+
+    def _pair_price(self, a: Phrase, b: Phrase) -> int | None:
+        """The price of a comparison, or None if there is no such atom."""
+        if a.messages and b.messages and a.messages != b.messages and a.price + b.price > 2 * FIELD:
+            return None
+        if a.operator is None and b.operator is None:
+            return VARIABLES
+        if len(a.holes) + len(b.holes) > MOST_HOLES or (not a.holes and a is b):
+            return None
+        if not a.head and not b.head and a.operator is not None and b.operator is not None:
+            return None
+        usual = not a.head or not b.head or self._usage.are_related(a.head, b.head)
+        return ATOM + a.price + b.price + (0 if usual else 1 if FIELD in (a.price, b.price) else UNUSUAL_PAIR)
+
+    def _relations(self, type_: ty.Type, a: Phrase, b: Phrase, price: int) -> Iterator[AtomPattern]:
+        yield self._compared("==", a, b, price)
+        if isinstance(type_, ty.Set) and not isinstance(a.type, ty.Option) and not isinstance(b.type, ty.Option):
+            relation: ir.BinaryOperator = "subset"
+        elif isinstance(type_, ty.Int) or (isinstance(type_, ty.Order) and not _is_constant(a) and not _is_constant(b)):
+            relation = "<"
+        else:
+            return
+        yield self._compared(relation, a, b, price)
+        if a is not b:
+            yield self._compared(relation, b, a, price)
+
+    def _compared(self, relation: ir.BinaryOperator, a: Phrase, b: Phrase, price: int) -> AtomPattern:
+        type_ = a.type if isinstance(a.type, ty.Option) else b.type
+        twins = Twins.UNLIKE if a is not b else Twins.SYMMETRIC if relation == "==" else Twins.ORDERED
+        sides = self._as(type_, a), self._as(type_, b)
+        return AtomPattern(applied(self._comparison(relation, ty.erased(type_)), sides), (price, price), twins)
+
+    # --- quantifiers
+
+    def _quantified(self, simple: Sequence[AtomPattern]) -> Iterator[AtomPattern]:
+        """Atoms that say that something exists. They are only conclusions: as premises, they need no quantifier."""
+        make = self._make
+        simple = [a for a in simple if not a.phrase.messages and not a.twins and a.prices[0] > VARIABLES]
+        simple = sorted(
+            (a for a in simple if not any(isinstance(h, ty.Quorum) for h in a.phrase.holes)), key=lambda a: a.prices[0]
+        )
+        for quorum in self._spec.quorums:
+            whole = make.binder(ty.Quorum(quorum.name))
+            member = make.binder(quorum.of, make.local(whole))
+            literals = [each for atom in simple for each in self._literals(atom, member)]
+            for price, parameters, formula in literals:
+                yield _conclusion(parameters, make.exists(whole, make.forall((member,), formula)), price + BY_QUORUM)
+                yield _conclusion((whole, *parameters), make.exists(member, formula), price + 2)
+            for (p, first, a), (q, second, b) in itertools.combinations(literals[:MOST_IN_QUORUMS], 2):
+                if len(first) + len(second) < MOST_HOLES and (not first or first != second):
+                    both = make.exists(member, make.junction(ir.And, (a, b)))
+                    yield _conclusion((whole, *first, *second), both, p + q - 3)
+        for sort in self._spec.sorts:
+            element = make.binder(ty.Sort(sort.name))
+            for atom in simple:
+                if atom.phrase.operator is not None and not isinstance(atom.phrase.operator.expr, ir.SentMatch):
+                    for price, parameters, formula in self._literals(atom, element):
+                        yield _conclusion(parameters, make.exists(element, formula), price + FOR_SOME)
+
+    def _literals(self, atom: AtomPattern, bound: ir.Binder) -> Iterator[tuple[int, tuple[ir.Binder, ...], ir.Expr]]:
+        """The atom and its negation with a bound name in one hole. Each has its price and its other parameters."""
+        make = self._make
+        for place in (i for i, hole in enumerate(atom.phrase.holes) if hole == bound.type):
+            binders = [bound if i == place else make.binder(hole) for i, hole in enumerate(atom.phrase.holes)]
+            guards: list[ir.Expr] = []
+            formula = atom.phrase.filled(map(make.local, binders), guards)
+            formula = make.junction(ir.And, (*guards, formula))
+            others = tuple(each for each in binders if each is not bound)
+            yield from ((atom.prices[0], others, each) for each in (formula, make.negated(formula)))
+
+
+def _conclusion(parameters: tuple[ir.Binder, ...], formula: ir.Expr, price: int) -> AtomPattern:
+    phrase = applied(Operator(parameters, formula, ty.Bool(), price), [Phrase(each.type) for each in parameters])
+    return AtomPattern(phrase, (price, NEVER))
+
+
+def _item(type_: ty.Type) -> ty.Type:
+    return type_.item if isinstance(type_, ty.Option) else type_
+
+
+def _is_plain(operator: Operator) -> bool:
+    """Whether the operator has no parameters, except perhaps a message."""
+    return all(isinstance(each.type, ty.Message) for each in operator.parameters)
+
+
+def _is_constant(term: Phrase) -> bool:
+    return term.operator is not None and isinstance(term.operator.expr, ir.Const)

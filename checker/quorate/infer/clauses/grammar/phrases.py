@@ -1,0 +1,106 @@
+"""Phrases: terms and atoms with holes for variables.
+
+A price measures how long a phrase is, and how unusual for the spec. It is in tenths of the price of a simple atom.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import TypeAlias
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.specialise import unused_uids
+from quorate.language.traverse import substitute
+from quorate.support.frozen import frozen_by_identity
+
+Head: TypeAlias = str
+"""The name of what a term reads, or of the place of an argument: `Server.log[]`, `committed[].term`, `Vote.term`."""
+
+
+@frozen_by_identity
+class Operator:
+    """An expression with parameters, which is defined if its `guards` are true. `type` keeps the bounds of ranges.
+
+    `places` has the head of each parameter. An operator without a `head` only converts or combines its arguments.
+    """
+
+    parameters: tuple[ir.Binder, ...]
+    expr: ir.Expr
+    type: ty.Type
+    price: int
+    guards: tuple[ir.Expr, ...] = ()
+    head: Head = ""
+    places: tuple[Head, ...] = ()
+
+
+class Phrase:
+    """An operator with arguments, or without one a hole. `holes` has the types of all holes, from left to right."""
+
+    __slots__ = ("arguments", "head", "holes", "messages", "operator", "price", "type")
+
+    def __init__(
+        self, type_: ty.Type, operator: Operator | None = None, arguments: Sequence[Phrase] = (), price: int = 0
+    ):
+        self.type, self.operator, self.arguments, self.price = type_, operator, arguments, price
+        self.holes: tuple[ty.Type, ...] = (type_,) if operator is None else ()
+        self.messages: frozenset[str] = frozenset()
+        self.head: Head = "" if operator is None else operator.head
+        if operator is None and isinstance(type_, ty.Message):
+            self.messages = frozenset((type_.name,))
+        for argument in arguments:
+            self.holes += argument.holes
+            self.messages |= argument.messages
+
+    def filled(self, values: Iterator[ir.Expr], guards: list[ir.Expr]) -> ir.Expr:
+        """The expression with these values in its holes. Its guards are added to the list, the innermost first."""
+        if self.operator is None:
+            return next(values)
+        pairs = zip(self.operator.parameters, self.arguments, strict=True)
+        given = {binder.uid: argument.filled(values, guards) for binder, argument in pairs}
+        guards += (substitute(guard, given) for guard in self.operator.guards)
+        return substitute(self.operator.expr, given)
+
+
+def applied(operator: Operator, arguments: Sequence[Phrase] = (), surcharge: int = 0) -> Phrase:
+    return Phrase(operator.type, operator, arguments, operator.price + surcharge + sum(a.price for a in arguments))
+
+
+class ExpressionMaker:
+    """Makes expressions for a spec, with new names."""
+
+    def __init__(self, spec: ir.Spec) -> None:
+        self.spec, self.span, self.uids = spec, spec.span, unused_uids(spec)
+
+    def binder(self, type_: ty.Type, domain: ir.Expr | None = None) -> ir.Binder:
+        return ir.Binder("x", next(self.uids), type_, domain, self.span)
+
+    def local(self, binder: ir.Binder) -> ir.Expr:
+        return ir.Local(binder.name, binder.uid, type=ty.erased(binder.type), span=self.span)
+
+    def read(self, declared: ir.VariableDecl | ir.ConstantDecl) -> ir.Expr:
+        return ir.Read(declared.name, type=ty.erased(declared.type), span=self.span)
+
+    def constant(self, type_: ty.Type, value: int) -> ir.Expr:
+        return ir.Const(value, type=ty.erased(type_), span=self.span)
+
+    def test(self, operator: ir.BinaryOperator, left: ir.Expr, right: ir.Expr) -> ir.Expr:
+        return ir.Binary(operator, left, right, type=ty.Bool(), span=self.span)
+
+    def negated(self, formula: ir.Expr) -> ir.Expr:
+        return formula.operand if isinstance(formula, ir.Not) else ir.Not(formula, type=ty.Bool(), span=self.span)
+
+    def junction(self, kind: type[ir.And | ir.Or], items: Sequence[ir.Expr]) -> ir.Expr:
+        return items[0] if len(items) == 1 else kind(tuple(items), type=ty.Bool(), span=self.span)
+
+    def forall(self, binders: Sequence[ir.Binder], body: ir.Expr) -> ir.Expr:
+        return ir.Quantified("forall", tuple(binders), None, body, type=ty.Bool(), span=self.span) if binders else body
+
+    def exists(self, binder: ir.Binder, body: ir.Expr) -> ir.Expr:
+        return ir.Quantified("exists", (binder,), None, body, type=ty.Bool(), span=self.span)
+
+    def unwrapped(self, option: ir.Expr) -> tuple[ir.Expr, ir.Expr]:
+        """The value in an option, and the formula that it has one."""
+        assert isinstance(option.type, ty.Option)
+        present = self.test("!=", option, ir.NoneValue(type=option.type, span=self.span))
+        return ir.Unwrap(option, type=option.type.item, span=self.span), present

@@ -1,0 +1,178 @@
+"""The atoms of a spec as circuits, the lists of variables for them, and the formulas of clauses."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from quorate.infer.clauses.gates import FALSE, MOST_HOLES, TRUE, Gate, GateList, OptionWires, Wires
+from quorate.infer.clauses.grammar.atoms import AtomPattern, Atoms, Twins
+from quorate.infer.clauses.grammar.operators import Operators
+from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase
+from quorate.infer.clauses.grammar.usage import Usage
+from quorate.infer.clauses.tables import Untabulated, is_scalar
+from quorate.infer.clauses.wiring import Wiring
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.traverse import freshened
+from quorate.support.frozen import frozen, frozen_by_identity
+
+MOST_FAMILIES = 12_000
+
+VARIABLE, REPEATED, MESSAGE, SECOND_MESSAGE, MOST_TEMPLATE = 4, 1, 6, 4, 30
+"""The price of a variable, and the surcharge for each earlier one of its type. The same for messages.
+The greatest sum."""
+
+
+@frozen_by_identity
+class AtomFamily:
+    """An atom with holes as gates, which read the holes from registers. It is defined if `guard` is true."""
+
+    pattern: AtomPattern
+    guard: int
+    gate: int
+    reads: frozenset[str]
+
+
+@frozen
+class VariableList:
+    """The variables of a clause. Those of one type are adjacent."""
+
+    types: tuple[ty.Type, ...]
+    price: int
+
+
+class CubeLiteral(NamedTuple):
+    """That an atom is true or false: the number of its family, and the position of the variable in each hole."""
+
+    family: int
+    variables: tuple[int, ...]
+    is_true: bool
+
+
+class ClauseGrammar:
+    """`families` and `templates` are in ascending order of price. Unless `is_complete`, dear atoms are left out."""
+
+    def __init__(self, gates: GateList) -> None:
+        spec = gates.spec
+        self._gates, self._make, self._analysis, usage = gates, ExpressionMaker(spec), Analysis(spec), Usage(spec)
+        self._operators = Operators(gates.tables, self._make, usage)
+        self._wired: dict[tuple[Phrase, int], tuple[Wires, int, frozenset[str]]] = {}
+        self._reads: dict[Operator, frozenset[str]] = {}
+        atoms = Atoms(self._operators, list(filter(self._is_usable, self._operators.all())), self._make, usage)
+        found = self._families(atoms)
+        self.families = list(itertools.islice(found, MOST_FAMILIES))
+        self.is_complete = next(found, None) is None
+        self.templates = sorted(self._templates((), 0, self._operators.variables), key=lambda each: each.price)
+        self._wired.clear()
+
+    def domain(self, type_: ty.Type) -> int:
+        """The domain of a variable."""
+        messages = self._operators.messages.get(type_)
+        return self._gates.tables.domain(type_) if messages is None else self._gates.tables.roots[messages.name].domain
+
+    # --- clauses
+
+    def canonical(self, types: Sequence[ty.Type], cube: Sequence[CubeLiteral]) -> tuple[CubeLiteral, ...]:
+        """The least of the ways to name the variables of a cube."""
+        groups = [itertools.permutations(same) for _, same in itertools.groupby(range(len(types)), types.__getitem__)]
+
+        def renamed(fact: CubeLiteral, names: Sequence[int]) -> CubeLiteral:
+            variables, half = tuple(names[v] for v in fact.variables), len(fact.variables) // 2
+            if self.families[fact.family].pattern.twins is Twins.SYMMETRIC:
+                variables = min(variables, variables[half:] + variables[:half])
+            return CubeLiteral(fact.family, variables, fact.is_true)
+
+        namings = (tuple(itertools.chain(*each)) for each in itertools.product(*groups))
+        return min(tuple(sorted(renamed(fact, names) for fact in cube)) for names in namings)
+
+    def formula(self, types: Sequence[ty.Type], cube: Sequence[CubeLiteral]) -> ir.Expr:
+        """The clause that the facts are never true together."""
+        make, messages = self._make, self._operators.messages
+        binders = [make.binder(each, make.read(messages[each]) if each in messages else None) for each in types]
+        literals: list[ir.Expr] = []
+        for fact in sorted(cube, key=lambda fact: not fact.is_true):
+            guards: list[ir.Expr] = []
+            atom = self.families[fact.family].pattern.phrase.filled(
+                (make.local(binders[v]) for v in fact.variables), guards
+            )
+            literals += (*map(make.negated, guards), make.negated(atom) if fact.is_true else atom)
+        return freshened(make.forall(binders, make.junction(ir.Or, list(dict.fromkeys(literals)))), make.uids)
+
+    # --- atoms as circuits
+
+    def _is_usable(self, operator: Operator) -> bool:
+        """Whether the operator has a circuit, and is defined if its guards are true."""
+        with suppress(Untabulated):
+            names = {
+                each.uid: self._any(each.type, itertools.count(i * MOST_HOLES))
+                for i, each in enumerate(operator.parameters)
+            }
+            wiring = Wiring(self._gates, names, frozenset())
+            for guard in operator.guards:
+                wiring = wiring.given(wiring.of(guard))
+            value = wiring.of(operator.expr)
+            if not is_scalar(operator.type):
+                self._gates.equal(ty.erased(operator.type), value, value)
+            return True
+        return False
+
+    def _any(self, type_: ty.Type, registers: Iterator[int]) -> Wires:
+        """An unknown value. It is only for analysis, as it may have more registers than a circuit."""
+        if is_scalar(type_) or type_ in self._operators.messages:
+            return self._hole(type_, next(registers))[0]
+        if isinstance(type_, ty.Option):
+            return OptionWires(self._any(ty.Bool(), registers), self._any(type_.item, registers))
+        if isinstance(type_, ty.Record):
+            return tuple(self._any(part, registers) for _, part in ty.fields(self._gates.spec, type_))
+        raise Untabulated
+
+    def _hole(self, type_: ty.Type, register: int) -> tuple[Wires, int, frozenset[str]]:
+        gate, messages = self._gates.gate(Gate.REGISTER, register), self._operators.messages.get(type_)
+        if messages is None:
+            return gate, TRUE, frozenset()
+        slot = self._gates.slot(self._gates.tables.roots[messages.name], (gate,))
+        return slot.item, slot.present, frozenset((messages.name,))
+
+    def _wire(self, phrase: Phrase, first: int) -> tuple[Wires, int, frozenset[str]]:
+        """The value of a phrase with its holes in the registers from `first` on, its guard, and what it reads."""
+        if (known := self._wired.get((phrase, first))) is not None:
+            return known
+        if (operator := phrase.operator) is None:
+            return self._wired.setdefault((phrase, first), self._hole(phrase.type, first))
+        if operator not in self._reads:
+            self._reads[operator] = self._analysis.reads(operator.expr)
+        names, guard, reads, register = {}, TRUE, self._reads[operator], first
+        for binder, argument in zip(operator.parameters, phrase.arguments, strict=True):
+            names[binder.uid], inner, more = self._wire(argument, register)
+            guard, reads, register = self._gates.both(guard, inner), reads | more, register + len(argument.holes)
+        wiring = Wiring(self._gates, names)
+        guard = self._gates.every((guard, *map(wiring.of, operator.guards)))
+        return self._wired.setdefault((phrase, first), (wiring.of(operator.expr), guard, reads))
+
+    def _families(self, atoms: Atoms) -> Iterator[AtomFamily]:
+        seen = set()
+        for pattern in atoms.in_order():
+            with suppress(Untabulated):
+                gate, guard, reads = self._wire(pattern.phrase, 0)
+                key = min(gate, self._gates.negated(gate)), guard, pattern.phrase.holes
+                if gate not in (FALSE, TRUE) and key not in seen:
+                    seen.add(key)
+                    yield AtomFamily(pattern, guard, gate, reads)
+
+    # --- lists of variables
+
+    def _templates(self, types: tuple[ty.Type, ...], price: int, rest: Sequence[ty.Type]) -> Iterator[VariableList]:
+        yield VariableList(types, price)
+        for i, type_ in enumerate(rest):
+            earlier = types.count(type_)
+            if isinstance(type_, ty.Message):
+                earlier = sum(isinstance(each, ty.Message) for each in types)
+                more, most = MESSAGE + earlier * (0 if type_ in types else SECOND_MESSAGE), 2
+            else:
+                more, most = VARIABLE + earlier * REPEATED, 1 if isinstance(type_, ty.Quorum) else 3
+            if earlier < most and price + more <= MOST_TEMPLATE:
+                yield from self._templates((*types, type_), price + more, rest[i:])

@@ -1,0 +1,296 @@
+/* Templates, and the test of cubes in the sampled states.
+ *
+ * A template is a list of variables. Its atoms are the families with a variable in each hole. Literal 2a says that atom a
+ * is defined and false, and 2a + 1 that it is defined and true. A cube is a conjunction of literals. If no sampled state
+ * satisfies it for any choice of the variables, it is empty, and its negation is a candidate clause.
+ */
+#ifndef TEMPLATES_H
+#define TEMPLATES_H
+
+#include "circuit.h"
+
+#define MOST_VARIABLES 8
+#define MOST_HOLES 8
+#define MOST_LITERALS 8 /* of a cube */
+#define MOST_ATOMS 2048 /* of a template */
+#define ROW_WORDS (2 * MOST_ATOMS / 64)
+#define KNOWN_ROWS 1024
+#define KNOWN_WORDS (KNOWN_ROWS / 64)
+#define MEMO 4096       /* choices of its variables for which the truth of a literal is kept during one test */
+#define VERDICTS (1 << 16)
+
+/* See `Twins` in atoms.py. */
+enum { UNLIKE, ORDERED, SYMMETRIC };
+
+typedef struct {
+    int32_t guard, gate, literal[2]; /* gates; those of the literals include the guard */
+    int32_t price[2], twins, holes, domain[MOST_HOLES];
+} Family;
+
+typedef struct {
+    int32_t family;
+    uint8_t variable[MOST_HOLES], uses;
+} Atom;
+
+typedef struct {
+    int32_t count;
+    int32_t literal[MOST_LITERALS];
+} Cube;
+
+/* A row has a bit for each literal: its truth in one state for one choice of the variables. The template keeps the rows
+ * that have refuted cubes, and the same bits by columns. */
+typedef struct {
+    int32_t variables, domain[MOST_VARIABLES];
+    int32_t listed, atom_count; /* rows have only the first `atom_count` of the atoms, as long as these are enough */
+    Atom *atoms;
+    size_t words, refutations;
+    uint64_t *rows, *columns; /* word w of the column of literal l is `columns[w * 2 * atom_count + l]` */
+} Template;
+
+/* A cube that is empty in the first `blocks` blocks. */
+typedef struct {
+    uint64_t hash;
+    int32_t blocks;
+} Verdict;
+
+typedef struct {
+    Lanes lanes;
+    uint64_t stamp;
+} Memo;
+
+typedef struct {
+    const Circuit *circuit;
+    const Family *families;
+    Block *const *blocks;
+    int32_t family_count, block_count;
+    uint64_t work;  /* grows by about 1 for each 10 ns */
+    int32_t failed; /* there was no memory */
+    int32_t lucky;  /* the block that last had a witness */
+    uint64_t stamp;
+    Verdict *verdicts;
+    Memo *memo;
+} Samples;
+
+static void *resized(Samples *s, void *old, size_t bytes)
+{
+    void *made = realloc(old, bytes + 1);
+    if (!made) s->failed = true;
+    return made ? made : old;
+}
+
+/* --- atoms --------------------------------------------------------------------------------------------------------- */
+
+static void add_atoms(Template *t, const Family *family, Atom atom, int32_t hole)
+{
+    if (hole < family->holes) {
+        for (int32_t v = 0; v < t->variables; v++) {
+            if (t->domain[v] != family->domain[hole]) continue;
+            Atom filled = atom;
+            filled.variable[hole] = (uint8_t)v;
+            filled.uses |= (uint8_t)(1 << v);
+            add_atoms(t, family, filled, hole + 1);
+        }
+        return;
+    }
+    int order = memcmp(atom.variable, atom.variable + hole / 2, (size_t)hole / 2);
+    if ((family->twins == ORDERED && !order) || (family->twins == SYMMETRIC && order >= 0)) return;
+    if (t->listed < MOST_ATOMS) t->atoms[t->listed++] = atom;
+}
+
+/* Families are in ascending order of price, so atoms are, too. */
+static bool has_atoms(Samples *s, Template *t)
+{
+    if (t->atoms) return true;
+    if (!(t->atoms = resized(s, NULL, MOST_ATOMS * sizeof *t->atoms))) return false;
+    for (int32_t f = 0; f < s->family_count && t->listed < MOST_ATOMS; f++) add_atoms(t, &s->families[f], (Atom){.family = f}, 0);
+    t->atoms = resized(s, t->atoms, (size_t)t->listed * sizeof *t->atoms);
+    s->work += (uint64_t)s->family_count;
+    return true;
+}
+
+/* Make rows long enough for some atoms. This forgets the known rows, so it leaves room for more. */
+static void widen(Template *t, int32_t atoms)
+{
+    if (atoms <= t->atom_count) return;
+    t->atom_count = 2 * atoms < t->listed ? 2 * atoms : t->listed;
+    t->words = (2 * (size_t)t->atom_count + 63) / 64;
+    t->refutations = 0;
+}
+
+static const Family *bind(const Samples *s, Evaluation *e, const Atom *atom, const int32_t *choice)
+{
+    const Family *family = &s->families[atom->family];
+    for (int32_t h = 0; h < family->holes; h++) e->registers[h] = e->block->low[family->domain[h]] + choice[atom->variable[h]];
+    return family;
+}
+
+/* Set the bits of the atoms from `first` to before `end` in a row. */
+static void fill_row(Samples *s, const Template *t, Evaluation *e, const int32_t *choice, int32_t first, int32_t end, uint64_t *row)
+{
+    for (int32_t a = first; a < end; a++) {
+        const Family *family = bind(s, e, &t->atoms[a], choice);
+        if (value_in_lane(e, family->guard)) row[a / 32] |= UINT64_C(1) << (a % 32 * 2 + value_in_lane(e, family->gate));
+    }
+    s->work += 6 * (uint64_t)(end - first);
+}
+
+/* --- witnesses of cubes -------------------------------------------------------------------------------------------- */
+
+/* The search for a state of one block, and a choice of the variables, that satisfy a cube. */
+typedef struct {
+    Samples *samples;
+    const Template *template;
+    const Cube *cube;
+    Evaluation e;
+    int32_t order[MOST_VARIABLES], variables; /* those that the cube uses */
+    int32_t due[MOST_LITERALS];               /* the number of variables after which a literal can be evaluated */
+    int32_t choice[MOST_VARIABLES];
+} Witness;
+
+static Witness witness_of(Samples *s, const Template *t, const Cube *cube)
+{
+    Witness w = {.samples = s, .template = t, .cube = cube, .e.circuit = s->circuit};
+    for (uint32_t chosen = 0, done = 0; done + 1 < 1u << cube->count;) {
+        int32_t next = 0, fewest = MOST_VARIABLES + 1;
+        for (int32_t l = 0; l < cube->count; l++) {
+            int32_t more = __builtin_popcount(t->atoms[cube->literal[l] / 2].uses & ~chosen);
+            if (!(done >> l & 1) && more < fewest) next = l, fewest = more;
+        }
+        FOR_EACH_BIT(v, t->atoms[cube->literal[next] / 2].uses & ~chosen) w.order[w.variables++] = (int32_t)v;
+        chosen |= t->atoms[cube->literal[next] / 2].uses;
+        done |= 1u << next;
+        w.due[next] = w.variables;
+    }
+    return w;
+}
+
+static Lanes literal_lanes(Witness *w, int32_t l)
+{
+    Samples *s = w->samples;
+    int32_t literal = w->cube->literal[l];
+    const Atom *atom = &w->template->atoms[literal / 2];
+    size_t place = 0;
+    FOR_EACH_BIT(v, atom->uses) place = place * (size_t)w->e.block->size[w->template->domain[v]] + (size_t)w->choice[v];
+    Memo spare = {.stamp = 0}, *memo = place < MEMO ? &s->memo[(size_t)l * MEMO + place] : &spare;
+    if (memo->stamp != s->stamp) {
+        *memo = (Memo){where_true(&w->e, bind(s, &w->e, atom, w->choice)->literal[literal % 2]), s->stamp};
+        s->work += w->e.block->stride == 1 ? 6 : 25;
+    }
+    s->work++;
+    return memo->lanes;
+}
+
+static bool complete(Witness *w, int32_t chosen, Lanes lanes)
+{
+    for (int32_t l = 0; l < w->cube->count; l++) {
+        if (w->due[l] != chosen) continue;
+        Lanes own = literal_lanes(w, l);
+        uint64_t any = 0;
+        for (int i = 0; i < LANE_WORDS; i++) any |= lanes.word[i] &= own.word[i];
+        if (!any) return false;
+    }
+    if (chosen == w->variables) {
+        int i = 0;
+        while (!lanes.word[i]) i++;
+        w->e.lane = 64 * i + __builtin_ctzll(lanes.word[i]);
+        return true;
+    }
+    int32_t v = w->order[chosen];
+    for (w->choice[v] = 0; w->choice[v] < w->e.block->size[w->template->domain[v]]; w->choice[v]++)
+        if (complete(w, chosen + 1, lanes)) return true;
+    return false;
+}
+
+static bool is_in_block(Witness *w, const Block *block)
+{
+    w->samples->stamp++;
+    w->e.block = block;
+    memset(w->choice, 0, sizeof w->choice);
+    return complete(w, 0, all_lanes(block));
+}
+
+/* --- known rows ---------------------------------------------------------------------------------------------------- */
+
+static size_t known_words(const Template *t) { return t->refutations < KNOWN_ROWS ? (t->refutations + 63) / 64 : KNOWN_WORDS; }
+
+HOT uint64_t column(const Template *t, size_t word, int32_t literal)
+{
+    return t->columns[word * 2 * (size_t)t->atom_count + (size_t)literal];
+}
+
+/* The known rows that satisfy a cube. The result is whether there are any. */
+static bool known_witnesses(const Template *t, const Cube *cube, uint64_t *rows)
+{
+    uint64_t any = 0;
+    for (size_t w = 0; w < known_words(t); w++) {
+        size_t rest = t->refutations - 64 * w;
+        rows[w] = rest >= 64 ? UINT64_MAX : (UINT64_C(1) << rest) - 1;
+        for (int32_t l = 0; l < cube->count; l++) rows[w] &= column(t, w, cube->literal[l]);
+        any |= rows[w];
+    }
+    return any;
+}
+
+/* Keep the row of a witness, in place of the oldest if there is no room. */
+static void learn(Samples *s, Template *t, Witness *w)
+{
+    size_t place = t->refutations % KNOWN_ROWS, literals = 2 * (size_t)t->atom_count;
+    if (t->refutations < KNOWN_ROWS && place % 64 == 0) {
+        t->rows = resized(s, t->rows, (place + 64) * t->words * 8);
+        t->columns = resized(s, t->columns, (place / 64 + 1) * literals * 8);
+        if (s->failed) return;
+        memset(t->columns + place / 64 * literals, 0, literals * 8);
+    }
+    uint64_t *row = memset(t->rows + place * t->words, 0, t->words * 8), *columns = t->columns + place / 64 * literals;
+    fill_row(s, t, &w->e, w->choice, 0, t->atom_count, row);
+    for (size_t l = 0; l < literals; l++)
+        columns[l] = (columns[l] & ~(UINT64_C(1) << place % 64)) | (row[l / 64] >> l % 64 & 1) << place % 64;
+    t->refutations++;
+}
+
+/* A hash that is the same in each template that has the variables of the cube. */
+static uint64_t cube_hash(const Samples *s, const Template *t, const Cube *cube)
+{
+    uint32_t used = 0;
+    uint64_t sum = 0;
+    for (int32_t l = 0; l < cube->count; l++) used |= t->atoms[cube->literal[l] / 2].uses;
+    for (int32_t l = 0; l < cube->count; l++) {
+        const Atom *atom = &t->atoms[cube->literal[l] / 2];
+        uint64_t places = 0;
+        for (int32_t h = 0; h < s->families[atom->family].holes; h++)
+            places = places << 8 | (uint64_t)__builtin_popcount(used & ((1u << atom->variable[h]) - 1));
+        sum += mix(mix((uint64_t)atom->family, (uint64_t)cube->literal[l] % 2), places);
+    }
+    return sum;
+}
+
+/* Whether no sampled state satisfies a cube. Otherwise, a known row does so afterwards. */
+static bool is_empty(Samples *s, Template *t, const Cube *cube)
+{
+    uint64_t rows[KNOWN_WORDS], hash = cube_hash(s, t, cube);
+    if (s->failed || known_witnesses(t, cube, rows)) return false;
+    Verdict *verdict = &s->verdicts[hash % VERDICTS];
+    int32_t first = verdict->hash == hash ? verdict->blocks : 0, count = s->block_count - first;
+    Witness w = witness_of(s, t, cube);
+    for (int32_t i = 0; i < count; i++) {
+        int32_t block = first + (s->lucky + i) % count;
+        if (!is_in_block(&w, s->blocks[block])) continue;
+        s->lucky = block;
+        learn(s, t, &w);
+        return false;
+    }
+    *verdict = (Verdict){hash, s->block_count};
+    return true;
+}
+
+bool open_samples(Samples *s)
+{
+    s->verdicts = calloc(VERDICTS, sizeof *s->verdicts);
+    s->memo = calloc(MOST_LITERALS * MEMO, sizeof *s->memo);
+    return s->verdicts && s->memo;
+}
+
+void close_samples(Samples *s) { free(s->verdicts), free(s->memo); }
+void close_template(Template *t) { free(t->atoms), free(t->rows), free(t->columns); }
+
+#endif

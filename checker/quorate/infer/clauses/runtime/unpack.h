@@ -1,0 +1,147 @@
+/* From packed states (native/compiler/state_packing.py) to the tables of a block. */
+#ifndef UNPACK_H
+#define UNPACK_H
+
+#include "circuit.h"
+
+#define MOST_SLOTS 127
+
+/* See `Form` in blocks.py. */
+enum { IGNORED, SCALAR, OPTION, RECORD, MAP, SEQUENCE, BIT_SET, SLOTS_OF_BITS, SLOTS_OF_LIST };
+
+/* A shape. Its parts are `parts[child]` and those after it. `codes` is 0 if it is wide. `count` is the number of its
+ * fields, keys or possible items, and `head` the width of the length of a list. */
+typedef struct {
+    uint64_t codes;
+    int32_t form, table, domain, child, count, bits, head, low;
+} Part;
+
+/* A variable or constant: its part, and its first bit in a state, or in the constants of the state's world. */
+typedef struct {
+    int32_t part, at, of_world;
+} Root;
+
+typedef struct {
+    const Part *parts;
+    const Root *roots;
+    const uint64_t *worlds;
+    const int32_t *low, *size; /* of each domain; the number of slots of a set depends on the block */
+    int32_t root_count, state_words, world_words, world_at, world_bits;
+} Packing;
+
+typedef struct {
+    const Part *parts;
+    Block *block;
+    int32_t lane;
+} Unpacker;
+
+static uint64_t bits_at(const uint64_t *row, size_t at, int32_t width)
+{
+    if (!width) return 0;
+    uint64_t code = row[at / 64] >> at % 64;
+    if (at % 64 + (size_t)width > 64) code |= row[at / 64 + 1] << (64 - at % 64);
+    return code & ((UINT64_C(1) << width) - 1);
+}
+
+/* A block without cells is only measured. */
+static void store(Unpacker *u, const Part *part, size_t cell, int64_t value)
+{
+    Block *b = u->block;
+    if (b->cells) b->cells[(b->first[part->table] + cell) * (size_t)b->stride + (size_t)u->lane] = (Cell)value;
+}
+
+static void unpack(Unpacker *u, const Part *part, const uint64_t *row, size_t at, size_t cell);
+
+static void fill_slot(Unpacker *u, const Part *set, int32_t slot, const uint64_t *row, size_t at, size_t cell)
+{
+    int32_t *size = &u->block->size[set->domain];
+    if (slot >= MOST_SLOTS) return;
+    if (slot >= *size) *size = slot + 1;
+    cell = cell * (size_t)*size + (size_t)slot;
+    store(u, set, cell, 1);
+    unpack(u, &u->parts[set->child], row, at, cell);
+}
+
+static void unpack(Unpacker *u, const Part *part, const uint64_t *row, size_t at, size_t cell)
+{
+    const Part *item = &u->parts[part->child];
+    uint64_t code = part->codes ? bits_at(row, at, part->bits) : 0;
+    size_t width = (size_t)item->bits, count = (size_t)part->count, size = (size_t)u->block->size[part->domain];
+    switch (part->form) {
+    case SCALAR: store(u, part, cell, (int64_t)code + part->low); break;
+    case OPTION:
+        if (!(part->codes ? code : bits_at(row, at, 1))) break;
+        store(u, part, cell, 1);
+        code--;
+        unpack(u, item, part->codes ? &code : row, part->codes ? 0 : at + 1, cell);
+        break;
+    case RECORD:
+        for (size_t i = 0; i < count && !part->codes; at += (size_t)item[i++].bits) unpack(u, item + i, row, at, cell);
+        for (size_t i = count; i-- && part->codes; code /= item[i].codes) {
+            uint64_t digit = code % item[i].codes;
+            unpack(u, item + i, &digit, 0, cell);
+        }
+        break;
+    case MAP:
+        for (size_t k = 0; k < count && k < size; k++) unpack(u, item, row, at + k * width, cell * size + k);
+        break;
+    case SEQUENCE: {
+        uint64_t length = bits_at(row, at + count * width, part->head);
+        store(u, part, cell, (int64_t)length);
+        for (size_t k = 1; k <= length && k < size; k++) unpack(u, item, row, at + (count - k) * width, cell * size + k);
+        break;
+    }
+    case BIT_SET:
+        for (size_t k = 0; k < count && k < size; k++) store(u, part, cell * size + k, (int64_t)bits_at(row, at + k, 1));
+        break;
+    case SLOTS_OF_BITS:
+        for (int32_t first = 0, slot = 0; first < part->count; first += 32)
+            FOR_EACH_BIT(k, bits_at(row, at + (size_t)first, part->count - first < 32 ? part->count - first : 32)) {
+                code = (uint64_t)first + k;
+                fill_slot(u, part, slot++, &code, 0, cell);
+            }
+        break;
+    case SLOTS_OF_LIST:
+        for (size_t k = 0, length = bits_at(row, at, part->head); k < length; k++)
+            fill_slot(u, part, (int32_t)k, row, at + (size_t)part->head + k * width, cell);
+    }
+}
+
+static void unpack_states(const Packing *packing, const uint64_t *states, Block *block)
+{
+    for (Unpacker u = {packing->parts, block, 0}; u.lane < block->count; u.lane++, states += packing->state_words) {
+        uint64_t number = bits_at(states, (size_t)packing->world_at, packing->world_bits);
+        const uint64_t *world = packing->worlds + number * (uint64_t)packing->world_words;
+        for (const Root *root = packing->roots; root < packing->roots + packing->root_count; root++)
+            unpack(&u, &packing->parts[root->part], root->of_world ? world : states, (size_t)root->at, 0);
+    }
+}
+
+void free_block(Block *block)
+{
+    if (block) free(block->cells);
+    free(block);
+}
+
+/* The block of 1 to LANES packed states, or NULL if there is no memory. */
+Block *new_block(const Circuit *circuit, const Packing *packing, const uint64_t *states, int32_t count)
+{
+    size_t domains = (size_t)circuit->domain_count, tables = (size_t)circuit->table_count, cells = 0;
+    Block *block = calloc(1, sizeof *block + tables * sizeof(size_t) + 2 * domains * sizeof(int32_t));
+    if (!block) return NULL;
+    *block = (Block){.count = count, .stride = count == 1 ? 1 : LANES, .first = (size_t *)(block + 1)};
+    block->low = memcpy(block->first + tables, packing->low, domains * sizeof(int32_t));
+    block->size = memcpy(block->low + domains, packing->size, domains * sizeof(int32_t));
+    unpack_states(packing, states, block);
+    for (size_t t = 0; t < tables; t++) {
+        size_t entries = 1;
+        for (int32_t k = 0; k < circuit->tables[t].keys; k++) entries *= (size_t)block->size[circuit->tables[t].domain[k]];
+        block->first[t] = cells;
+        cells += entries;
+    }
+    if (!(block->cells = calloc(cells + 1, (size_t)block->stride))) return free_block(block), NULL;
+    unpack_states(packing, states, block);
+    return block;
+}
+
+#endif

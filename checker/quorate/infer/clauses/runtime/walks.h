@@ -1,0 +1,160 @@
+/* A sample of reachable states, from random walks. Most walks continue from a sampled state with rare values, and all
+ * prefer actions that were seldom taken. So the sample has deep states, which uniform walks almost never reach. */
+#ifndef WALKS_H
+#define WALKS_H
+
+#include <stdlib.h>
+
+#include "walker.h"
+
+#define COUNTERS (1 << 18)
+#define RIVALS 12 /* states of which the rarest is continued */
+#define IDLE_WALKS 400 /* in a row without a new state, after which the instance counts as exhausted */
+
+typedef struct {
+    const Walker *model;
+    const uint64_t *starts;
+    const uint64_t *views; /* masks over states; a state is rare if few others agree with it in some view */
+    uint64_t *states;      /* the sample: `count` states, with room for `wanted` */
+    uint64_t seed;
+    int32_t start_count, view_count, nodes, count, wanted;
+} Sampling;
+
+typedef struct {
+    Worker worker;
+    Sampling *task;
+    size_t words, seen_mask;
+    uint64_t *seen, *here;
+    uint32_t *counters;
+    double *taken, *weights, *left;
+    uint8_t *admitted;
+} Sampler;
+
+static uint32_t below(Sampler *s, uint32_t limit) { return (uint32_t)((draw(&s->worker) >> 32) * limit >> 32); }
+
+static uint64_t hash_in_view(const Sampler *s, const uint64_t *state, const uint64_t *view, uint64_t hash)
+{
+    for (size_t i = 0; i < s->words; i++)
+        if (!view || view[i]) hash = mix(hash, view ? state[i] & view[i] : state[i]);
+    return hash;
+}
+
+static uint32_t *counter(const Sampler *s, const uint64_t *state, int32_t view)
+{
+    return &s->counters[hash_in_view(s, state, s->task->views + (size_t)view * s->words, (uint64_t)view) % COUNTERS];
+}
+
+static double rarity(const Sampler *s, const uint64_t *state)
+{
+    double sum = 0;
+    for (int32_t view = 0; view < s->task->view_count; view++) sum += 1.0 / (1 + *counter(s, state, view));
+    return sum;
+}
+
+/* Count a state, unless it is known. The result is whether it is new. */
+static bool note(Sampler *s, const uint64_t *state)
+{
+    uint64_t hash = hash_in_view(s, state, NULL, 0) | 1;
+    size_t at = hash >> 1 & s->seen_mask;
+    while (s->seen[at] && s->seen[at] != hash) at = (at + 1) & s->seen_mask;
+    if (s->seen[at]) return false;
+    s->seen[at] = hash;
+    for (int32_t view = 0; view < s->task->view_count; view++) ++*counter(s, state, view);
+    return true;
+}
+
+static void keep(Sampler *s)
+{
+    Sampling *task = s->task;
+    if (task->count < task->wanted && note(s, s->here))
+        memcpy(task->states + (size_t)task->count++ * s->words, s->here, 8 * s->words);
+}
+
+static const uint64_t *origin(Sampler *s)
+{
+    const Sampling *task = s->task;
+    const uint64_t *best = task->starts + below(s, (uint32_t)task->start_count) * s->words;
+    double most = -1;
+    for (uint32_t rivals = task->count && below(s, 4) ? 1 + below(s, RIVALS) : 0; rivals; rivals--) {
+        const uint64_t *state = task->states + below(s, (uint32_t)task->count) * s->words;
+        double rare = rarity(s, state);
+        if (rare > most) most = rare, best = state;
+    }
+    return best;
+}
+
+/* Take a step, if there is one. A costly step is taken only with the odds 1 to `thrift`, or if there is no other. */
+static bool step(Sampler *s, uint32_t thrift)
+{
+    uint32_t actions = s->task->model->actions, put_off = actions;
+    double *left = memcpy(s->left, s->weights, actions * sizeof *left);
+    for (uint32_t tries = 0; tries <= actions; tries++) {
+        uint32_t action = put_off;
+        double total = 0;
+        for (uint32_t a = 0; a < actions; a++) total += left[a];
+        double point = total * (double)(draw(&s->worker) >> 11) / 0x1p53;
+        for (uint32_t a = 0; a < actions && point >= 0; point -= left[a++])
+            if (left[a] > 0) action = a;
+        if (action == actions) return false;
+        left[action] = 0;
+        if (!s->task->model->act(&s->worker, action)) continue;
+        if (total > 0 && s->worker.label.costly && below(s, thrift)) {
+            put_off = action;
+            continue;
+        }
+        s->taken[action]++;
+        memcpy(s->here, s->worker.next, 8 * s->words);
+        return true;
+    }
+    return false;
+}
+
+static void walk(Sampler *s)
+{
+    uint32_t nodes = (uint32_t)s->task->nodes, thrift = 1u << below(s, 4), length = 4u << below(s, 5);
+    memcpy(s->here, origin(s), 8 * s->words);
+    for (uint32_t a = 0; a < s->task->model->actions; a++)
+        s->weights[a] = (1 << 2 * below(s, 4)) / (s->taken[a] + 100);
+    keep(s);
+    for (uint32_t steps = 0; steps < length; steps++) {
+        if (steps % 16 == 0) {
+            memset(s->admitted, 1, nodes);
+            if (nodes > 1 && below(s, 2)) s->admitted[below(s, nodes)] = 0;
+        }
+        if (!step(s, thrift)) break;
+        if (!below(s, 6)) keep(s);
+    }
+    keep(s);
+}
+
+/* Add states to the sample until it has `wanted`, or no new ones are found. The result is false if there is no memory. */
+bool sample(Sampling *task)
+{
+    size_t words = task->model->words, actions = task->model->actions, slots = 2;
+    while (slots < 2 * (size_t)task->wanted) slots *= 2;
+    Sampler s = {
+        .task = task,
+        .words = words,
+        .seen_mask = slots - 1,
+        .seen = calloc(slots + 2 * words, sizeof *s.seen),
+        .counters = calloc(COUNTERS, sizeof *s.counters),
+        .taken = calloc(3 * actions, sizeof *s.taken),
+        .admitted = calloc((size_t)task->nodes + task->model->findings + 1, 1),
+    };
+    bool allocated = s.seen && s.counters && s.taken && s.admitted;
+    if (allocated) {
+        s.here = s.seen + slots, s.weights = s.taken + actions, s.left = s.weights + actions;
+        s.worker = (Worker){.state = s.here, .next = s.here + words, .choice = ANY, .random = task->seed};
+        s.worker.admitted = s.admitted, s.worker.wanted = s.admitted + task->nodes;
+        for (int32_t i = 0; i < task->count; i++) note(&s, task->states + (size_t)i * words);
+        for (int32_t idle = 0; task->count < task->wanted && idle < IDLE_WALKS;) {
+            int32_t before = task->count;
+            walk(&s);
+            idle = task->count > before ? (idle > 8 ? idle - 8 : 0) : idle + 1;
+        }
+    }
+    free(s.seen), free(s.counters), free(s.taken), free(s.admitted);
+    return allocated;
+}
+
+#endif

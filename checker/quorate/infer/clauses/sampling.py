@@ -1,0 +1,68 @@
+"""Reachable states of one instance, from random walks in compiled code."""
+
+from __future__ import annotations
+
+import ctypes
+import random
+from collections.abc import Iterator
+
+from quorate.explore.problem import Problem
+from quorate.hunt.walker import compiled, first_room
+from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed, packing_of
+from quorate.infer.clauses.core import LANES, CSampling, core
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import Interpreter
+from quorate.native.compiler.state_packing import Layout
+
+MOST_STARTS = 512
+
+
+class InstanceSample:
+    """A growing sample of an instance. Raises Unavailable if it cannot be compiled, and SpecError."""
+
+    def __init__(self, circuit: LoadedCircuit, instance: Instance, chance: random.Random) -> None:
+        self.instance, self._circuit, self._chance = instance, circuit, chance
+        interpreter = Interpreter(instance)
+        starts = interpreter.few_initial(MOST_STARTS)
+        starts = interpreter.some_initial(MOST_STARTS, chance) if starts is None else starts
+        problem = Problem(interpreter, (), False, frozenset(), frozenset(), exact=False)
+        self._walker = compiled(problem, first_room(instance.spec), starts)
+        program = self._walker.program
+        self._size = 8 * program.layout.state_words
+        self._packing = packing_of(circuit.tables, instance, program.layout)
+        self._states = bytearray()
+        views = list(_views(program.layout, {v.name for v in instance.spec.variables if v.holds_messages}))
+        self._task = CSampling(
+            model=ctypes.addressof(ctypes.c_uint32.in_dll(self._walker.model, "walker")),
+            starts=b"".join(packed(program.layout, s if program.has_world else s[:-1]) for s in starts),
+            views=b"".join(view.to_bytes(self._size, "little") for view in views),
+            start_count=len(starts),
+            view_count=len(views),
+            nodes=self._walker.nodes.count,
+        )
+
+    @property
+    def count(self) -> int:
+        """The number of different states so far."""
+        return len(self._states) // self._size
+
+    def more(self, count: int) -> list[StateBlock]:
+        """Up to this number of new states, in random order."""
+        task, known, size = self._task, self.count, self._size
+        if not task.start_count:
+            return []
+        room = ctypes.create_string_buffer(bytes(self._states), size * (known + count))
+        task.states, task.count, task.wanted = ctypes.addressof(room), known, known + count
+        task.seed = self._chance.getrandbits(64)
+        if not core().sample(task):
+            raise MemoryError
+        self._states = bytearray(room.raw[: size * task.count])
+        new = [self._states[size * i : size * (i + 1)] for i in range(known, task.count)]
+        self._chance.shuffle(new)
+        groups = (b"".join(new[i : i + LANES]) for i in range(0, len(new), LANES))
+        return [StateBlock(self._circuit, self._packing, group) for group in groups]
+
+
+def _views(layout: Layout, ignored: set[str]) -> Iterator[int]:
+    """The bits of each variable."""
+    return (((1 << field.shape.bits) - 1) << field.at for field in layout.fields if field.name not in ignored)

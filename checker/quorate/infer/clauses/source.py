@@ -1,0 +1,218 @@
+"""The source of candidate clauses for one spec."""
+
+from __future__ import annotations
+
+import itertools
+import random
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import suppress
+from functools import cached_property
+
+from quorate.explore.engine import Unavailable
+from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, block_of
+from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
+from quorate.infer.clauses.core import MOST_OTHERS
+from quorate.infer.clauses.gates import GateList
+from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
+from quorate.infer.clauses.instances import small_instances
+from quorate.infer.clauses.random_states import random_state
+from quorate.infer.clauses.sampling import InstanceSample
+from quorate.infer.clauses.search import CubeQuery, CubeSearch, EmptyCube
+from quorate.infer.clauses.tables import Tables, Untabulated
+from quorate.infer.clauses.wiring import Wiring
+from quorate.interpret.evaluate import Evaluator
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import State, reads
+from quorate.language import ir
+from quorate.language.endless import reached
+from quorate.source import SpecError
+
+STATES = 8_192
+"""Of each instance, at first."""
+
+WORK = 40_000_000
+"""Of a search with the least effort. A unit takes about 10 ns."""
+
+UNRELATED, PENALTY, MOST_PENALTIES, SPREAD = 3, 8, 32, 12
+"""What a clause costs more: for an atom that the failed obligation does not read, for each other state that it does not
+exclude, and for all of these. No clause is returned that costs `SPREAD` more than the best."""
+
+LARGE = 400
+"""A spec with more expressions in its steps gets fewer instances, because each takes seconds to compile."""
+
+
+class ObservedState:
+    """A state of any instance, prepared for searches."""
+
+    def __init__(self, instance: Instance, state: State, block: StateBlock) -> None:
+        self.instance, self.state, self.block = instance, state, block
+        self.truths: dict[Conjecture, bool] = {}
+
+    @cached_property
+    def evaluator(self) -> Evaluator:
+        return Evaluator(self.instance.worlds[self.state[-1]].domains, reads(self.instance))
+
+
+class ClauseSource:
+    """Samples the states of a spec whose network is that of proofs. All results depend only on the calls and the seed.
+
+    `progress` is called often, with the name of the phase, and may raise. Raises Unavailable if no instance can be
+    compiled.
+    """
+
+    def __init__(self, spec: ir.Spec, seed: int = 0, progress: Callable[[str], None] | None = None) -> None:
+        self.spec, self._chance, self._progress = spec, random.Random(seed), progress or (lambda _: None)
+        self._circuit = LoadedCircuit(GateList(Tables(spec)))
+        self._samples = list(self._instances())
+        self._progress("listing atoms")
+        self._vocabulary = ClauseGrammar(self._circuit.gates)
+        self._search = CubeSearch(self._circuit, self._vocabulary)
+        self._made: dict[str, Conjecture] = {}
+        self._gates: dict[Conjecture, int | None] = {}
+        self._sample(STATES)
+
+    @property
+    def states(self) -> int:
+        """The number of sampled states."""
+        return sum(block.count for block in self._search.blocks)
+
+    @property
+    def notes(self) -> tuple[str, ...]:
+        """What the clauses were tested in, and what they cannot say."""
+        found = [f"candidates were tested in {self.states:,} states of {len(self._samples)} small instances"]
+        if left_out := self._circuit.tables.left_out:
+            found.append(f"candidates cannot mention {', '.join(f'`{name}`' for name in left_out)}")
+        if not self._vocabulary.is_complete:
+            found.append(f"candidates are made of the {len(self._vocabulary.families):,} simplest kinds of atoms")
+        return tuple(found)
+
+    # --- states
+
+    def observe(self, instance: Instance, state: State) -> ObservedState:
+        return ObservedState(instance, state, block_of(self._circuit, instance, state))
+
+    def accept(self, observed: ObservedState) -> None:
+        """Treat a state as reachable."""
+        self._search.add([observed.block])
+
+    def sample_more(self) -> None:
+        """Double the sample, as far as the instances have more states."""
+        self._sample(max(STATES, *(sample.count for sample in self._samples)))
+
+    def _instances(self) -> Iterator[InstanceSample]:
+        size = sum(isinstance(part, ir.Node) for part in reached(self.spec, self.spec.actions))
+        reason, made = "no small instance satisfies the assumptions", 0
+        for instance in small_instances(self.spec, self._chance):
+            self._progress("compiling a small instance")
+            try:
+                yield InstanceSample(self._circuit, instance, self._chance)
+            except (Unavailable, SpecError) as error:
+                reason = str(error)
+            else:
+                made += 1
+            if made == 2 and size > LARGE:
+                break
+        if not made:
+            raise Unavailable(reason)
+
+    def _sample(self, count: int) -> None:
+        found = []
+        for sample in self._samples:
+            self._progress("sampling states")
+            found.append(sample.more(count))
+        self._search.add([block for each in itertools.zip_longest(*found) for block in each if block is not None])
+
+    # --- tests of one clause
+
+    def holds(self, conjecture: Conjecture, observed: ObservedState) -> bool:
+        """Whether the clause is defined and true in the state."""
+        if conjecture not in observed.truths:
+            try:
+                truth = observed.evaluator.compile(conjecture.formula)(observed.state, {})
+            except (Fault, CutOff):
+                truth = False
+            observed.truths[conjecture] = truth
+        return observed.truths[conjecture]
+
+    def survives(self, conjecture: Conjecture) -> bool:
+        """Whether no sampled state is known to violate the clause. It can be any closed formula."""
+        gate = self._gate(conjecture)
+        return gate is None or all(block.count_true(gate) == block.count for block in self._search.blocks)
+
+    def _gate(self, conjecture: Conjecture) -> int | None:
+        if conjecture not in self._gates:
+            self._gates[conjecture] = None
+            with suppress(Untabulated):
+                self._gates[conjecture] = Wiring(self._circuit.gates, {}).of(conjecture.formula)
+        return self._gates[conjecture]
+
+    def _excludes(self, conjecture: Conjecture, observed: ObservedState) -> bool:
+        gate = self._gate(conjecture)
+        return not self.holds(conjecture, observed) if gate is None else not observed.block.count_true(gate)
+
+    # --- searches
+
+    def excluding(
+        self,
+        observed: ObservedState,
+        others: Sequence[ObservedState] = (),
+        most: int = 12,
+        effort: int = 0,
+        about: Sequence[ir.Expr | ir.ActionDecl] = (),
+        without: Collection[Conjecture] = (),
+    ) -> Exclusions:
+        """The best clauses that are false in a state and true in the sample, except those in `without`.
+
+        A clause is better if it is cheap, if it is false in `others` too, of which the last count most, and if its
+        atoms read the variables that the formulas and steps in `about` read.
+        Each level of `effort` is four times the work.
+        """
+        read = {part.name for part in reached(self.spec, tuple(about)) if isinstance(part, ir.Read)}
+        surcharges = bytes(UNRELATED * (bool(about) and not each.reads <= read) for each in self._vocabulary.families)
+        work, latest = WORK * 4**effort, [each.block for each in others[-MOST_OTHERS:]]
+        penalty = min(PENALTY, MOST_PENALTIES // max(1, len(latest)))
+        costs, exhausted = self._best(CubeQuery(observed.block, work, surcharges, latest, penalty), most, without)
+        if latest and len(costs) < most:
+            alone, exhausted = self._best(CubeQuery(observed.block, work // 2, surcharges), most, without)
+            for each, cost in alone.items():
+                costs.setdefault(each, cost + penalty * sum(not self._excludes(each, o) for o in others[-MOST_OTHERS:]))
+        best = [each for each in sorted(costs, key=costs.__getitem__) if not self.holds(each, observed)][:most]
+        found = (Exclusion(c, frozenset(i for i, o in enumerate(others) if self._excludes(c, o))) for c in best)
+        return Exclusions(tuple(found), exhausted and len(costs) <= most)
+
+    def seeds(self, most: int = 100) -> tuple[Conjecture, ...]:
+        """The cheapest clauses of one or two literals that are true in the sample, and false in some random state."""
+        found: dict[Conjecture, int] = {}
+        free = bytes(len(self._vocabulary.families))
+        instance = min((each.instance for each in self._samples), key=lambda i: sum(size for _, size in i.decl.sizes))
+        for _ in range(24):
+            state = self.observe(instance, random_state(instance, self._chance))
+            limit = sorted(found.values())[most - 1] if len(found) >= most else 36
+            for each in self._search.rounds(CubeQuery(state.block, WORK // 4, free, literals=2), self._tick):
+                found |= {self._conjecture(cube): cube.cost for cube in each.cubes if cube.cost <= limit}
+                if each.budget >= limit or len(each.cubes) > 4 * most:
+                    break
+        return tuple(sorted(found, key=found.__getitem__)[:most])
+
+    def _best(self, query: CubeQuery, most: int, without: Collection[Conjecture]) -> tuple[dict[Conjecture, int], bool]:
+        """Clauses with their costs, and whether there are no others."""
+        costs: dict[Conjecture, int] = {}
+        for each in self._search.rounds(query, self._tick):
+            made = ((self._conjecture(cube), cube.cost) for cube in each.cubes)
+            costs |= {conjecture: cost for conjecture, cost in made if conjecture not in without}
+            if each.is_last or len(costs) >= most or (costs and each.budget >= min(costs.values()) + SPREAD):
+                return costs, each.is_last
+        return costs, False
+
+    def _tick(self) -> None:
+        self._progress("searching for clauses")
+
+    def _conjecture(self, cube: EmptyCube) -> Conjecture:
+        vocabulary, types = self._vocabulary, cube.template.types
+        facts = vocabulary.canonical(types, cube.facts)
+        key = " ".join(f"{'+' if f.is_true else '-'}{f.family}:{''.join(map(str, f.variables))}" for f in facts)
+        if key not in self._made:
+            price = cube.template.price + sum(vocabulary.families[f.family].pattern.prices[f.is_true] for f in facts)
+            self._made[key] = Conjecture(key, vocabulary.formula(types, facts), price / 10)
+        return self._made[key]

@@ -1,0 +1,111 @@
+"""The variables and constants of a spec as tables of small numbers. The tables are the same for all instances.
+
+A table has a cell for each choice of its keys, and each key is from a *domain*. A value of a scalar type is one cell. A
+map adds a key. An option has a cell that says whether it is there. A set of scalars is a map to truth values, and a set
+of other values is a map from *slots* to options.
+"""
+
+from __future__ import annotations
+
+from typing import assert_never
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.support.frozen import frozen
+
+MOST_KEYS = 6  # as in circuit.h
+
+
+class Untabulated(Exception):
+    """A value or an operation has no form in tables."""
+
+
+@frozen
+class Slots:
+    """The domain of the places of the items of a set, which has this table."""
+
+    table: int
+
+
+@frozen
+class Tabulated:
+    """Where a value is: its own table and the domain of its keys or slots, if it has them, and its parts."""
+
+    type: ty.Type
+    table: int = 0
+    domain: int = 0
+    parts: tuple[Tabulated, ...] = ()
+
+
+def is_scalar(type_: ty.Type) -> bool:
+    return isinstance(type_, ty.Bool | ty.Int | ty.Range | ty.Sort | ty.Order | ty.Quorum | ty.Enum)
+
+
+class Tables:
+    """The tables of a spec. `roots` has its variables and constants, except those in `left_out`."""
+
+    def __init__(self, spec: ir.Spec) -> None:
+        self.spec = spec
+        self.keys: list[tuple[int, ...]] = []
+        self.domains: dict[ty.Type | Slots, int] = {ty.Bool(): 0}
+        self.roots: dict[str, Tabulated] = {}
+        self.left_out: list[str] = []
+        named = (*map(ty.Sort, _names(spec.sorts)), *map(ty.Order, _names(spec.orders)))
+        for type_ in (*named, *map(ty.Quorum, _names(spec.quorums)), *map(ty.Enum, _names(spec.enums))):
+            self._added(type_)
+        for each in (*spec.variables, *spec.constants):
+            try:
+                self.roots[each.name] = self._stored(each.type, ())
+            except Untabulated:
+                self.left_out.append(each.name)
+        self.members = {q.name: self._stored(ty.Map(ty.Quorum(q.name), ty.Set(q.of)), ()) for q in spec.quorums}
+
+    def domain(self, type_: ty.Type) -> int:
+        """The domain of the values of a type. Raises Untabulated if it has none."""
+        if type_ not in self.domains:
+            raise Untabulated
+        return self.domains[type_]
+
+    def _added(self, domain: ty.Type | Slots) -> int:
+        if not isinstance(domain, Slots) and (not is_scalar(domain) or isinstance(domain, ty.Int)):
+            raise Untabulated
+        return self.domains.setdefault(domain, len(self.domains))
+
+    def _table(self, keys: tuple[int, ...]) -> int:
+        if len(keys) > MOST_KEYS:
+            raise Untabulated
+        self.keys.append(keys)
+        return len(self.keys) - 1
+
+    def _stored(self, type_: ty.Type, keys: tuple[int, ...]) -> Tabulated:
+        match type_:
+            case ty.Int():
+                return Tabulated(type_, self._table(keys))
+            case ty.Bool() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+                return Tabulated(type_, self._table(keys), self._added(type_))
+            case ty.Option(item):
+                return Tabulated(type_, self._table(keys), parts=(self._stored(item, keys),))
+            case ty.Record() | ty.Message():
+                return Tabulated(
+                    type_, parts=tuple(self._stored(part, keys) for _, part in ty.fields(self.spec, type_))
+                )
+            case ty.Map(key, value):
+                domain = self._added(key)
+                return Tabulated(type_, 0, domain, (self._stored(value, (*keys, domain)),))
+            case ty.Seq(index, item):
+                domain = self._added(index)
+                return Tabulated(type_, self._table(keys), domain, (self._stored(item, (*keys, domain)),))
+            case ty.Set(item) if is_scalar(item):
+                domain = self._added(item)
+                return Tabulated(type_, self._table((*keys, domain)), domain)
+            case ty.Set(item):
+                domain = self._added(Slots(len(self.keys)))
+                return Tabulated(type_, self._table((*keys, domain)), domain, (self._stored(item, (*keys, domain)),))
+            case ty.Bag() | ty.Queue():
+                raise Untabulated
+            case _:
+                assert_never(type_)
+
+
+def _names(declarations: tuple[ir.Declared, ...]) -> list[str]:
+    return [each.name for each in declarations]

@@ -1,0 +1,186 @@
+"""The translation of expressions into circuits."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from functools import reduce
+from typing import assert_never
+
+from quorate.infer.clauses.gates import FALSE, TRUE, Gate, GateList, OptionWires, SetWires, Test, Wires
+from quorate.infer.clauses.tables import Untabulated
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.support.frozen import frozen_by_identity
+
+_ARITHMETIC = {"+": Gate.ADD, "-": Gate.SUBTRACT, "*": Gate.MULTIPLY}
+
+
+@frozen_by_identity
+class Wiring:
+    """Translates expressions, given the values of bound names. Its methods raise Untabulated.
+
+    `known` has gates that are true where the expression is evaluated. Unless it is None, an operation is rejected if
+    they do not show that it is defined. Otherwise, the value of an undefined operation has no meaning.
+    """
+
+    gates: GateList
+    names: Mapping[int, Wires]
+    known: frozenset[int] | None = None
+
+    def given(self, gate: int) -> Wiring:
+        return self if self.known is None else Wiring(self.gates, self.names, self.known | self.gates.conjuncts(gate))
+
+    def of(self, expr: ir.Expr) -> Wires:
+        gates = self.gates
+        match expr:
+            case ir.Local(uid=uid):
+                return self.names[uid]
+            case ir.Binary():
+                return self._binary(expr)
+            case ir.At(operand=operand, key=key):
+                whole, place = self.of(operand), self.of(key)
+                if isinstance(operand.type, ty.Map):
+                    return whole(place)
+                self._need(gates.is_position(place, whole))
+                return whole.at(place)
+            case ir.Read(name=name):
+                if name not in gates.tables.roots:
+                    raise Untabulated
+                return gates.read(gates.tables.roots[name])
+            case ir.Const(value=value):
+                return gates.constant(value)
+            case ir.NoneValue():
+                return OptionWires(FALSE, None)
+            case ir.Lift(operand=operand):
+                return OptionWires(TRUE, self.of(operand))
+            case ir.Unwrap(operand=operand):
+                option = self.of(operand)
+                if option.item is None:
+                    raise Untabulated
+                if not (isinstance(operand, ir.FieldOf) and self._is_case_known(operand)):
+                    self._need(option.present)
+                return option.item
+            case ir.FieldOf(operand=operand, field=name):
+                return self.of(operand)[self._place(operand.type, name)]
+            case ir.Construct(fields=fields):
+                return tuple(map(self.of, fields))
+            case ir.Call(name=name, arguments=arguments):
+                called = next(each for each in gates.spec.definitions if each.name == name)
+                names = {b.uid: self.of(argument) for b, argument in zip(called.parameters, arguments, strict=True)}
+                return Wiring(gates, names, self.known).of(called.body)
+            case ir.Not(operand=operand):
+                return gates.negated(self.of(operand))
+            case ir.And(items=items):
+                return reduce(lambda so_far, item: gates.both(so_far, self.given(so_far).of(item)), items, TRUE)
+            case ir.Or(items=items):
+                return reduce(lambda a, item: gates.either(a, self.given(gates.negated(a)).of(item)), items, FALSE)
+            case ir.If(condition=condition, then=then, otherwise=otherwise):
+                test = self.of(condition)
+                return gates.select(test, self.given(test).of(then), self.given(gates.negated(test)).of(otherwise))
+            case ir.Quantified(kind="exists", binders=binders, where=where, body=body):
+                return self._some(binders, where, lambda inner: inner.of(body))
+            case ir.Quantified(binders=binders, where=where, body=body):
+                return gates.negated(self._some(binders, where, lambda inner: gates.negated(inner.of(body))))
+            case ir.SetOf(binders=binders, where=where, item=item):
+                return self._set(item.type, lambda test: self._some(binders, where, lambda w: test(w.of(item))))
+            case ir.SetLiteral(items=items):
+                values = [self.of(item) for item in items]
+                item_type = items[0].type if items else ty.Int()
+                return self._set(item_type, lambda test: reduce(gates.either, map(test, values), FALSE))
+            case ir.MapOf(binder=binder, body=body):
+                return lambda key: self._with(binder, key).of(body)
+            case ir.SentMatch(messages=messages, fields=fields):
+                given = [(i, field.type, self.of(field)) for i, field in enumerate(fields) if field is not None]
+                return self.of(messages).some(lambda m: gates.every(gates.equal(t, m[i], v) for i, t, v in given))
+            case ir.Length(operand=operand):
+                return self.of(operand).length
+            case ir.Size(operand=operand):
+                return gates.over(Gate.SUM, gates.tables.domain(self._item(operand.type)), self._members(operand).has)
+            case ir.SizeOf(of=of):
+                return gates.gate(Gate.ELEMENTS, gates.tables.domain(of))
+            case ir.Previous(operand=operand):
+                self._need(gates.negated(gates.equal(operand.type, self.of(operand), FALSE)))
+                return gates.gate(Gate.SUBTRACT, self.of(operand), TRUE)
+            case (
+                ir.Old() | ir.WithField() | ir.WithAt() | ir.SeqLiteral() | ir.Extreme() | ir.Next() | ir.Append()
+                | ir.Prefix() | ir.Suffix() | ir.Concat() | ir.Divide() | ir.Interval() | ir.Subsets() | ir.Fold()
+                | ir.Closure() | ir.Recursive() | ir.Recur() | ir.BagWith() | ir.BagWithAll() | ir.BagWithout()
+                | ir.BagItems() | ir.InTransit() | ir.Heads() | ir.Enqueue() | ir.Dequeue() | ir.QueueLength()
+                | ir.Empty()
+            ):  # fmt: skip
+                raise Untabulated
+            case _:
+                assert_never(expr)
+
+    def _binary(self, expr: ir.Binary) -> Wires:
+        gates, operator = self.gates, expr.operator
+        if operator in ("subset", "union", "intersect", "minus"):
+            return self._on_sets(operator, self._members(expr.left), self._members(expr.right))
+        left = self.of(expr.left)
+        if operator == "in":
+            return self._members(expr.right).has(left)
+        if operator == "=>":
+            return gates.either(gates.negated(left), self.given(left).of(expr.right))
+        right = self.of(expr.right)
+        if operator in _ARITHMETIC:
+            return gates.gate(_ARITHMETIC[operator], left, right)
+        if operator in ("==", "<=>", "!="):
+            test = gates.equal(expr.left.type, left, right)
+        else:
+            test = gates.less(left, right) if operator in ("<", ">=") else gates.less(right, left)
+        return gates.negated(test) if operator in ("!=", "<=", ">=") else test
+
+    def _on_sets(self, operator: str, a: SetWires, b: SetWires) -> Wires:
+        gates = self.gates
+        if operator == "subset":
+            return gates.subset(a, b)
+        if operator == "union":
+            return SetWires(lambda x: gates.either(a.has(x), b.has(x)), lambda t: gates.either(a.some(t), b.some(t)))
+
+        def kept(item: Wires) -> int:
+            return b.has(item) if operator == "intersect" else gates.negated(b.has(item))
+
+        return SetWires(lambda x: gates.both(a.has(x), kept(x)), lambda t: a.some(lambda x: gates.both(kept(x), t(x))))
+
+    def _set(self, item: ty.Type, some: Callable[[Test], int]) -> SetWires:
+        return SetWires(lambda value: some(lambda each: self.gates.equal(item, each, value)), some)
+
+    def _members(self, expr: ir.Expr) -> SetWires:
+        return self.gates.as_set(expr.type, self.of(expr))
+
+    def _item(self, type_: ty.Type) -> ty.Type:
+        if isinstance(type_, ty.Quorum):
+            return next(each.of for each in self.gates.spec.quorums if each.name == type_.name)
+        return ty.component_types(type_)[0]
+
+    def _some(self, binders: Sequence[ir.Binder], where: ir.Expr | None, body: Callable[[Wiring], int]) -> int:
+        """Whether the body is true for some choice of the binders."""
+        if not binders:
+            test = TRUE if where is None else self.of(where)
+            return self.gates.both(test, body(self.given(test)))
+        first = binders[0]
+
+        def rest(value: Wires) -> int:
+            return self._with(first, value)._some(binders[1:], where, body)
+
+        return self.gates.some(first.type, rest) if first.domain is None else self._members(first.domain).some(rest)
+
+    def _with(self, binder: ir.Binder, value: Wires) -> Wiring:
+        return Wiring(self.gates, {**self.names, binder.uid: value}, self.known)
+
+    def _place(self, type_: ty.Type, field: str) -> int:
+        assert isinstance(type_, ty.Record | ty.Message)
+        return [name for name, _ in ty.fields(self.gates.spec, type_)].index(field)
+
+    def _need(self, gate: int) -> None:
+        if self.known is not None and not self.gates.conjuncts(gate) <= self.known | {TRUE}:
+            raise Untabulated
+
+    def _is_case_known(self, field: ir.FieldOf) -> bool:
+        """Whether the operand is an enum with fields that is known to be in a case with this field."""
+        union = ty.union(self.gates.spec, field.operand.type)
+        if union is None or self.known is None:
+            return False
+        case = self.of(field.operand)[0]
+        having = (i for i, fields in enumerate(union.cases) if field.field in dict(fields))
+        return any(self.gates.equal(ty.Int(), case, self.gates.constant(i)) in self.known for i in having)
