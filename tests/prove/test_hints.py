@@ -187,6 +187,20 @@ def test_a_search_finds_a_false_assertion(engine: str) -> None:
     assert violation.clauses[0].text == "before == zero"
 
 
+def test_an_assertion_is_defined_by_the_explicit_lemmas_that_its_proof_names() -> None:
+    text = CHAIN + "explicit lemma Zero\n    zero in done\nafter flip\n    assert Top: (max t in done) in done\n"
+    assert failed(verdict(text + "proof Top from Zero\n")) == []
+
+
+def test_an_instance_can_do_without_lemmas_and_their_ghost_state() -> None:
+    text = CHAIN + "ghost flips: 0..2 = 0\nafter flip\n    flips := min(2, flips + 1)\n    assert Few: flips < 2\n"
+    text += "invariant without\n    zero in done\ninstance a\n    Term = 2\n    check without lemmas\n"
+    loaded = spec(text + "instance b\n    Term = 2\n    check without\n")
+    assert [each.only for each in loaded.instances] == [("without", "Deadlock"), ("without",)]
+    found = check(loaded, loaded.instances[0], Options())
+    assert not found.violations and found.census.states == 4
+
+
 # --- errors -----------------------------------------------------------------------------------------
 
 GOAL = "lemma Goal\n    forall t in Term, b in Bool: t in done\n    forall u in Term: u in done\n"

@@ -32,6 +32,7 @@ def symbols(all_sorts):
         *(s.Quantified(*fields) for fields in product(WORDS, WORDS)),
         *map(s.FairParameter, WORDS),
         *map(s.Arbitrary, WORDS),
+        *map(s.Folded, WORDS),
         *map(s.SampleElement, numbers),
         *all_sorts[-2:],
     ]

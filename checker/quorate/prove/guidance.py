@@ -28,7 +28,7 @@ from quorate.support.frozen import frozen_by_identity
 
 
 @frozen_by_identity
-class Goal:
+class ClauseGoal:
     """A clause `of` a property in an environment. For an `assert`, the formula is its condition on this `step`."""
 
     of: ir.Property
@@ -68,7 +68,7 @@ class Guide:
         return Assumption(f"{p.name} asserted", self.e.truth(condition, step.inside), p.name)
 
     def guided(
-        self, proof: ir.Proof, goal: Goal, givens: Sequence[Assumption], hypotheses: Sequence[Assumption]
+        self, proof: ir.Proof, goal: ClauseGoal, givens: Sequence[Assumption], hypotheses: Sequence[Assumption]
     ) -> Guided | None:
         """The obligation with these facts, changed by the hints of the proof. None if they change nothing."""
         hints = proof.hints
@@ -96,7 +96,7 @@ class Guide:
 
     # --- folded definitions
 
-    def _folded(self, proof: ir.Proof, goal: Goal) -> frozenset[str]:
+    def _folded(self, proof: ir.Proof, goal: ClauseGoal) -> frozenset[str]:
         """The folded definitions in an obligation.
 
         A step unfolds those that it calls, and those that the property calls if it changes their state. Otherwise
@@ -156,14 +156,14 @@ class Guide:
 
     # --- instances
 
-    def _arbitrary(self, goal: Goal) -> list[SymbolicValue]:
+    def _arbitrary(self, goal: ClauseGoal) -> list[SymbolicValue]:
         """An arbitrary value for each name of the goal's leading `forall`s."""
         label = clause_name(goal.of, goal.clause)
         names = enumerate(leading(goal.formula))
         return [self.e.signature.symbol(b.type, Quantified(f"{label} {i}", b.name)) for i, b in names]
 
     def _arguments(
-        self, proof: ir.Proof, own: ir.ClauseHints, goal: Goal, values: Sequence[SymbolicValue]
+        self, proof: ir.Proof, own: ir.ClauseHints, goal: ClauseGoal, values: Sequence[SymbolicValue]
     ) -> Environment:
         """The environment of the arguments of instances. A crash within a step has more parameters than the crash."""
         names = {binder.uid: value for binder, value in zip(own.binders, values, strict=False)}
@@ -209,7 +209,7 @@ class Guide:
 
         return bound(0, env)
 
-    def _below(self, goal: Goal, positions: Sequence[int], values: Sequence[SymbolicValue]) -> Term:
+    def _below(self, goal: ClauseGoal, positions: Sequence[int], values: Sequence[SymbolicValue]) -> Term:
         """The goal for all choices that are less at these positions, in lexicographic order."""
         binders = leading(goal.formula)
 

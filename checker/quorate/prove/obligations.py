@@ -16,7 +16,7 @@ from quorate.language import types as ty
 from quorate.language.control_paths import Path, paths
 from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.traverse import everything
-from quorate.prove.guidance import Goal, Guide
+from quorate.prove.guidance import ClauseGoal, Guide
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
@@ -282,7 +282,7 @@ class _Planner:
         decided = o.decided or ("form" if o.goal.op == "true" else "")
         self.found.append(replace(o, givens=givens, decided=decided))
 
-    def add_named(self, o: Obligation, proof: ir.Proof, goal: Goal) -> None:
+    def add_named(self, o: Obligation, proof: ir.Proof, goal: ClauseGoal) -> None:
         """Add an obligation that has a `proof`, in the form that its hints ask for. Its goal is `o.goal`."""
         self.add(replace(o, named=True, hypotheses=tuple(f for f in o.hypotheses if f.source in proof.premises)))
         plain = self.found[-1]
@@ -349,9 +349,12 @@ class _Planner:
         path = step.path
         where = path.action + (f" [{path.label}]" if path.label else "")
         givens = (*self.ranges, *step.guards)
+        proofs = {p.name: p for by in (ir.EVERY_STEP, path.action) for p in self.spec.step_proofs if p.action == by}
+        named = [name for p, _ in self.guide.asserted(step) if p.name in proofs for name in proofs[p.name].premises]
+        known = self.offering(self.invariants, *named) if self.explicit.intersection(named) else self.offered
         for c in step.checks:
             name, facts = f"{where}: {c.text}", (*self.ranges, *c.facts)
-            self.add(Obligation(name, c.kind, c.span, c.formula, facts, self.offered, about=c.owner, path=path))
+            self.add(Obligation(name, c.kind, c.span, c.formula, facts, known, about=c.owner, path=path))
         # the step is enabled only if these conditions hold, which the obligations above prove
         givens += tuple(Assumption(f"condition {i}", c.formula, c.owner) for i, c in enumerate(step.checks, start=1))
         asserted: list[Assumption] = []
@@ -359,7 +362,6 @@ class _Planner:
             with translating(p), placed(condition.span):
                 asserted.append(self.guide.assertion(p, condition, step))
         order = [fact.source for fact in asserted]
-        proofs = {p.name: p for by in (ir.EVERY_STEP, path.action) for p in self.spec.step_proofs if p.action == by}
         for p in filter(self.wanted, self.properties):
             if p.kind == "step" or self.is_inductive(p):
                 earlier = asserted[: order.index(p.name)] if p.name in order else asserted
@@ -376,7 +378,11 @@ class _Planner:
         env = Environment({}, step.after.state, self.here.state if p.kind == "step" else None)
         condition = next((update.value for update in path.updates if update.variable == p.asserted), None)
         for i, clause in enumerate(p.clauses):
-            goal = Goal(p, i, clause, env, step) if condition is None else Goal(p, i, condition, step.inside, step)
+            goal = (
+                ClauseGoal(p, i, clause, env, step)
+                if condition is None
+                else ClauseGoal(p, i, condition, step.inside, step)
+            )
             with translating(p), placed(clause.span):
                 untouched = p.kind != "step" and path.writes.isdisjoint(self.reads[id(clause)])
                 formula = t.TRUE if untouched else self.e.truth(goal.formula, goal.env)
@@ -429,7 +435,7 @@ class _Planner:
                 goal = next(f.formula for f in self.invariants if f.name == clause_name(p, i))
                 name = f"{clause_name(p, i)} from {', '.join(proof.premises) or 'no premises'}"
                 o = Obligation(name, "derived", proof.span, goal, self.ranges, self.invariants, p.name, i)
-                self.add_named(o, proof, Goal(p, i, p.clauses[i], self.here))
+                self.add_named(o, proof, ClauseGoal(p, i, p.clauses[i], self.here))
 
     def clause_definedness(self) -> None:
         """Add the obligations that clauses are defined in every state that satisfies the properties."""

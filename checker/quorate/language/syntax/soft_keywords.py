@@ -34,6 +34,8 @@ def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
             return following.type != "word"
         case "sync":
             return not _operand_follows(symbols) and texts[0] != "_NL"
+        case "without":
+            return texts[0] != "lemmas"
         case "every":
             return texts[0] != "step"
         case "inherited":

@@ -349,6 +349,9 @@ class Builder(Transformer[Any, Any]):
     constraint = s.ConstraintLine
     engine = s.EngineLine
 
+    def check_without_lemmas(self, span: Span) -> s.CheckLine:
+        return s.CheckLine(span, ())
+
     def map_display(self, span: Span, *entries: s.MapEntry) -> s.MapDisplay:
         return s.MapDisplay(span, entries)
 

@@ -57,12 +57,9 @@ def _definition(symbols: Symbols, word: s.Word) -> ir.DefinitionDecl:
 
 
 def _has_collection(symbols: Symbols, type_: t.Type) -> bool:
-    match type_:
-        case t.Option(item):
-            return _has_collection(symbols, item)
-        case t.Record(name):
-            return any(_has_collection(symbols, each) for _, each in symbols.records[name].fields)
-        case t.Message(name):
-            return any(_has_collection(symbols, each) for _, each in symbols.messages[name].fields)
-        case _:
-            return isinstance(type_, t.Set | t.Map | t.Seq)
+    for part in t.types_in(type_):
+        if isinstance(part, t.Record | t.Message):
+            declared = symbols.records if isinstance(part, t.Record) else symbols.messages
+            if any(_has_collection(symbols, each) for _, each in declared[part.name].fields):
+                return True
+    return any(isinstance(part, t.Set | t.Map | t.Seq) for part in t.types_in(type_))
