@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 from quorate.explore.check import check
 from quorate.explore.problem import Options
@@ -236,3 +238,12 @@ def test_a_clause_is_not_defined_because_of_what_follows_from_it() -> None:
     text += "lemma HasMax\n    (max t in done) in done\ninvariant Some\n    done != {}\nproof Some from HasMax\n"
     found = verdict(text, timeout=0.5)
     assert "HasMax is defined" in failed(found) and holding(found) == set()
+
+
+@pytest.mark.parametrize("mapping", ["", "    ghost_done = done\n"])
+def test_a_refinement_needs_no_image_for_the_assertions_of_its_abstract_spec(mapping: str, tmp_path: Path) -> None:
+    ghost = "ghost ghost_done: Set[Term] = {zero}\nafter finish(t)\n    ghost_done := done\n    assert In: t in done\n"
+    (tmp_path / "chain.spec").write_text(CHAIN + ghost)
+    text = CHAIN.replace("lemma Step", "invariant Own") + "refinement R of chain\n    flag = flag\n" + mapping
+    names = {p.name for p in spec(text, str(tmp_path / "concrete.spec")).properties}
+    assert names == {"Own", "R", "R.initially", "R.Step"}

@@ -55,6 +55,7 @@ def symbols(all_sorts):
         *(s.Skolem(*fields) for fields in product(origins, numbers)),
         *map(s.Membership, all_sorts),
         *(s.Choice(*fields) for fields in product(WORDS, numbers, (None, *numbers))),
+        *(s.Counting(*fields) for fields in product(("passes", "level", "size"), WORDS, (None, *numbers))),
         *map(s.Free, numbers),
         *(s.LogicVariable(*fields) for fields in product("vuxap", numbers)),
     ]

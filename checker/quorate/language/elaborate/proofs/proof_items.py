@@ -33,6 +33,9 @@ class Proofs:
         return self.expressions.symbols
 
     def enter(self) -> None:
+        heads = (item.extends for item in self.items if isinstance(item, s.SpecHead) and item.extends is not None)
+        for word in (word for head in heads for word in head.kept):
+            self.symbols.uses.record(word, "property")
         self.folded = folded_definitions(self.symbols, self.items)
         items = [item for item in self.items if isinstance(item, s.ProofItem) and not about_liveness(item, self.items)]
         found: dict[tuple[str, str], ir.Proof] = {}
