@@ -42,4 +42,4 @@ def _symbols(formula: Term) -> frozenset[Symbol]:
 
 
 def _states_existence(formula: Term) -> bool:
-    return any(x.op == "exists" for x in t.subterms(formula))
+    return any(x.op in ("exists", "count") for x in t.subterms(formula))
