@@ -98,6 +98,12 @@ def test_a_ghost_variable_takes_its_assignments_and_their_branches_along() -> No
     assert [getattr(each, "variable", None) for each in statements(up.history)] == ["Node.moved", "Positive.holds"]
 
 
+def test_a_syntax_error_shows_the_forms_of_without() -> None:
+    with pytest.raises(SpecError) as error:
+        loaded("spec New extends open without proof of Bounded Small\n")
+    assert "`without proof except LemmaA`" in str(error.value.diagnostics[0].hint)
+
+
 def test_what_is_left_out_can_be_declared_anew() -> None:
     spec = loaded("spec New extends open without Small\nlemma Small\n    true\nproof Bounded from Seen\n")
     assert [(p.name, p.premises) for p in spec.proofs] == [("Bounded", ("Seen",))]

@@ -271,6 +271,8 @@ DECLARATIONS = {
         "ProofItem[P; a; Premise[A; n, Wildcard[]]; ; n; R.d; t, i]"
     ),
     "proof unfolding by every unfolding induction": "ProofItem[unfolding; every; ; ; ; induction; ]",
+    "after a\n    explicit := a\n        - b": "AfterItem[a; ; AssignStatement[explicit; (a - b)]]",
+    "explicit lemma L\n    -a < b": "PropertyItem[lemma; L; ((- a) < b); True]",
     "after a\n    assert assert: assert\n    assert := a": (
         "AfterItem[a; ; AssertStatement[assert; assert], AssignStatement[assert; a]]"
     ),

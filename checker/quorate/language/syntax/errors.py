@@ -297,9 +297,11 @@ def _reserved(failure: Failure) -> Diagnostic | None:
 # Tokens that may follow an expression, the most informative first.
 _CLOSING = (":", "then", "else", "|", "->", ")", "]", "}", "=", ":=", "_NL")
 _BINDERS = words("sum fold reach")  # names, unless a binding follows
+_FIRST_WORDS = words("explicit folded private assert unfolding induction")  # names, unless they start the line
 # The syntax of each construct, by its first word.
 _SHAPES = {
     "spec": "`spec Name`, or `spec Name extends base`, or `spec Name extends base, another`",
+    "without": "`without LemmaA, proof of P` or `without proof except LemmaA`; in an instance, `check without lemmas`",
     "replace": "`replace` and a new declaration of something that the extended spec declares",
     "extend": "`extend action propose(b, v)` or `extend on Prepare(m)`, without types, and with statements below",
     "except": "`require not busy except finish, on Reset`",
@@ -429,6 +431,9 @@ def _shape(failure: Failure) -> str | None:
         is_keyword = text.isalpha() and text in _SHAPES and not (text == "if" and failure.start == "statement")
         is_keyword &= text not in _BINDERS or "in" in [each.text for each in failure.line[position + 2 : position + 5]]
         is_keyword &= not (position == 1 and failure.first == "extend")
+        is_keyword &= text not in _FIRST_WORDS or position == 0
+        is_keyword &= not (failure.first == "spec" and text in ("proof", "except"))
+        is_keyword &= not (text == "step" and failure.line[position - 1].text == "every")
         if text in (")", "]", "}"):
             closed += 1
         elif text in ("(", "[", "{") and closed:

@@ -226,7 +226,7 @@ _PAIRS = {"(": ")", "[": "]", "{": "}"}
 # depend on the context, see `_continues`.
 _GOES_ON_AFTER = BINARY | words("<=> => == != < <= > >= := = -> .. + - * / % , | : not where then")
 _GOES_ON_BEFORE = BINARY | words("<=> => == != < <= > >= := = -> .. + * / % , | : ) ] } where")
-_CLAUSE_HEADS = words("invariant lemma explicit step reachable terminal liveness assume")
+_CLAUSE_HEADS = words("invariant lemma step reachable terminal liveness assume")
 _HEADS = _CLAUSE_HEADS | words("role on action timeout procedure after proof instance if elif else")
 # Keywords that start a declaration or statement if a word follows them. Such a line ends an unclosed bracket.
 _BEGINNINGS = words(
@@ -258,12 +258,17 @@ def _logical_lines(rows: Iterable[_Row], diagnostics: list[Diagnostic]) -> Itera
     yield from _finished(now, diagnostics)
 
 
+def _head(line: list[Lexeme]) -> str:
+    """The first word of a line, other than the `explicit` of a lemma."""
+    return "lemma" if [lexeme.text for lexeme in line[:2]] == ["explicit", "lemma"] else line[0].text
+
+
 def _continues(now: _Open, row: _Row) -> bool:
     """Whether the row continues the logical line before it."""
     line, lexemes = now.line.lexemes, row.lexemes
     if not line:
         return False
-    head, last, first = line[0].text, line[-1].text, lexemes[0].text
+    head, last, first = _head(line), line[-1].text, lexemes[0].text
     following = lexemes[1] if len(lexemes) > 1 else None
     deeper = row.column > now.line.column
     if now.brackets:
@@ -330,7 +335,7 @@ _NAME_A_PART = "split it up: name a part with `define` or `let`"
 def _drop_colon(now: _Open, diagnostics: list[Diagnostic]) -> None:
     """Reports and drops a colon at the end of a block's head, so that the block can be parsed."""
     line = now.line.lexemes
-    if now.brackets or not line or line[-1].text != ":" or line[0].text not in _HEADS:
+    if now.brackets or not line or line[-1].text != ":" or _head(line) not in _HEADS:
         return
     if not any(lexeme.text in ("forall", "exists") for lexeme in line):
         message = "a colon is not allowed before a block"
