@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import ctypes
 import itertools
 import weakref
 from array import array
 from collections.abc import Iterable, Iterator
 from enum import IntEnum
 
-from quorate.infer.clauses.core import CCircuit, CPacking, CPart, CTable, core, integers
+from quorate.infer.clauses.core import LANES, CCircuit, CPacking, CPart, CTable, core, integers
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.tables import Slots, Tables, Tabulated
 from quorate.interpret.domains import Value
@@ -42,7 +43,8 @@ class LoadedCircuit:
     def __init__(self, gates: GateList) -> None:
         self.gates, self.tables = gates, gates.tables
         keys = self.tables.keys
-        listed = (CTable * len(keys))(*((len(each), each) for each in keys))
+        tables = itertools.zip_longest(self.tables.values, map(len, keys), keys, fillvalue=-1)
+        listed = (CTable * len(keys))(*tables)
         self._numbers = array("i")
         self._struct = CCircuit(None, listed, len(keys), len(self.tables.domains))
 
@@ -64,10 +66,15 @@ class StateBlock:
             raise MemoryError
         weakref.finalize(self, core().free_block, self.address)
 
-    def count_true(self, gate: int) -> int:
-        """The number of states in which a closed formula is true."""
-        count: int = core().count_true(self.circuit.struct, self.address, gate)
-        return count
+    def violations(self, gate: int) -> bytes:
+        """A bit for each state, which is set if a closed formula is false in it."""
+        bits = ctypes.create_string_buffer(LANES // 8)
+        core().violations(self.circuit.struct, self.address, gate, bits)
+        return bits.raw
+
+    def damage(self, seed: int) -> None:
+        """Change some values of each state at random."""
+        core().damage(self.circuit.struct, self.address, seed)
 
 
 def packed(layout: Layout, values: Iterable[Value]) -> bytes:

@@ -33,7 +33,7 @@ def integers(values: Sequence[int]) -> ctypes.Array[c_int32]:
 
 
 class CTable(Structure):
-    _fields_ = (("keys", c_int32), ("domain", c_int32 * MOST_KEYS))
+    _fields_ = (*_integers("values keys"), ("domain", c_int32 * MOST_KEYS))
 
 
 class CCircuit(Structure):
@@ -71,7 +71,7 @@ class CFamily(Structure):
         *_integers("guard gate"),
         ("literal", c_int32 * 2),
         ("price", c_int32 * 2),
-        *_integers("twins holes"),
+        *_integers("twins compared holes"),
         ("domain", c_int32 * MOST_HOLES),
     )
 
@@ -103,11 +103,15 @@ class CSamples(Structure):
     )
 
 
+class CCube(Structure):
+    _fields_ = (("count", c_int32), ("literal", c_int32 * MOST_LITERALS))
+
+
 class CResult(Structure):
     _fields_ = (
-        *_integers("cost count"),
+        ("cube", CCube),
+        ("cost", c_int32),
         ("family", c_int32 * MOST_LITERALS),
-        ("sign", c_int32 * MOST_LITERALS),
         ("variable", c_uint8 * MOST_HOLES * MOST_LITERALS),
     )
 
@@ -131,10 +135,12 @@ class CProgress(Structure):
 
 
 _FUNCTIONS: dict[str, tuple[Any, ...]] = {
-    "count_true": (c_int32, POINTER(CCircuit), c_void_p, c_int32),
+    "violations": (None, POINTER(CCircuit), c_void_p, c_int32, c_char_p),
+    "damage": (None, POINTER(CCircuit), c_void_p, c_uint64),
     "new_block": (c_void_p, POINTER(CCircuit), POINTER(CPacking), c_char_p, c_int32),
     "free_block": (None, c_void_p),
     "sample": (c_bool, POINTER(CSampling)),
+    "refuting_block": (c_int32, POINTER(CSamples), POINTER(CTemplate), POINTER(CCube), c_int32, c_int32),
     "open_samples": (c_bool, POINTER(CSamples)),
     "close_samples": (None, POINTER(CSamples)),
     "close_template": (None, POINTER(CTemplate)),

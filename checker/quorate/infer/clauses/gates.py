@@ -26,15 +26,14 @@ class Gate(IntEnum):
     KEY = 4  # gate, next key
     NOT = 5
     AND = 6
-    OR = 7
-    EQUAL = 8
-    LESS = 9
-    ADD = 10
-    SUBTRACT = 11
-    MULTIPLY = 12
-    SELECT = 13
-    SOME = 14  # register, domain, body
-    SUM = 15  # register, domain, body
+    EQUAL = 7
+    LESS = 8
+    ADD = 9
+    SUBTRACT = 10
+    MULTIPLY = 11
+    SELECT = 12
+    SOME = 13  # register, domain, body
+    SUM = 14  # register, domain, body
 
 
 Wires: TypeAlias = Any

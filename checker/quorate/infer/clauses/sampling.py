@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ctypes
 import random
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from quorate.explore.problem import Problem
 from quorate.hunt.walker import compiled, first_room
@@ -57,8 +57,20 @@ class InstanceSample:
         if not core().sample(task):
             raise MemoryError
         self._states = bytearray(room.raw[: size * task.count])
-        new = [self._states[size * i : size * (i + 1)] for i in range(known, task.count)]
-        self._chance.shuffle(new)
+        return self._blocks(self._chance.sample(range(known, task.count), task.count - known))
+
+    def damaged(self, count: int) -> list[StateBlock]:
+        """States that differ from sampled ones in some values. Few of them are reachable."""
+        size, states = self._size, range(self.count)
+        some = self._chance.choices(states, k=count) if states else []
+        emptiest = sorted(some, key=lambda i: self._states[size * i : size * (i + 1)].count(0))[-count // 16 :]
+        blocks = self._blocks([self._chance.choice(emptiest) if i % 5 == 0 else state for i, state in enumerate(some)])
+        for block in blocks:
+            block.damage(self._chance.getrandbits(64))
+        return blocks
+
+    def _blocks(self, numbers: Sequence[int]) -> list[StateBlock]:
+        new = [self._states[self._size * i : self._size * (i + 1)] for i in numbers]
         groups = (b"".join(new[i : i + LANES]) for i in range(0, len(new), LANES))
         return [StateBlock(self._circuit, self._packing, group) for group in groups]
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 import ctypes
 import weakref
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import ExitStack
 
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock
 from quorate.infer.clauses.core import (
     MOST_LITERALS,
     MOST_PRICE,
+    CCube,
     CFamily,
     CProgress,
     CQuery,
@@ -24,6 +24,12 @@ from quorate.support.frozen import frozen
 
 STEP = 4
 """By this much the budget grows in each round."""
+
+LEAST_USE = 3
+"""What it costs at least to use one more variable in an atom."""
+
+FIRST_BLOCKS = 16
+"""The search reads these blocks, and those that have refuted one of its results. Most false clauses fail in them."""
 
 MOST_RESULTS = 256  # of one template in one round
 
@@ -45,6 +51,7 @@ class EmptyCube:
     template: VariableList
     facts: tuple[CubeLiteral, ...]
     cost: int
+    literals: CCube
 
 
 @frozen
@@ -66,61 +73,79 @@ class CubeSearch:
         for i, each in enumerate(vocabulary.families):
             literals = gates.both(each.guard, gates.negated(each.gate)), gates.both(each.guard, each.gate)
             holes = tuple(domain[type_] for type_ in each.pattern.phrase.holes)
-            families[i] = (each.guard, each.gate, literals, each.pattern.prices, each.pattern.twins, len(holes), holes)
-        self._templates = [
-            CTemplate(len(t.types), tuple(map(domain.__getitem__, t.types))) for t in vocabulary.templates
-        ]
+            prices, twins, compared = each.pattern.prices, each.pattern.twins, each.pattern.compared
+            families[i] = (each.guard, each.gate, literals, prices, twins, compared, len(holes), holes)
+        self._templates = {t: CTemplate(len(t.types), tuple(domain[e] for e in t.types)) for t in vocabulary.templates}
         self._samples = CSamples(ctypes.pointer(circuit.struct), families, None, len(families))
         self.blocks: list[StateBlock] = []
-        weakref.finalize(self, _close, self._samples, self._templates)
+        weakref.finalize(self, _close, self._samples, list(self._templates.values()))
         if not core().open_samples(self._samples):
             raise MemoryError
 
     def add(self, blocks: Sequence[StateBlock]) -> None:
         self.blocks += blocks
+        self._arrange(max(self._samples.block_count, min(len(self.blocks), FIRST_BLOCKS)))
+
+    def prefer(self, block: StateBlock) -> None:
+        """Make a block one of those that the search reads."""
+        if block in self.blocks:
+            self.blocks.remove(block)
+        self.blocks.insert(self._samples.block_count, block)
+        self._arrange(self._samples.block_count + 1)
+
+    def _arrange(self, searched: int) -> None:
         self._samples.blocks = (ctypes.c_void_p * len(self.blocks))(*(block.address for block in self.blocks))
-        self._samples.block_count = len(self.blocks)
+        self._samples.block_count = searched
+
+    def confirms(self, cube: EmptyCube) -> bool:
+        """Whether the cube is empty in all blocks. If not, the search will not find it again."""
+        samples, end = self._samples, len(self.blocks)
+        samples.circuit = ctypes.pointer(self._circuit.struct)
+        found: int = core().refuting_block(samples, self._templates[cube.template], cube.literals, 0, end)
+        if samples.block_count <= found < end:
+            self.prefer(self.blocks[found])
+        return found == end
 
     def rounds(self, asked: CubeQuery, tick: Callable[[], None]) -> Iterator[BudgetRound]:
         """The cubes for ever greater budgets, until the work is spent. A round includes the cubes of earlier ones."""
-        samples, results, library = self._samples, (CResult * MOST_RESULTS)(), core()
-        samples.circuit = ctypes.pointer(self._circuit.struct)
-        others, most = tuple(each.address for each in asked.others), samples.work + asked.work
-        query = CQuery(
-            asked.state.address, others, asked.surcharges, results, most, len(others), asked.penalty, asked.literals
-        )
-        query.result_room = MOST_RESULTS
-        active = [
-            (each, kept, CProgress(cut=True))
-            for each, kept in zip(self._vocabulary.templates, self._templates, strict=True)
-        ]
-        with ExitStack() as stack:
-            stack.callback(lambda: [library.close_progress(progress) for _, _, progress in active])
+        others, results = tuple(each.address for each in asked.others), (CResult * MOST_RESULTS)()
+        query = CQuery(asked.state.address, others, asked.surcharges, results, 0, len(others), asked.penalty)
+        query.most_literals, query.result_room = asked.literals, MOST_RESULTS
+        samples, left, known = self._samples, asked.work, [CProgress(cut=True) for _ in self._templates]
+        try:
             for budget in range(3 * STEP, MOST_PRICE, STEP):
-                cubes: list[EmptyCube] = []
-                for template, kept, progress in active:
-                    if progress.cut and samples.work < most and budget >= template.price + 3 * len(template.types) + 3:
-                        query.result_count = 0
-                        library.search(samples, kept, query, progress, budget - template.price)
-                        progress.cut |= query.result_count == MOST_RESULTS
-                        cubes += (self._cube(template, result) for result in results[: query.result_count])
-                        tick()
-                if samples.failed:
-                    raise MemoryError
-                is_last = samples.work < most and not any(progress.cut for _, _, progress in active)
+                samples.circuit, query.most_work = ctypes.pointer(self._circuit.struct), samples.work + left
+                cubes = list(self._round(query, known, budget, tick))
+                left = query.most_work - samples.work
+                is_last = left > 0 and not any(progress.cut for progress in known)
                 yield BudgetRound(budget, cubes, is_last)
-                if is_last or samples.work >= most:
+                if is_last or left <= 0:
                     return
+        finally:
+            for progress in known:
+                core().close_progress(progress)
+
+    def _round(
+        self, query: CQuery, known: Sequence[CProgress], budget: int, tick: Callable[[], None]
+    ) -> Iterator[EmptyCube]:
+        for template, progress in zip(self._templates, known, strict=True):
+            if template.price >= budget or self._samples.work >= query.most_work:
+                return
+            if progress.cut and budget >= template.price + LEAST_USE * (len(template.types) + 1):
+                query.result_count = 0
+                core().search(self._samples, self._templates[template], query, progress, budget - template.price)
+                if self._samples.failed:
+                    raise MemoryError
+                progress.cut |= query.result_count == MOST_RESULTS
+                yield from (self._cube(template, result) for result in query.results[: query.result_count])
+                tick()
 
     def _cube(self, template: VariableList, result: CResult) -> EmptyCube:
-        families = self._vocabulary.families
-        facts = (
-            CubeLiteral(
-                family, tuple(result.variable[i][: len(families[family].pattern.phrase.holes)]), bool(result.sign[i])
-            )
-            for i, family in enumerate(result.family[: result.count])
-        )
-        return EmptyCube(template, tuple(facts), template.price + result.cost)
+        facts = []
+        for i, family in enumerate(result.family[: result.cube.count]):
+            holes = len(self._vocabulary.families[family].pattern.phrase.holes)
+            facts.append(CubeLiteral(family, tuple(result.variable[i][:holes]), result.cube.literal[i] % 2 == 1))
+        return EmptyCube(template, tuple(facts), template.price + result.cost, CCube.from_buffer_copy(result.cube))
 
 
 def _close(samples: CSamples, templates: Sequence[CTemplate]) -> None:

@@ -18,6 +18,7 @@ from quorate.infer.clauses.instances import small_instances
 from quorate.infer.clauses.random_states import random_state
 from quorate.infer.clauses.sampling import InstanceSample
 from quorate.infer.clauses.search import CubeQuery, CubeSearch, EmptyCube
+from quorate.infer.clauses.strength import independent, is_among, strongest
 from quorate.infer.clauses.tables import Tables, Untabulated
 from quorate.infer.clauses.wiring import Wiring
 from quorate.interpret.evaluate import Evaluator
@@ -28,8 +29,8 @@ from quorate.language import ir
 from quorate.language.endless import reached
 from quorate.source import SpecError
 
-STATES = 8_192
-"""Of each instance, at first."""
+STATES, DAMAGED = 49_152, 2_048
+"""The numbers of reachable states at first, and of changed ones of an instance by which clauses are compared."""
 
 WORK = 40_000_000
 """Of a search with the least effort. A unit takes about 10 ns."""
@@ -37,6 +38,9 @@ WORK = 40_000_000
 UNRELATED, PENALTY, MOST_PENALTIES, SPREAD = 3, 8, 32, 12
 """What a clause costs more: for an atom that the failed obligation does not read, for each other state that it does not
 exclude, and for all of these. No clause is returned that costs `SPREAD` more than the best."""
+
+SEED_STATES, MOST_SEED = 12, 32
+"""The number of random states from which seeds come, and the greatest price of a seed."""
 
 LARGE = 400
 """A spec with more expressions in its steps gets fewer instances, because each takes seconds to compile."""
@@ -69,8 +73,12 @@ class ClauseSource:
         self._vocabulary = ClauseGrammar(self._circuit.gates)
         self._search = CubeSearch(self._circuit, self._vocabulary)
         self._made: dict[str, Conjecture] = {}
+        self._cubes: dict[Conjecture, EmptyCube] = {}
+        self._confirmed: dict[Conjecture, bool] = {}
         self._gates: dict[Conjecture, int | None] = {}
-        self._sample(STATES)
+        self._violated: dict[Conjecture, int] = {}
+        self._sample(STATES // len(self._samples))
+        self._damaged = [block for each in self._samples[:2] for block in each.damaged(DAMAGED)]
 
     @property
     def states(self) -> int:
@@ -94,11 +102,12 @@ class ClauseSource:
 
     def accept(self, observed: ObservedState) -> None:
         """Treat a state as reachable."""
-        self._search.add([observed.block])
+        self._search.prefer(observed.block)
+        self._confirmed.clear()
 
     def sample_more(self) -> None:
         """Double the sample, as far as the instances have more states."""
-        self._sample(max(STATES, *(sample.count for sample in self._samples)))
+        self._sample(max(sample.count for sample in self._samples))
 
     def _instances(self) -> Iterator[InstanceSample]:
         size = sum(isinstance(part, ir.Node) for part in reached(self.spec, self.spec.actions))
@@ -122,6 +131,7 @@ class ClauseSource:
             self._progress("sampling states")
             found.append(sample.more(count))
         self._search.add([block for each in itertools.zip_longest(*found) for block in each if block is not None])
+        self._confirmed.clear()
 
     # --- tests of one clause
 
@@ -137,8 +147,12 @@ class ClauseSource:
 
     def survives(self, conjecture: Conjecture) -> bool:
         """Whether no sampled state is known to violate the clause. It can be any closed formula."""
+        if conjecture in self._cubes:
+            if conjecture not in self._confirmed:
+                self._confirmed[conjecture] = self._search.confirms(self._cubes[conjecture])
+            return self._confirmed[conjecture]
         gate = self._gate(conjecture)
-        return gate is None or all(block.count_true(gate) == block.count for block in self._search.blocks)
+        return gate is None or not any(any(block.violations(gate)) for block in self._search.blocks)
 
     def _gate(self, conjecture: Conjecture) -> int | None:
         if conjecture not in self._gates:
@@ -149,7 +163,15 @@ class ClauseSource:
 
     def _excludes(self, conjecture: Conjecture, observed: ObservedState) -> bool:
         gate = self._gate(conjecture)
-        return not self.holds(conjecture, observed) if gate is None else not observed.block.count_true(gate)
+        return not self.holds(conjecture, observed) if gate is None else any(observed.block.violations(gate))
+
+    def _violations(self, conjecture: Conjecture) -> int:
+        """A bit for each damaged state in which the clause is false."""
+        if conjecture not in self._violated:
+            gate = self._gate(conjecture)
+            bits = b"" if gate is None else b"".join(block.violations(gate) for block in self._damaged)
+            self._violated[conjecture] = int.from_bytes(bits, "little")
+        return self._violated[conjecture]
 
     # --- searches
 
@@ -177,33 +199,46 @@ class ClauseSource:
             alone, exhausted = self._best(CubeQuery(observed.block, work // 2, surcharges), most, without)
             for each, cost in alone.items():
                 costs.setdefault(each, cost + penalty * sum(not self._excludes(each, o) for o in others[-MOST_OTHERS:]))
-        best = [each for each in sorted(costs, key=costs.__getitem__) if not self.holds(each, observed)][:most]
+        best = [each for each in self._strongest(costs, most) if not self.holds(each, observed)]
         found = (Exclusion(c, frozenset(i for i, o in enumerate(others) if self._excludes(c, o))) for c in best)
-        return Exclusions(tuple(found), exhausted and len(costs) <= most)
+        return Exclusions(tuple(found), exhausted and len(best) < most)
 
     def seeds(self, most: int = 100) -> tuple[Conjecture, ...]:
         """The cheapest clauses of one or two literals that are true in the sample, and false in some random state."""
         found: dict[Conjecture, int] = {}
         free = bytes(len(self._vocabulary.families))
         instance = min((each.instance for each in self._samples), key=lambda i: sum(size for _, size in i.decl.sizes))
-        for _ in range(24):
+        limit = MOST_SEED
+        for _ in range(SEED_STATES):
             state = self.observe(instance, random_state(instance, self._chance))
-            limit = sorted(found.values())[most - 1] if len(found) >= most else 36
             for each in self._search.rounds(CubeQuery(state.block, WORK // 4, free, literals=2), self._tick):
                 found |= {self._conjecture(cube): cube.cost for cube in each.cubes if cube.cost <= limit}
-                if each.budget >= limit or len(each.cubes) > 4 * most:
+                if len(found) > 4 * most:
+                    limit = sorted(found.values())[4 * most]
+                if each.budget >= limit:
                     break
-        return tuple(sorted(found, key=found.__getitem__)[:most])
+        found = {clause: cost for clause, cost in found.items() if cost <= limit}
+        return tuple(itertools.islice(independent(self._strongest(found, 2 * most), self._violations), most))
 
     def _best(self, query: CubeQuery, most: int, without: Collection[Conjecture]) -> tuple[dict[Conjecture, int], bool]:
         """Clauses with their costs, and whether there are no others."""
         costs: dict[Conjecture, int] = {}
         for each in self._search.rounds(query, self._tick):
             made = ((self._conjecture(cube), cube.cost) for cube in each.cubes)
-            costs |= {conjecture: cost for conjecture, cost in made if conjecture not in without}
+            costs |= {clause: cost for clause, cost in made if not is_among(clause, without, self._violations)}
+            costs = self._strongest(costs, most)
             if each.is_last or len(costs) >= most or (costs and each.budget >= min(costs.values()) + SPREAD):
                 return costs, each.is_last
         return costs, False
+
+    def _strongest(self, costs: dict[Conjecture, int], most: int) -> dict[Conjecture, int]:
+        """The best of the clauses that are true in the whole sample, except those that others imply."""
+        while True:
+            best = dict(itertools.islice(strongest(costs, self._violations).items(), most))
+            self._tick()
+            if not (false := [clause for clause in best if not self.survives(clause)]):
+                return best
+            costs = {clause: cost for clause, cost in costs.items() if clause not in false}
 
     def _tick(self) -> None:
         self._progress("searching for clauses")
@@ -215,4 +250,5 @@ class ClauseSource:
         if key not in self._made:
             price = cube.template.price + sum(vocabulary.families[f.family].pattern.prices[f.is_true] for f in facts)
             self._made[key] = Conjecture(key, vocabulary.formula(types, facts), price / 10)
+            self._cubes[self._made[key]] = cube
         return self._made[key]

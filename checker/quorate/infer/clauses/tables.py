@@ -7,6 +7,7 @@ of other values is a map from *slots* to options.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import assert_never
 
 from quorate.language import ir
@@ -42,23 +43,26 @@ def is_scalar(type_: ty.Type) -> bool:
 
 
 class Tables:
-    """The tables of a spec. `roots` has its variables and constants, except those in `left_out`."""
+    """The tables of a spec. `roots` has its variables and constants, except those in `left_out`.
+
+    `keys` has the domains of the keys of each table, and `values` the domain of the cells of those of variables.
+    """
 
     def __init__(self, spec: ir.Spec) -> None:
         self.spec = spec
         self.keys: list[tuple[int, ...]] = []
+        self.values: list[int] = []
         self.domains: dict[ty.Type | Slots, int] = {ty.Bool(): 0}
         self.roots: dict[str, Tabulated] = {}
         self.left_out: list[str] = []
         named = (*map(ty.Sort, _names(spec.sorts)), *map(ty.Order, _names(spec.orders)))
         for type_ in (*named, *map(ty.Quorum, _names(spec.quorums)), *map(ty.Enum, _names(spec.enums))):
             self._added(type_)
-        for each in (*spec.variables, *spec.constants):
-            try:
-                self.roots[each.name] = self._stored(each.type, ())
-            except Untabulated:
-                self.left_out.append(each.name)
+        self._add(spec.variables)
+        of_variables = len(self.keys)
+        self._add(spec.constants)
         self.members = {q.name: self._stored(ty.Map(ty.Quorum(q.name), ty.Set(q.of)), ()) for q in spec.quorums}
+        del self.values[of_variables:]
 
     def domain(self, type_: ty.Type) -> int:
         """The domain of the values of a type. Raises Untabulated if it has none."""
@@ -66,15 +70,23 @@ class Tables:
             raise Untabulated
         return self.domains[type_]
 
+    def _add(self, declared: Iterable[ir.VariableDecl | ir.ConstantDecl]) -> None:
+        for each in declared:
+            try:
+                self.roots[each.name] = self._stored(each.type, ())
+            except Untabulated:
+                self.left_out.append(each.name)
+
     def _added(self, domain: ty.Type | Slots) -> int:
         if not isinstance(domain, Slots) and (not is_scalar(domain) or isinstance(domain, ty.Int)):
             raise Untabulated
         return self.domains.setdefault(domain, len(self.domains))
 
-    def _table(self, keys: tuple[int, ...]) -> int:
+    def _table(self, keys: tuple[int, ...], values: int = 0) -> int:
         if len(keys) > MOST_KEYS:
             raise Untabulated
         self.keys.append(keys)
+        self.values.append(values)
         return len(self.keys) - 1
 
     def _stored(self, type_: ty.Type, keys: tuple[int, ...]) -> Tabulated:
@@ -82,7 +94,7 @@ class Tables:
             case ty.Int():
                 return Tabulated(type_, self._table(keys))
             case ty.Bool() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
-                return Tabulated(type_, self._table(keys), self._added(type_))
+                return Tabulated(type_, self._table(keys, self._added(type_)))
             case ty.Option(item):
                 return Tabulated(type_, self._table(keys), parts=(self._stored(item, keys),))
             case ty.Record() | ty.Message():
@@ -94,7 +106,7 @@ class Tables:
                 return Tabulated(type_, 0, domain, (self._stored(value, (*keys, domain)),))
             case ty.Seq(index, item):
                 domain = self._added(index)
-                return Tabulated(type_, self._table(keys), domain, (self._stored(item, (*keys, domain)),))
+                return Tabulated(type_, self._table(keys, domain), domain, (self._stored(item, (*keys, domain)),))
             case ty.Set(item) if is_scalar(item):
                 domain = self._added(item)
                 return Tabulated(type_, self._table((*keys, domain)), domain)

@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from enum import IntEnum
 from functools import cache
+from typing import TypeAlias
 
 from quorate.infer.clauses.grammar.operators import FIELD, GUARD, Operators
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase, applied
@@ -22,10 +23,14 @@ where the spec has none like it, and for a premise that a variable for a message
 BY_QUORUM, FOR_SOME = 5, 8
 """The surcharges for `exists q: forall x in q` and for `exists x`."""
 
-MOST_TERM, MOST_ATOM, NEVER = 12, 24, 200
+MOST_TERM, MOST_ATOM, NEVER = 12, 22, 200
 MOST_HOLES = 6
 MOST_IN_QUORUMS = 28
 """The number of literals of which pairs are put under `exists x in q`."""
+
+
+_ByPrice: TypeAlias = dict[int, list[Phrase]]
+_Choices: TypeAlias = list[tuple[Operator, list[_ByPrice]]]  # the arguments for each place
 
 
 class Twins(IntEnum):
@@ -38,11 +43,15 @@ class Twins(IntEnum):
 
 @frozen_by_identity
 class AtomPattern:
-    """An atom with holes, and its price as a conclusion and as a premise."""
+    """An atom with holes, and its price as a conclusion and as a premise.
+
+    `compared` has a bit for each hole that is by itself a side of a comparison.
+    """
 
     phrase: Phrase
     prices: tuple[int, int]
     twins: Twins = Twins.UNLIKE
+    compared: int = 0
 
 
 class Atoms:
@@ -56,10 +65,10 @@ class Atoms:
         self._tests = [each for each in usable if each.type == ty.Bool() and not isinstance(each.expr, ir.Const)]
         functions = [each for each in usable if each not in self._tests]
         holes = [Phrase(type_) for type_ in operators.variables]
-        plain = self._applications((each for each in functions if _is_plain(each)), holes, MOST_TERM)
+        plain = self._terms_of(filter(_is_plain, functions), holes)
         others = [each for each in functions if not _is_plain(each)]
-        self._arguments = [*holes, *plain, *self._applications(others, [*holes, *plain], MOST_TERM)]
-        self._terms = [*holes, *plain, *self._applications(others, self._arguments, MOST_TERM)]
+        self._arguments = [*holes, *plain, *self._terms_of(others, [*holes, *plain])]
+        self._terms = [*holes, *plain, *self._terms_of(others, self._arguments)]
 
     def in_order(self) -> Iterator[AtomPattern]:
         waiting: dict[int, list[AtomPattern]] = defaultdict(list)
@@ -68,8 +77,9 @@ class Atoms:
             if not isinstance(term.type, ty.Message | ty.Bool):
                 groups[ty.erased(_item(term.type))][term.price].append(term)
         simple: list[AtomPattern] = []
+        tests = self._choices(self._tests, self._arguments, MOST_ATOM - ATOM)
         for price in range(MOST_ATOM - ATOM + 1):
-            found = [self._test(each) for each in self._applications(self._tests, self._arguments, price, price)]
+            found = [self._test(each) for each in _applications(tests, price)]
             for type_, by_price in groups.items():
                 found += self._comparisons(type_, by_price, price)
             if price <= 5:
@@ -83,35 +93,22 @@ class Atoms:
 
     # --- applications
 
-    def _applications(
-        self, operators: Iterable[Operator], terms: Sequence[Phrase], most: int, least: int = 0
-    ) -> list[Phrase]:
+    def _terms_of(self, operators: Iterable[Operator], terms: Sequence[Phrase]) -> list[Phrase]:
+        choices = self._choices(operators, terms, MOST_TERM)
+        return [term for price in range(MOST_TERM + 1) for term in _applications(choices, price)]
+
+    def _choices(self, operators: Iterable[Operator], terms: Sequence[Phrase], most: int) -> _Choices:
         by_type: dict[ty.Type, list[Phrase]] = defaultdict(list)
         for term in terms:
-            if term.price <= most:
-                by_type[ty.erased(_item(term.type))].append(term)
-        found = []
-        for operator in operators:
-            partial: list[tuple[tuple[Phrase, ...], int, frozenset[str]]] = [((), operator.price, frozenset())]
-            for binder, place in zip(operator.parameters, operator.places, strict=True):
-                fitting = self._fitting(
-                    binder.type, place, by_type[ty.erased(_item(binder.type))], most - operator.price
-                )
-                partial = [
-                    ((*given, argument), price + more, kinds | argument.messages)
-                    for given, price, kinds in partial
-                    for more, argument in itertools.takewhile(lambda pair, left=most - price: pair[0] <= left, fitting)
-                    if not kinds or argument.messages <= kinds
-                ]
-            made = (
-                Phrase(operator.type, operator, given, price) for given, price, _ in partial if least <= price <= most
-            )
-            found += (each for each in made if len(each.holes) <= MOST_HOLES)
-        return found
+            by_type[ty.erased(_item(term.type))].append(term)
+        fitting = cache(lambda type_, place: self._fitting(type_, place, by_type[ty.erased(_item(type_))], most))
+        return [
+            (o, [fitting(b.type, place) for b, place in zip(o.parameters, o.places, strict=True)]) for o in operators
+        ]
 
-    def _fitting(self, wanted: ty.Type, place: str, terms: Iterable[Phrase], most: int) -> list[tuple[int, Phrase]]:
-        """The terms that can be in a place, each with what it costs there, the cheapest first."""
-        found = [(0, self._constant(ir.NoneValue, wanted))] if isinstance(wanted, ty.Option) else []
+    def _fitting(self, wanted: ty.Type, place: str, terms: Iterable[Phrase], most: int) -> _ByPrice:
+        """The terms that can be in a place, by what they cost there."""
+        found = {0: [self._constant(ir.NoneValue, wanted)]} if isinstance(wanted, ty.Option) else {}
         for term in terms:
             usual = not term.head or self._usage.are_related(place, term.head)
             usual &= not (_is_constant(term) and term.price)
@@ -119,8 +116,8 @@ class Atoms:
             in_range = not isinstance(_item(wanted), ty.Range) or _item(term.type) == _item(wanted)
             if price <= most and in_range:
                 argument = self._as(wanted, term)
-                found.append((price + argument.price - term.price, argument))
-        return sorted(found, key=lambda pair: pair[0])
+                found.setdefault(price + argument.price - term.price, []).append(argument)
+        return found
 
     def _as(self, wanted: ty.Type, term: Phrase) -> Phrase:
         if isinstance(wanted, ty.Option) == isinstance(term.type, ty.Option):
@@ -205,7 +202,10 @@ class Atoms:
         type_ = a.type if isinstance(a.type, ty.Option) else b.type
         twins = Twins.UNLIKE if a is not b else Twins.SYMMETRIC if relation == "==" else Twins.ORDERED
         sides = self._as(type_, a), self._as(type_, b)
-        return AtomPattern(applied(self._comparison(relation, ty.erased(type_)), sides), (price, price), twins)
+        compared = (a.operator is None) | (b.operator is None) << len(a.holes)
+        return AtomPattern(
+            applied(self._comparison(relation, ty.erased(type_)), sides), (price, price), twins, compared
+        )
 
     # --- quantifiers
 
@@ -246,9 +246,28 @@ class Atoms:
             yield from ((atom.prices[0], others, each) for each in (formula, make.negated(formula)))
 
 
+def _applications(choices: _Choices, price: int) -> Iterator[Phrase]:
+    """The applications that have exactly this price, and fields of at most one kind of messages."""
+    for operator, places in choices:
+        for prices in _shares(places, price - operator.price):
+            for arguments in itertools.product(*(place[p] for place, p in zip(places, prices, strict=True))):
+                phrase = Phrase(operator.type, operator, arguments, price)
+                if len(phrase.messages) <= 1 and len(phrase.holes) <= MOST_HOLES:
+                    yield phrase
+
+
+def _shares(places: Sequence[_ByPrice], total: int) -> Iterator[tuple[int, ...]]:
+    if not places:
+        yield from [()] if total == 0 else ()
+        return
+    for price in places[0]:
+        if price <= total:
+            yield from ((price, *rest) for rest in _shares(places[1:], total - price))
+
+
 def _conclusion(parameters: tuple[ir.Binder, ...], formula: ir.Expr, price: int) -> AtomPattern:
     phrase = applied(Operator(parameters, formula, ty.Bool(), price), [Phrase(each.type) for each in parameters])
-    return AtomPattern(phrase, (price, NEVER))
+    return AtomPattern(phrase, (price + (0 if parameters else UNUSUAL_PLACE), NEVER))
 
 
 def _item(type_: ty.Type) -> ty.Type:

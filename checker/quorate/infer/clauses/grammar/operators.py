@@ -164,6 +164,7 @@ class Operators:
                 values = tuple(make.local(parameters[i]) if i in given else None for i in range(len(fields)))
                 test = ir.SentMatch(make.read(variable), values, type=ty.Bool(), span=make.span)
                 price = READ + (min(2, len(fields) - count) + max(0, len(fields) - 4) if count < len(fields) else 0)
+                price += 2 * (count == 0 < len(fields))
                 yield self._operator(_Path(test, ty.Bool(), price, tuple(parameters.values())))
 
     # --- the text

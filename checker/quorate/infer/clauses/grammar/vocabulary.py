@@ -18,7 +18,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.language.traverse import freshened
-from quorate.support.frozen import frozen, frozen_by_identity
+from quorate.support.frozen import frozen_by_identity
 
 MOST_FAMILIES = 12_000
 
@@ -37,7 +37,7 @@ class AtomFamily:
     reads: frozenset[str]
 
 
-@frozen
+@frozen_by_identity
 class VariableList:
     """The variables of a clause. Those of one type are adjacent."""
 

@@ -14,14 +14,15 @@
 
 typedef int8_t Cell;
 
-/* See `Operation` in circuit.py. */
-enum { CONSTANT, REGISTER, ELEMENTS, LOAD, KEY, NOT, AND, OR, EQUAL, LESS, ADD, SUBTRACT, MULTIPLY, SELECT, SOME, SUM };
+/* See `Gate` in gates.py. */
+enum { CONSTANT, REGISTER, ELEMENTS, LOAD, KEY, NOT, AND, EQUAL, LESS, ADD, SUBTRACT, MULTIPLY, SELECT, SOME, SUM };
 
 typedef struct {
     int32_t operation, a, b, c;
 } Gate;
 
 typedef struct {
+    int32_t values; /* their domain, or -1 for a constant */
     int32_t keys, domain[MOST_KEYS];
 } Table;
 
@@ -42,7 +43,8 @@ typedef struct {
 typedef struct {
     const Circuit *circuit;
     const Block *block;
-    int32_t lane; /* for `value_in_lane` */
+    uint64_t work; /* grows by about 1 for each 3 ns */
+    int32_t lane;  /* for `value_in_lane` */
     int32_t registers[MOST_REGISTERS];
 } Evaluation;
 
@@ -50,6 +52,7 @@ static int value_in_lane(Evaluation *e, int32_t number)
 {
     const Gate *gates = e->circuit->gates, *g = &gates[number];
     const Block *block = e->block;
+    e->work++;
     switch (g->operation) {
     case CONSTANT: return g->a;
     case REGISTER: return e->registers[g->a];
@@ -66,7 +69,6 @@ static int value_in_lane(Evaluation *e, int32_t number)
     }
     case NOT: return !value_in_lane(e, g->a);
     case AND: return value_in_lane(e, g->a) && value_in_lane(e, g->b);
-    case OR: return value_in_lane(e, g->a) || value_in_lane(e, g->b);
     case EQUAL: return value_in_lane(e, g->a) == value_in_lane(e, g->b);
     case LESS: return value_in_lane(e, g->a) < value_in_lane(e, g->b);
     case ADD: return (Cell)(value_in_lane(e, g->a) + value_in_lane(e, g->b));
@@ -85,68 +87,95 @@ static int value_in_lane(Evaluation *e, int32_t number)
     }
 }
 
-static void values(Evaluation *e, int32_t number, Cell *restrict out);
+/* The functions for blocks return the value in each state: in `out`, or where the block has it. */
+static const Cell *values(Evaluation *e, int32_t number, Cell *out);
+
+#define LANEWISE(name, formula) \
+    static const Cell *name(Cell *restrict out, const Cell *restrict a, const Cell *restrict b) \
+    { \
+        EACH_LANE out[i] = (Cell)(formula); \
+        return out; \
+    }
+
+LANEWISE(lanes_and, a[i] & b[i])
+LANEWISE(lanes_or_and, out[i] | (a[i] & -b[i]))
+LANEWISE(lanes_equal, a[i] == b[i])
+LANEWISE(lanes_equal_to, a[i] == b[0])
+LANEWISE(lanes_less, a[i] < b[i])
+LANEWISE(lanes_add, a[i] + b[i])
+LANEWISE(lanes_subtract, a[i] - b[i])
+LANEWISE(lanes_multiply, a[i] * b[i])
+
+static bool is_zero(const Cell *a)
+{
+    Cell any = 0;
+    EACH_LANE any |= a[i];
+    return !any;
+}
 
 /* The entries of a table. The keys before `link` have selected `cell`. A key that differs between the states is tried
  * with each of its values, which is faster than a lookup for each state. */
-static void load(Evaluation *e, int32_t table, const int32_t *domain, int32_t link, size_t cell, Cell *restrict out)
+static const Cell *load(Evaluation *e, int32_t table, const int32_t *domain, int32_t link, size_t cell, Cell *out)
 {
     const Gate *gates = e->circuit->gates;
     const Block *block = e->block;
-    if (gates[link].operation != KEY) {
-        memcpy(out, block->cells + (block->first[table] + cell) * LANES, LANES);
-        return;
+    for (; gates[link].operation == KEY && gates[gates[link].a].operation <= REGISTER; link = gates[link].b, domain++) {
+        int32_t key = value_in_lane(e, gates[link].a) - block->low[*domain];
+        if (key < 0 || key >= block->size[*domain]) return memset(out, 0, LANES);
+        cell = cell * (size_t)block->size[*domain] + (size_t)key;
     }
-    int32_t low = block->low[*domain], size = block->size[*domain], key = gates[link].a;
-    if (gates[key].operation <= REGISTER) {
-        int32_t k = value_in_lane(e, key) - low;
-        if (k < 0 || k >= size) memset(out, 0, LANES);
-        else load(e, table, domain + 1, gates[link].b, cell * (size_t)size + (size_t)k, out);
-        return;
-    }
-    Cell keys[LANES], entry[LANES];
-    values(e, key, keys);
+    if (gates[link].operation != KEY) return block->cells + (block->first[table] + cell) * LANES;
+    Cell first[LANES], second[LANES], third[LANES];
+    const Cell *keys = values(e, gates[link].a, first);
+    size_t size = (size_t)block->size[*domain];
     memset(out, 0, LANES);
-    for (int32_t k = 0; k < size; k++) {
-        load(e, table, domain + 1, gates[link].b, cell * (size_t)size + (size_t)k, entry);
-        EACH_LANE out[i] |= entry[i] & -(keys[i] == (Cell)(low + k));
+    for (size_t k = 0; k < size; k++) {
+        Cell key = (Cell)(block->low[*domain] + (int32_t)k);
+        lanes_or_and(out, load(e, table, domain + 1, gates[link].b, cell * size + k, second), lanes_equal_to(third, keys, &key));
     }
+    e->work += 4 * size;
+    return out;
 }
 
-static void values(Evaluation *e, int32_t number, Cell *restrict out)
+static const Cell *values(Evaluation *e, int32_t number, Cell *out)
 {
-    const Gate *g = &e->circuit->gates[number];
-    Cell other[LANES];
-    if (g->operation <= ELEMENTS) memset(out, value_in_lane(e, number), LANES);
-    else if (g->operation == LOAD) load(e, g->a, e->circuit->tables[g->a].domain, g->b, 0, out);
-    else if (g->operation == NOT) {
-        values(e, g->a, out);
-        EACH_LANE out[i] ^= 1;
-    } else if (g->operation == SELECT) {
-        Cell test[LANES];
-        values(e, g->a, test), values(e, g->b, out), values(e, g->c, other);
-        EACH_LANE out[i] = (Cell)((out[i] & -test[i]) | (other[i] & (test[i] - 1)));
-    } else if (g->operation >= SOME) {
+    const Gate *gates = e->circuit->gates, *g = &gates[number];
+    Cell first[LANES], second[LANES], one = 0;
+    e->work += 3;
+    if (g->operation <= ELEMENTS) return memset(out, value_in_lane(e, number), LANES);
+    if (g->operation == LOAD) return load(e, g->a, e->circuit->tables[g->a].domain, g->b, 0, out);
+    if (g->operation >= SOME) {
         int32_t outer = e->registers[g->a];
-        memset(out, 0, LANES);
+        memset(second, 0, LANES);
         for (int32_t k = 0; k < e->block->size[g->b]; k++) {
             e->registers[g->a] = e->block->low[g->b] + k;
-            values(e, g->c, other);
-            if (g->operation == SOME) EACH_LANE out[i] |= other[i];
-            else EACH_LANE out[i] = (Cell)(out[i] + other[i]);
+            const Cell *body = values(e, g->c, first);
+            if (g->operation == SOME) lanes_or_and(second, body, body);
+            else memcpy(second, lanes_add(out, second, body), LANES);
         }
         e->registers[g->a] = outer;
-    } else {
-        values(e, g->a, out), values(e, g->b, other);
-        switch (g->operation) {
-        case AND: EACH_LANE out[i] &= other[i]; break;
-        case OR: EACH_LANE out[i] |= other[i]; break;
-        case EQUAL: EACH_LANE out[i] = out[i] == other[i]; break;
-        case LESS: EACH_LANE out[i] = out[i] < other[i]; break;
-        case ADD: EACH_LANE out[i] = (Cell)(out[i] + other[i]); break;
-        case SUBTRACT: EACH_LANE out[i] = (Cell)(out[i] - other[i]); break;
-        default: EACH_LANE out[i] = (Cell)(out[i] * other[i]);
-        }
+        return memcpy(out, second, LANES);
+    }
+    if (g->operation == EQUAL && gates[g->a].operation <= REGISTER) {
+        one = (Cell)value_in_lane(e, g->a);
+        return lanes_equal_to(out, values(e, g->b, first), &one);
+    }
+    const Cell *a = values(e, g->a, first);
+    if (g->operation == NOT) return lanes_equal_to(out, a, &one);
+    if (g->operation == AND && is_zero(a)) return memset(out, 0, LANES);
+    const Cell *b = values(e, g->b, second);
+    switch (g->operation) {
+    case AND: return lanes_and(out, a, b);
+    case EQUAL: return lanes_equal(out, a, b);
+    case LESS: return lanes_less(out, a, b);
+    case ADD: return lanes_add(out, a, b);
+    case SUBTRACT: return lanes_subtract(out, a, b);
+    case MULTIPLY: return lanes_multiply(out, a, b);
+    default: {
+        Cell third[LANES], otherwise[LANES];
+        lanes_or_and(memset(out, 0, LANES), b, a);
+        return lanes_or_and(out, values(e, g->c, third), lanes_equal_to(otherwise, a, &one));
+    }
     }
 }
 
@@ -174,8 +203,8 @@ static Lanes where_true(Evaluation *e, int32_t gate)
         found.word[0] = (uint64_t)value_in_lane(e, gate);
         return found;
     }
-    Cell truth[LANES];
-    values(e, gate, truth);
+    Cell room[LANES];
+    const Cell *truth = values(e, gate, room);
     for (int i = 0; i < LANES / 8; i++) {
         uint64_t eight;
         memcpy(&eight, truth + 8 * i, 8);
@@ -184,14 +213,12 @@ static Lanes where_true(Evaluation *e, int32_t gate)
     return found;
 }
 
-/* The number of states of the block in which a closed formula is true. */
-int32_t count_true(const Circuit *circuit, const Block *block, int32_t gate)
+/* The states of the block in which a closed formula is false. */
+void violations(const Circuit *circuit, const Block *block, int32_t gate, Lanes *found)
 {
     Evaluation e = {.circuit = circuit, .block = block};
     Lanes truth = where_true(&e, gate), all = all_lanes(block);
-    int32_t count = 0;
-    for (int w = 0; w < LANE_WORDS; w++) count += __builtin_popcountll(truth.word[w] & all.word[w]);
-    return count;
+    for (int w = 0; w < LANE_WORDS; w++) found->word[w] = all.word[w] & ~truth.word[w];
 }
 
 #endif

@@ -15,7 +15,8 @@
 #define OTHER_WORDS (MOST_OTHERS * MOST_CHOICES / 64)
 
 typedef struct {
-    int32_t cost, count, family[MOST_LITERALS], sign[MOST_LITERALS];
+    Cube cube;
+    int32_t cost, family[MOST_LITERALS];
     uint8_t variable[MOST_LITERALS][MOST_HOLES];
 } Result;
 
@@ -89,7 +90,8 @@ static void fill_truth(Search *s, int32_t literal, const Block *other, uint64_t 
             choice[v] = 0;
         }
     }
-    s->samples->work += 6 * (uint64_t)own + count / 2;
+    e.work += count;
+    charge(s->samples, &e);
 }
 
 static const uint64_t *truth_of(Search *s, int32_t literal)
@@ -126,13 +128,13 @@ static int32_t added_cost(Search *s, int32_t literal, const uint64_t *before, ui
 static void report_if_minimal(Search *s, int32_t cost)
 {
     const Cube *cube = &s->cube;
-    Result result = {.cost = cost, .count = cube->count};
+    Result result = {.cube = *cube, .cost = cost};
     for (int32_t l = 0; l < cube->count; l++) {
         Cube fewer = *cube;
         fewer.literal[l] = fewer.literal[--fewer.count];
         if (fewer.count && is_empty(s->samples, s->template, &fewer)) return;
         const Atom *atom = &s->template->atoms[cube->literal[l] / 2];
-        result.family[l] = atom->family, result.sign[l] = cube->literal[l] % 2;
+        result.family[l] = atom->family;
         memcpy(result.variable[l], atom->variable, MOST_HOLES);
     }
     if (!is_over(s)) s->query->results[s->query->result_count++] = result;
@@ -164,7 +166,7 @@ static bool is_refuted(const Template *t, const uint64_t *witnesses, size_t word
 }
 
 /* Report the empty cubes that extend the current one by literals of `permitted`, for at most `left`. */
-static void extend(Search *s, int32_t left, uint32_t unused, const uint64_t *permitted, const uint64_t *in_others)
+static void extend(Search *s, int32_t left, uint32_t used, uint32_t needless, const uint64_t *permitted, const uint64_t *in_others)
 {
     Template *t = s->template;
     Cube *cube = &s->cube;
@@ -180,14 +182,15 @@ static void extend(Search *s, int32_t left, uint32_t unused, const uint64_t *per
         for (size_t i = 0; i < words; i++)
             FOR_EACH_BIT(bit, branches[i] & allowed[i]) {
                 int32_t literal = cube->literal[here] = (int32_t)(64 * i + bit);
-                uint32_t rest = unused & ~(uint32_t)t->atoms[literal / 2].uses;
+                const Atom *atom = &t->atoms[literal / 2];
+                uint32_t rest = needless & ~(atom->needs | (atom->uses & used));
                 bool last = !deeper || s->prices[literal] + s->cheapest > left;
                 s->samples->work++;
                 if (last && deeper) s->progress->cut = true;
                 if (is_over(s) || (pass ? last : (last && rest) || is_refuted(t, witnesses, known, literal))) continue;
                 int32_t cost = added_cost(s, literal, in_others, after);
                 if (cost + (pass ? s->cheapest : 0) > left) s->progress->cut = true;
-                else if (pass) extend(s, left - cost, rest, allowed, after);
+                else if (pass) extend(s, left - cost, used | atom->uses, rest, allowed, after);
                 else if (!is_empty(s->samples, t, cube)) continue;
                 else if (!rest) report_if_minimal(s, s->budget - left + cost);
                 allowed[i] &= ~(UINT64_C(1) << bit);
@@ -250,7 +253,7 @@ static int32_t price_literals(Search *s)
     return atoms;
 }
 
-/* Add to the results the minimal empty cubes that the state satisfies, that use all variables of the template, and cost at
+/* Add to the results the minimal empty cubes that the state satisfies, that need all variables of the template, and cost at
  * most `budget`, which is less than MOST_PRICE. */
 void search(Samples *samples, Template *t, Query *query, Progress *p, int32_t budget)
 {
@@ -274,7 +277,7 @@ void search(Samples *samples, Template *t, Query *query, Progress *p, int32_t bu
         for (int32_t r = 0; r < p->row_count && atoms && !is_over(s); r++) {
             uint64_t *row = p->rows + (size_t)r * ((size_t)t->listed / 32 + 1);
             if (atoms > p->filled) fill_row(samples, t, &e, p->choices + MOST_VARIABLES * r, p->filled, atoms, row);
-            extend(s, budget, (1u << t->variables) - 1, row, everywhere);
+            extend(s, budget, 0, (1u << t->variables) - 1, row, everywhere);
         }
         if (atoms > p->filled && !is_over(s)) p->filled = atoms;
         for (int32_t o = 0; o < query->other_count; o++)

@@ -24,12 +24,15 @@ enum { UNLIKE, ORDERED, SYMMETRIC };
 
 typedef struct {
     int32_t guard, gate, literal[2]; /* gates; those of the literals include the guard */
-    int32_t price[2], twins, holes, domain[MOST_HOLES];
+    int32_t price[2], twins;
+    int32_t compared; /* a bit for each hole that is by itself a side of a comparison */
+    int32_t holes, domain[MOST_HOLES];
 } Family;
 
+/* A variable that is only compared once says nothing. So an atom `needs` those that it `uses` in another way, or twice. */
 typedef struct {
     int32_t family;
-    uint8_t variable[MOST_HOLES], uses;
+    uint8_t variable[MOST_HOLES], uses, needs;
 } Atom;
 
 typedef struct {
@@ -62,7 +65,7 @@ typedef struct {
     const Circuit *circuit;
     const Family *families;
     Block *const *blocks;
-    int32_t family_count, block_count;
+    int32_t family_count, block_count; /* the search reads only these blocks; `refuting_block` can read more */
     uint64_t work;  /* grows by about 1 for each 10 ns */
     int32_t failed; /* there was no memory */
     int32_t lucky;  /* the block that last had a witness */
@@ -78,6 +81,12 @@ static void *resized(Samples *s, void *old, size_t bytes)
     return made ? made : old;
 }
 
+static void charge(Samples *s, Evaluation *e)
+{
+    s->work += 1 + e->work / 3;
+    e->work = 0;
+}
+
 /* --- atoms --------------------------------------------------------------------------------------------------------- */
 
 static void add_atoms(Template *t, const Family *family, Atom atom, int32_t hole)
@@ -87,6 +96,7 @@ static void add_atoms(Template *t, const Family *family, Atom atom, int32_t hole
             if (t->domain[v] != family->domain[hole]) continue;
             Atom filled = atom;
             filled.variable[hole] = (uint8_t)v;
+            filled.needs |= (uint8_t)(family->compared >> hole & 1 ? atom.uses & 1 << v : 1 << v);
             filled.uses |= (uint8_t)(1 << v);
             add_atoms(t, family, filled, hole + 1);
         }
@@ -131,7 +141,7 @@ static void fill_row(Samples *s, const Template *t, Evaluation *e, const int32_t
         const Family *family = bind(s, e, &t->atoms[a], choice);
         if (value_in_lane(e, family->guard)) row[a / 32] |= UINT64_C(1) << (a % 32 * 2 + value_in_lane(e, family->gate));
     }
-    s->work += 6 * (uint64_t)(end - first);
+    charge(s, e);
 }
 
 /* --- witnesses of cubes -------------------------------------------------------------------------------------------- */
@@ -174,7 +184,8 @@ static Lanes literal_lanes(Witness *w, int32_t l)
     Memo spare = {.stamp = 0}, *memo = place < MEMO ? &s->memo[(size_t)l * MEMO + place] : &spare;
     if (memo->stamp != s->stamp) {
         *memo = (Memo){where_true(&w->e, bind(s, &w->e, atom, w->choice)->literal[literal % 2]), s->stamp};
-        s->work += w->e.block->stride == 1 ? 6 : 25;
+        w->e.work += 12;
+        charge(s, &w->e);
     }
     s->work++;
     return memo->lanes;
@@ -281,6 +292,14 @@ static bool is_empty(Samples *s, Template *t, const Cube *cube)
     }
     *verdict = (Verdict){hash, s->block_count};
     return true;
+}
+
+/* The first of the blocks from `first` to before `end` in which a state satisfies a cube, or else `end`. */
+int32_t refuting_block(Samples *s, const Template *t, const Cube *cube, int32_t first, int32_t end)
+{
+    Witness w = witness_of(s, t, cube);
+    while (first < end && !is_in_block(&w, s->blocks[first])) first++;
+    return first;
 }
 
 bool open_samples(Samples *s)

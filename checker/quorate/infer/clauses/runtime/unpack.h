@@ -117,6 +117,13 @@ static void unpack_states(const Packing *packing, const uint64_t *states, Block 
     }
 }
 
+static size_t entries_of(const Circuit *circuit, const Block *block, size_t table)
+{
+    size_t entries = 1;
+    for (int32_t k = 0; k < circuit->tables[table].keys; k++) entries *= (size_t)block->size[circuit->tables[table].domain[k]];
+    return entries;
+}
+
 void free_block(Block *block)
 {
     if (block) free(block->cells);
@@ -134,14 +141,29 @@ Block *new_block(const Circuit *circuit, const Packing *packing, const uint64_t 
     block->size = memcpy(block->low + domains, packing->size, domains * sizeof(int32_t));
     unpack_states(packing, states, block);
     for (size_t t = 0; t < tables; t++) {
-        size_t entries = 1;
-        for (int32_t k = 0; k < circuit->tables[t].keys; k++) entries *= (size_t)block->size[circuit->tables[t].domain[k]];
         block->first[t] = cells;
-        cells += entries;
+        cells += entries_of(circuit, block, t);
     }
     if (!(block->cells = calloc(cells + 1, (size_t)block->stride))) return free_block(block), NULL;
     unpack_states(packing, states, block);
     return block;
+}
+
+/* Give a cell a random value, or clear a table: once in some states, and often in others. */
+void damage(const Circuit *circuit, Block *block, uint64_t seed)
+{
+    for (int32_t lane = 0; lane < block->count; lane++)
+        for (int32_t changes = 1 << lane % 6, tries = 64 * changes; changes && tries && circuit->table_count; tries--) {
+            size_t t = mix(seed++, 0) % (size_t)circuit->table_count, entries = entries_of(circuit, block, t);
+            int32_t domain = circuit->tables[t].values;
+            if (domain < 0 || !entries || !block->size[domain]) continue;
+            size_t cell = block->first[t] + mix(seed, 1) % entries;
+            int32_t value = block->low[domain] + (int32_t)(mix(seed, 2) % (size_t)block->size[domain]);
+            for (size_t k = 0; k < entries && mix(seed, 3) % 8 == 0; k++)
+                block->cells[(block->first[t] + k) * (size_t)block->stride + (size_t)lane] = (Cell)block->low[domain];
+            if (mix(seed, 3) % 8) block->cells[cell * (size_t)block->stride + (size_t)lane] = (Cell)value;
+            changes--;
+        }
 }
 
 #endif
