@@ -10,15 +10,28 @@ from mutants import MUTANTS, is_proved, load_mutant
 from proving import changed, refutations
 from quorate.language.load import load, load_source
 from quorate.prove.obligations import plan
+from quorate.prove.prove import planned
+from quorate.prove.selection import selected
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.source import SpecError
 
-UNSUPPORTED = {"raft_elects_with_half_of_votes"}
-"""Mutants that use the size of a set, which proofs do not support."""
+OPTIONS = ProofOptions(timeout=10.0, jobs=1, budget=Budget(shrink=0.0, explore=0.0))
 
+BROKEN_AT = {
+    "raft_membership_skips_commit_in_own_term": "OwnEntryIsCommitted by Server.change_membership",
+    "raft_membership_allows_no_members": "ChangeIsNotEmpty by Server.change_membership",
+    "raft_membership_commits_missing_entry": "MayCommit by Server.advance_commit",
+    "raft_membership_counts_non_members_for_commit": "MayCommit by Server.advance_commit",
+    "raft_membership_counts_votes_of_non_members": "HasWon by Server.become_leader",
+    "raft_membership_decreases_commit_index": "CommitIndexIncreases by Server.advance_commit",
+    "raft_membership_followers_change_members": "LogEnds by Server.change_membership",
+    "raft_membership_removed_leader_stays": "RemovedLeaderStepsDown by Server.advance_commit",
+    "raft_membership_removes_two_servers_at_once": "ChangeIsOneStep by Server.change_membership",
+    "raft_membership_skips_wait_for_last_change": "ParentIsCommitted by Server.change_membership",
+}
+"""For mutants of the longest proofs: a property, and the step that breaks it. The first is the bug of 2015."""
 
-BROKEN = [path for path in MUTANTS if path.stem not in UNSUPPORTED and is_proved(load_mutant(path).base)]
+BROKEN = [path for path in MUTANTS if path.stem not in BROKEN_AT and is_proved(load_mutant(path).base)]
 
 
 @pytest.mark.parametrize("path", sample(3, by_spec(BROKEN)))
@@ -26,9 +39,16 @@ def test_mutant_is_not_proved(path: Path) -> None:
     """Only the obligations that the mutation changes are tried. The others are proved for the original spec."""
     mutant = load_mutant(path)
     obligations = plan(load_source(mutant.source, "set").spec)
-    options = ProofOptions(timeout=10.0, jobs=1, budget=Budget(shrink=0.0, explore=0.0))
-    results = refutations(obligations, changed(obligations, mutant.base), options)
+    results = refutations(obligations, changed(obligations, mutant.base), OPTIONS)
     assert next(results, None) is not None, "it should have a counterexample to induction"
+
+
+@pytest.mark.parametrize("path", sample(9, by_spec(next(p for p in MUTANTS if p.stem == n) for n in BROKEN_AT)))
+def test_proof_of_a_mutant_fails_at_the_mutated_step(path: Path) -> None:
+    only = (BROKEN_AT[path.stem],)
+    obligations = selected(planned(load_source(load_mutant(path).source).spec, only=only), only)
+    failures = refutations(obligations, [o for o in obligations.obligations if not o.decided], OPTIONS)
+    assert next(failures, None) is not None, "it should have a counterexample to induction"
 
 
 def test_two_plans_of_a_spec_have_equal_obligations(tmp_path: Path) -> None:
@@ -42,11 +62,3 @@ def test_two_plans_of_a_spec_have_equal_obligations(tmp_path: Path) -> None:
     obligations = plan(load(path, "set").spec)
     assert obligations.evaluator.signature.reified
     assert changed(obligations, path) == []
-
-
-@pytest.mark.parametrize("name", sorted(UNSUPPORTED))
-def test_unsupported_mutants_raise_an_error(name: str) -> None:
-    (path,) = (path for path in MUTANTS if path.stem == name)
-    with pytest.raises(SpecError) as error:
-        plan(load_source(load_mutant(path).source, "set").spec)
-    assert [d.code for d in error.value.diagnostics] == ["Q0902"]

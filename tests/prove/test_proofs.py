@@ -12,7 +12,17 @@ from proving import SPECS, until_refuted, verdict, without_lemma
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.verdict import Assurance
 
-LONG = {"raft", "raft_pre_vote", "raft_read_index", "raft_snapshots", "zab", "zab_election"}
+LONG = {
+    "raft",
+    "raft_complete",
+    "raft_joint_consensus",
+    "raft_membership",
+    "raft_pre_vote",
+    "raft_read_index",
+    "raft_snapshots",
+    "zab",
+    "zab_election",
+}
 """Specs with long proofs, which only `quorate ci` runs."""
 
 ONE_SEED = {
