@@ -30,6 +30,7 @@ nav:
   - Use:
       - docs/debugger.md
       - docs/proofs.md
+      - docs/proof-control.md
       - docs/refinement.md
       - docs/html-reports.md
       - docs/hunting.md
