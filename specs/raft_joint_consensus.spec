@@ -9,6 +9,7 @@
 # The rest is raft_membership.spec.
 
 spec RaftJointConsensus extends raft_membership
+    with proof without distance, OwnEntryIsCommitted, OneNextChange
 
 # `leaving` is the old configuration during joint consensus, and none otherwise.
 replace record Entry(term: Term, value: Value?, members: Set[Server]?, leaving: Set[Server]?)
@@ -57,6 +58,48 @@ reachable NewConfigurationDecidesAlone
     exists n in Server:
         n.members != first and n.leaving == none and n.last_change(n.last) <= n.commit
 
+# --- proof ----------------------------------------------------------------------------------------
+#
+# The proof of raft_membership.spec, with another reason why quorums intersect: each configuration
+# that can follow a committed one needs a majority of its members. So there may be several next
+# changes, and a leader need not commit an entry of its own term first.
+
+private proof
+
+define is_joint(e in Entry?) = is_config(e) and e.leaving != none
+
+# A configuration that is not joint has two equal halves.
+define old_half(e in Entry?) = if is_joint(e) then the e.leaving else members_of(e)
+
+replace define suffices(group in Set[Server], e in Entry?) =
+    2 * size(group intersect members_of(e)) > size(members_of(e)) and
+    2 * size(group intersect old_half(e)) > size(old_half(e))
+replace define is_a_step(e in Entry?, f in Entry?) =
+    old_half(f) == members_of(e) and (is_joint(e) or is_joint(f))
+replace define overlap(e in Entry?, f in Entry?) =
+    old_half(e) == old_half(f) or old_half(e) == members_of(f) or members_of(e) == old_half(f)
+replace define in_time(t in Term, d in Index, k in Index) = true
+
+after Server.leave_joint_consensus(n)
+    leader_log[n.term][n.last] := n.log[n.last]
+    leader_last[n.term] := n.last
+    acked[n.term][n] := n.last
+    parent[n.term][n.last] := old(in_force(n))
+
+replace explicit lemma UsesItsLastConfig
+    forall n in Server: n.members == members_of(config(n))
+    forall n in Server: n.leaving == (if is_joint(config(n)) then config(n).leaving else none)
+
+proof ChangeIsNotEmpty by Server.leave_joint_consensus(n)
+    from ChangeIsNotEmpty(t, k), MembersAreNotEmpty(n), LogEnds
+proof LatestIsCurrent
+    from ParentIsTheLastChange(term_in(t, k), k), ParentIsCommitted(term_in(t, k), k),
+        CommittedInOrder, LeadersEntryIsOfALeader, LeadersPrefixIsOfALeader, LogEnds
+    unfolding current
+proof CurrentAreNear
+    from CurrentIsBaseOrNext(t, k, d), CurrentIsBaseOrNext(u, l, d), OneBase(t, u, d)
+    unfolding near
+
 # --- instances ------------------------------------------------------------------------------------
 
 # The cluster starts with two of the three servers, and can change to any configuration.
@@ -69,6 +112,7 @@ instance two_and_one
     timeouts <= 2
     crashes <= 1
     messages <= 5
+    check without lemmas
     expect states 74822
     expect unreachable SuffixIsTruncated
     expect unreachable RestartedServerVotes
@@ -83,6 +127,7 @@ instance one_and_two
     timeouts <= 1
     crashes <= 0
     messages <= 4
+    check without lemmas
     expect states 2363536
     expect unreachable EntryOfALaterTermIsCommitted
     expect unreachable SuffixIsTruncated

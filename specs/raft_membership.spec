@@ -134,19 +134,19 @@ define distance(e in Entry?, f in Entry?) =
 define suffices(group in Set[Server], e in Entry?) =
     2 * size(group intersect members_of(e)) > size(members_of(e))
 define is_a_step(e in Entry?, f in Entry?) = distance(e, f) == 1
-define near(e in Entry?, f in Entry?) = distance(e, f) <= 1
+define overlap(e in Entry?, f in Entry?) = distance(e, f) <= 1
 define in_time(t in Term, d in Index, k in Index) = term_in(t, d) == term_in(t, k)
 
 # The log of a server.
 
 define last_term(n in Server) = n.term_at(n.last)
 define in_force(n in Server) = max k in Index where k == zero or is_config(entry(n, k))
-define config(n in Server) = entry(n, in_force(n))
+define config(n in Server) = leader_log[last_term(n)][in_force(n)]
 
 define wins(n in Server) = n.mode == candidate and suffices(n.votes, config(n))
+define holders(n in Server, i in Index) = {s in Server | s == n or n.matched[s] >= i}
 define committable(n in Server, i in Index) =
-    n.mode == leader and log_has(n, i, n.term) and
-    suffices({s in Server | s == n or n.matched[s] >= i}, config(n))
+    n.mode == leader and log_has(n, i, n.term) and suffices(holders(n, i), config(n))
 
 # The log of the leader of a term.
 
@@ -162,6 +162,9 @@ define alike(t in Term, u in Term, d in Index) =
 define current(t in Term, k in Index, d in Index) =
     (k == zero or is_change(t, k)) and (d < k => in_time(t, d, k)) and
     forall l in Index: is_change(t, l) and l != k => (l <= d <=> l < k)
+define near(t in Term, k in Index, u in Term, l in Index) =
+    overlap(leader_log[t][k], leader_log[u][l])
+folded current, near
 
 # What the leaders of the terms up to t have committed.
 define settled(i in Index, t in Term) = committed[i] != none and committed[i].term <= t
@@ -283,8 +286,15 @@ proof WonUnderItsLastConfig by every step
 
 explicit lemma ElectionHadAQuorum
     forall u in Term: elected[u] != none => suffices(elected[u].by, leader_log[u][won_under[u]])
+proof ElectionHadAQuorum by Server.become_leader(n)
+    from ElectionHadAQuorum(u), LogIsOfItsLastTerm(n, in_force(n)), LogEnds
 proof ElectionHadAQuorum by every step
     from ElectionHadAQuorum(u), WonUnderItsLastConfig(u), LeaderHasItsLog, LogEnds
+
+explicit lemma LeadersLastTerm
+    forall n in Server, i in Index: log_has(n, i, n.term) => last_term(n) == n.term
+proof LeadersLastTerm
+    from TermsGrow, EntryIsOfALeader, LogEnds
 
 explicit lemma CommitWasCurrent
     forall j in Index:
@@ -298,9 +308,12 @@ proof CommitWasCurrent by Server.advance_commit(n, i)
 explicit lemma CommitHadAQuorum
     forall j in Index: committed[j] != none =>
         suffices(committed[j].by, leader_log[committed[j].term][committed_under[j]])
+proof CommitHadAQuorum by Server.advance_commit(n, i)
+    from CommitHadAQuorum(j), LeadersLastTerm(n, i)
 proof CommitHadAQuorum by every step
     from CommitHadAQuorum(j), CommitWasCurrent(j), CommittedInItsTerm, CommittedIsInItsTerm,
         LeaderHasItsLog, LogEnds
+    unfolding current
 
 explicit lemma CommitIsWhole
     forall j, k in Index:
@@ -318,6 +331,7 @@ proof LatestIsCurrent
     from ParentIsTheLastChange(term_in(t, k), k), ParentIsCommitted(term_in(t, k), k),
         OwnEntryIsCommitted(term_in(t, k), k), CommittedInOrder, LeadersEntryIsOfALeader,
         LeadersPrefixIsOfALeader, TermsGrow, LogEnds
+    unfolding current
 
 explicit lemma CurrentIsBaseOrNext
     forall t in Term, k, d in Index: current(t, k, d) =>
@@ -325,6 +339,7 @@ explicit lemma CurrentIsBaseOrNext
 proof CurrentIsBaseOrNext
     from ParentIsTheLastChange(term_in(t, k), k), ChangeIsOneStep(term_in(t, k), k),
         LeadersEntryIsOfALeader, LeadersPrefixIsOfALeader
+    unfolding current
 
 explicit lemma OneBase
     forall t, u in Term, d in Index:
@@ -339,14 +354,22 @@ explicit lemma OneNextChange
             leader_log[t][k] == leader_log[u][l]
 proof OneNextChange
     from LeadersPrefixIsOfALeader, EntriesHaveTerms, LogEnds
+    unfolding current
 
 explicit lemma CurrentAreNear
     forall t, u in Term, k, l, d in Index:
-        alike(t, u, d) and current(t, k, d) and current(u, l, d) =>
-            near(leader_log[t][k], leader_log[u][l])
+        alike(t, u, d) and current(t, k, d) and current(u, l, d) => near(t, k, u, l)
 proof CurrentAreNear
     from CurrentIsBaseOrNext(t, k, d), CurrentIsBaseOrNext(u, l, d), OneBase(t, u, d),
         OneNextChange(t, u, k, l, d)
+    unfolding near
+
+explicit lemma NearOnesMeet
+    forall g in Set[Server], t in Term, k in Index, h in Set[Server], u in Term, l in Index:
+        near(t, k, u, l) and suffices(g, leader_log[t][k]) and suffices(h, leader_log[u][l]) =>
+            exists n in g: n in h
+proof NearOnesMeet
+    unfolding near
 
 explicit lemma LogIsOfItsLastTerm
     forall n in Server, i in Index: i <= n.last => entry(n, i) == leader_log[last_term(n)][i]
@@ -356,8 +379,7 @@ proof LogIsOfItsLastTerm
 explicit lemma ServerIsCurrent
     forall n in Server, d in Index:
         d <= n.last and (d < n.last => not settled(d.next, last_term(n))) =>
-            current(last_term(n), in_force(n), d) and
-            config(n) == leader_log[last_term(n)][in_force(n)]
+            current(last_term(n), in_force(n), d)
 proof ServerIsCurrent
     from LatestIsCurrent(last_term(n), in_force(n), d), LogIsOfItsLastTerm(n, _), LogEnds,
         LeadersEntryIsOfALeader
@@ -386,36 +408,46 @@ proof VoterHasTheCommit
 
 explicit lemma FirstLackIsNear
     forall c in Server, j in Index: lacks(c, j) and not lacks(c, j.prev) =>
-        near(config(c), leader_log[committed[j].term][committed_under[j]])
+        near(last_term(c), in_force(c), committed[j].term, committed_under[j])
 proof FirstLackIsNear
     from ServerIsCurrent(c, j.prev), CommitWasCurrent(j),
         CurrentAreNear(last_term(c), committed[j].term, in_force(c), committed_under[j], j.prev),
-        LogIsOfItsLastTerm(c, _), LaterLeadersHaveIt, CommittedInOrder, CommittedIsInItsTerm,
-        LogEnds, EntryIsOfALeader
+        LogIsOfItsLastTerm(c, j), LogIsOfItsLastTerm(c, j.prev),
+        LaterLeadersHaveIt(last_term(c), j, j), LaterLeadersHaveIt(committed[j].term, j, j.prev),
+        CommittedInOrder(j.prev, j), CommittedInItsTerm(j), CommittedIsInItsTerm(j),
+        EntryIsOfALeader(c, c.last, last_term(c)), LogEnds
 
 explicit lemma WinnerHasTheCommit
     forall c in Server, j in Index: wins(c) => not lacks(c, j)
 proof WinnerHasTheCommit
-    from FirstLackIsNear(c, j), VoterHasTheCommit(c, _, j), CommitHadAQuorum(j)
+    from FirstLackIsNear(c, j), CommitHadAQuorum(j),
+        NearOnesMeet(c.votes, last_term(c), in_force(c),
+            committed[j].by, committed[j].term, committed_under[j]),
+        VoterHasTheCommit(c, _, j)
     induction on j
 
 # 6. Take a server and the leader of a term after t. If both have what was committed up to t, and
 # use configurations of that time, these are near. So a term has one leader, and no leader has
 # skipped an entry that is being committed: the first to do so had a voter that acknowledged it.
 
+explicit lemma CommittedEntryIsOlder
+    forall j in Index: committed[j] != none => committed[j].entry.term <= committed[j].term
+proof CommittedEntryIsOlder
+    from CommittedIsInItsTerm(j), LeadersEntryIsOfALeader
+
 explicit lemma ElectionWasCurrent
     forall t, u in Term: t < u and elected[u] != none and term_in(u, won_under[u]) <= t =>
         current(u, won_under[u], horizon(t))
 proof ElectionWasCurrent
-    from LatestIsCurrent(u, won_under[u], horizon(t)), WonUnderItsLastConfig,
-        LaterLeadersHaveIt(u, horizon(t), _), CommittedInOrder(_, horizon(t)), CommittedIsInItsTerm,
-        LeadersEntryIsOfALeader, LogEnds
+    from LatestIsCurrent(u, won_under[u], horizon(t)), WonUnderItsLastConfig(u),
+        WonUnderItsLastConfig(u, _), LaterLeadersHaveIt(u, horizon(t), _),
+        CommittedInOrder(_, horizon(t)), CommittedEntryIsOlder, LogEnds
 
 explicit lemma LeaderIsNear
     forall n in Server, t, u in Term:
         last_term(n) <= t and has_committed(n, horizon(t)) and
         t < u and elected[u] != none and term_in(u, won_under[u]) <= t =>
-            near(config(n), leader_log[u][won_under[u]])
+            near(last_term(n), in_force(n), u, won_under[u])
 proof LeaderIsNear
     from ServerIsCurrent(n, horizon(t)), ElectionWasCurrent(t, u),
         CurrentAreNear(last_term(n), u, in_force(n), won_under[u], horizon(t)),
@@ -424,8 +456,11 @@ proof LeaderIsNear
 explicit lemma WinnerIsTheFirst
     forall n in Server: wins(n) => elected[n.term] == none
 proof WinnerIsTheFirst
-    from LeaderIsNear(n, n.term.prev, n.term), WinnerHasTheCommit(n, horizon(n.term.prev)),
-        ElectionHadAQuorum(n.term), WonUnderItsLastConfig(n.term), CandidatesLogIsOlder(n, n.last),
+    from WinnerHasTheCommit(n, horizon(n.term.prev)), LeaderIsNear(n, n.term.prev, n.term),
+        ElectionHadAQuorum(n.term),
+        NearOnesMeet(n.votes, last_term(n), in_force(n),
+            elected[n.term].by, n.term, won_under[n.term]),
+        WonUnderItsLastConfig(n.term), CandidatesLogIsOlder(n, n.last),
         EntryIsOfALeader(n, n.last, last_term(n)), VotesWereGiven(n, _), ElectedByQuorum(n.term, _),
         ElectedIsNoCandidate(n.term), LogEnds
 
@@ -433,7 +468,7 @@ explicit lemma FirstSkipIsNear
     forall n in Server, i in Index, u in Term:
         n.mode == leader and log_has(n, i, n.term) and skips(u, n.term, i) and
         (forall w in Term: w < u => not skips(w, n.term, i)) =>
-            near(config(n), leader_log[u][won_under[u]])
+            near(last_term(n), in_force(n), u, won_under[u])
 proof FirstSkipIsNear
     from LeaderIsNear(n, n.term, u), LeaderWasElected(n), LeaderHasItsLog,
         LaterLeadersHaveIt(n.term, horizon(n.term), horizon(n.term)),
@@ -444,8 +479,10 @@ proof FirstSkipIsNear
 explicit lemma CommittableIsNotSkipped
     forall n in Server, i in Index, u in Term: committable(n, i) => not skips(u, n.term, i)
 proof CommittableIsNotSkipped
-    from FirstSkipIsNear(n, i, u), ElectionHadAQuorum(u), WinnerWasAsked(n.term, u, i, _),
-        MatchIsAck, LeaderAcksItself, LeaderHasItsLog
+    from FirstSkipIsNear(n, i, u), ElectionHadAQuorum(u),
+        NearOnesMeet(holders(n, i), last_term(n), in_force(n), elected[u].by, u, won_under[u]),
+        WinnerWasAsked(n.term, u, i, _), MatchIsAck(n, _), LeaderAcksItself(n, i),
+        EntryIsOfALeader(n, i, n.term)
     induction on u
 
 # 7. The argument applies to the steps.
@@ -453,7 +490,7 @@ proof CommittableIsNotSkipped
 explicit lemma UsesItsLastConfig
     forall n in Server: n.members == members_of(config(n))
 proof UsesItsLastConfig
-    from LogEnds
+    from LogIsOfItsLastTerm(n, _), LogEnds
 
 after Server.become_leader(n)
     assert HasWon: old(wins(n))
@@ -509,7 +546,7 @@ proof CommittedIsNeverLost
     from AckedIsKept(committed[i].term, committed[i].index, _), CommitIsNotSkipped(i, _),
         CommittedByQuorum, CommittedInItsTerm, CommittedIsInItsTerm, PrefixIsOfALeader
 proof MembersAreNotEmpty
-    from UsesItsLastConfig(n), ChangeIsNotEmpty, EntryIsOfALeader, PrefixIsOfALeader
+    from UsesItsLastConfig(n), ChangeIsNotEmpty, LeadersEntryIsOfALeader, LeadersPrefixIsOfALeader
 proof OneStepAtATime
     from ChangeIsOneStep(n.term_at(i), i), ParentIsTheLastChange(n.term_at(i), i),
         PrefixIsOfALeader(n, i, _, n.term_at(i)), LogEnds

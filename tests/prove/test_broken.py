@@ -28,6 +28,13 @@ BROKEN_AT = {
     "raft_membership_removed_leader_stays": "RemovedLeaderStepsDown by Server.advance_commit",
     "raft_membership_removes_two_servers_at_once": "ChangeIsOneStep by Server.change_membership",
     "raft_membership_skips_wait_for_last_change": "ParentIsCommitted by Server.change_membership",
+    "raft_joint_consensus_allows_no_members": "ChangeIsNotEmpty by Server.change_membership",
+    "raft_joint_consensus_changes_during_a_change": "ParentIsCommitted by Server.change_membership",
+    "raft_joint_consensus_followers_change_members": "LogEnds by Server.change_membership",
+    "raft_joint_consensus_leaves_before_commit": "ParentIsCommitted by Server.leave_joint_consensus",
+    "raft_joint_consensus_leaves_without_entering": "ChangeIsOneStep by Server.leave_joint_consensus",
+    "raft_joint_consensus_new_members_decide_alone": "HasWon by Server.become_leader",
+    "raft_joint_consensus_old_members_decide_alone": "HasWon by Server.become_leader",
 }
 """For mutants of the longest proofs: a property, and the step that breaks it. The first is the bug of 2015."""
 

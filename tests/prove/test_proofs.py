@@ -22,6 +22,7 @@ LONG = {
     "raft_snapshots",
     "zab",
     "zab_election",
+    "zab_sync",
 }
 """Specs with long proofs, which only `quorate ci` runs."""
 
