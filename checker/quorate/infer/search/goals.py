@@ -1,0 +1,95 @@
+"""The goals of a search: obligations of the spec, and those of the clauses that might become lemmas."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import field
+from functools import cache
+from typing import TypeAlias
+
+from quorate.infer.clauses.conjectures import Conjecture
+from quorate.language import ir
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.evaluate import Environment
+from quorate.prove.logic.terms import Term
+from quorate.prove.logic.values import SymbolicValue
+from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.support.frozen import frozen_by_identity
+
+Premise: TypeAlias = Conjecture | str
+"""What a goal may use besides its facts: a new clause, or a property that its `proof` does not name yet."""
+
+SymbolicState: TypeAlias = Callable[[str], SymbolicValue]
+
+
+@frozen_by_identity
+class InductionGoal:
+    """`formula` must follow from the `facts` and some premises. `origin` is what it belongs to.
+
+    `after` is the state after its step, if it is about one. A goal about the `initial` states has no premises.
+    """
+
+    name: str
+    origin: Obligation | Conjecture
+    formula: Term = field(repr=False)
+    facts: tuple[Term, ...] = field(repr=False)
+    about: tuple[ir.Expr | ir.ActionDecl, ...] = field(default=(), repr=False)
+    after: SymbolicState | None = field(default=None, repr=False)
+    initial: bool = False
+
+
+class Goals:
+    """Translates obligations and clauses of one plan."""
+
+    def __init__(self, plan: ProofPlan) -> None:
+        self.plan = plan
+        self.actions = {action.qualified: action for action in plan.spec.actions}
+        self.of_clause = cache(lambda clause: tuple(self._of_clause(clause)))
+        self.of_obligation = cache(self._of_obligation)
+        self.formula = cache(self._formula)
+
+    def _formula(self, premise: Premise) -> Term:
+        """The formula of a premise, about the state before a step."""
+        if isinstance(premise, str):
+            return t.and_(*(fact.formula for fact in self.plan.invariants if fact.source == premise))
+        return self._truth(premise, self.plan.state.__getitem__)
+
+    def _truth(self, clause: Conjecture, state: SymbolicState) -> Term:
+        return self.plan.evaluator.truth(clause.formula, Environment({}, state))
+
+    def _of_obligation(self, o: Obligation) -> InductionGoal:
+        clauses = [p.clauses[o.clause] for p in self.plan.spec.properties if p.name == o.about]
+        about = (*clauses, *([self.actions[o.action]] if o.action in self.actions else ()))
+        initial = o.kind == "initially" or (o.kind == "range" and o.path is None)
+        return InductionGoal(o.name, o, o.goal, tuple(fact.formula for fact in o.facts), about, initial=initial)
+
+    def _of_clause(self, clause: Conjecture) -> Iterator[InductionGoal]:
+        """A clause must be true initially, and kept by each step that writes what it reads."""
+        plan, reads = self.plan, self.plan.evaluator.analysis.reads(clause.formula)
+        start = tuple(fact.formula for fact in (*plan.axioms, *plan.initial))
+        yield InductionGoal(
+            "a new lemma initially", clause, self._truth(clause, plan.start.__getitem__), start, initial=True
+        )
+        for step in plan.transitions:
+            if not step.path.writes.isdisjoint(reads):
+                known = (*plan.axioms, *plan.ranges, *step.guards, *step.checks, *plan.invariants)
+                facts = (*(fact.formula for fact in known), self.formula(clause))
+                name, about = f"a new lemma by {step.path.action}", (clause.formula, self.actions[step.path.action])
+                yield InductionGoal(name, clause, self._truth(clause, step.after.state), facts, about, step.after.state)
+
+    def unnamed(self, o: Obligation, added: Mapping[str, frozenset[str]]) -> list[str]:
+        """The properties that the `proof` of an obligation could name too, without becoming circular.
+
+        `added` has the premises that derived properties have got so far.
+        """
+        below = {
+            proof.name: added.get(proof.name, frozenset()).union(proof.premises) for proof in self.plan.spec.proofs
+        }
+
+        @cache
+        def rests_on_it(name: str) -> bool:
+            return name == o.about or any(map(rests_on_it, below.get(name, ())))
+
+        named = {fact.source for fact in o.hypotheses}
+        others = dict.fromkeys(fact.source for fact in self.plan.invariants if fact.source not in named)
+        return [name for name in others if o.kind != "derived" or not rests_on_it(name)] if o.named else []

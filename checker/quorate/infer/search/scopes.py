@@ -1,0 +1,79 @@
+"""Decides goals in one finite scope: the result is a counterexample, or the cheapest premises that suffice."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicState
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import State
+from quorate.prove.logic.values import NotInLogic
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
+from quorate.prove.solver.grounding import FiniteScope
+from quorate.prove.solver.profile import Profile
+from quorate.prove.structure import Decoder, Structure
+from quorate.source import SpecError
+
+_SECONDS = 3.0  # of work for one query
+
+
+class ScopeSolver:
+    """A goal that the solver cannot decide counts as true, and is thus left to the prover."""
+
+    def __init__(self, goals: Goals, scope: FiniteScope, profile: Profile) -> None:
+        self.goals, self.scope = goals, scope
+        self.check = FiniteCheck(scope, _SECONDS, profile)
+
+    def close(self) -> None:
+        self.check.close()
+
+    def decide(
+        self, goal: InductionGoal, premises: Sequence[Premise], free: int = 0
+    ) -> FiniteModel | frozenset[Premise]:
+        """A counterexample in which all premises hold, or some that suffice. Earlier premises are preferred.
+
+        The first `free` ones are equally good.
+        """
+        fixed, optional = self._fixed(goal), self._literals(premises)
+        answer = self.check.solve([*fixed, *optional[:free]], model=free == len(premises))
+        low, high = free, free
+        if answer["answer"] == "sat" and free < len(premises):
+            answer, low, high = self.check.solve([*fixed, *optional]), free + 1, len(premises)
+        if answer["answer"] == "sat":
+            return FiniteModel(self.scope, frozenset(answer.get("model", ())))
+        if answer["answer"] != "unsat":
+            return frozenset(premises[:free])
+        core = set(answer["core"])
+        while low < (high := max((i + 1 for i in range(high) if optional[i] in core), default=0)):
+            middle = (low + high) // 2  # bisect for the shortest prefix that suffices
+            answer = self.check.solve([*fixed, *optional[:middle]], model=False)
+            if answer["answer"] == "unsat":
+                core = set(answer["core"])
+            else:
+                low = middle + 1
+        used = [x for x in dict.fromkeys(optional) if x in core and x not in fixed]
+        if used:
+            used = self.check.solve([*fixed, *used], smallest=True, kept=fixed, model=False).get("smallest", used)
+        return frozenset(premises[optional.index(x)] for x in used if x not in fixed)
+
+    def follows(self, goal: InductionGoal, premises: Sequence[Premise]) -> bool:
+        """Whether the goal is known to follow."""
+        return self.check.solve([*self._fixed(goal), *self._literals(premises)], model=False)["answer"] == "unsat"
+
+    def state(self, model: FiniteModel, values: SymbolicState) -> tuple[Instance, State] | None:
+        """The state with these values in a counterexample; None if they are not values of their types."""
+        plan = self.goals.plan
+        decoder = Decoder(plan.spec, plan.evaluator, Structure(model, self.check.grounder))
+        try:
+            instance = decoder.instance()
+            return instance, decoder.state(instance, {name: values(name) for name in plan.state})
+        except (SpecError, NotInLogic, Fault, LookupError, ValueError):
+            return None
+
+    def _fixed(self, goal: InductionGoal) -> list[int]:
+        literal = self.check.grounder.literal
+        return [*map(literal, goal.facts), -literal(goal.formula)]
+
+    def _literals(self, premises: Sequence[Premise]) -> list[int]:
+        return [self.check.grounder.literal(self.goals.formula(premise)) for premise in premises]

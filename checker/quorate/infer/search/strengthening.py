@@ -1,0 +1,230 @@
+"""Inductive strengthening, guided by counterexamples to induction.
+
+A counterexample adds the clauses that exclude it to a *pool*. A goal may assume the whole pool, and its *support* is
+the cheapest part that suffices. Only the clauses in supports are *needed*, and get goals of their own.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
+
+from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.clauses.source import ClauseSource, ObservedState
+from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicState
+from quorate.infer.search.scopes import ScopeSolver
+from quorate.prove.obligations import Obligation
+from quorate.prove.solver.finite_scope import FiniteModel
+from quorate.prove.solver.grounding import FiniteScope
+from quorate.prove.solver.profile import Profile
+from quorate.support.frozen import frozen
+
+_BATCH = 12  # the clauses that one counterexample adds to the pool
+_REMEMBERED = 24  # the earlier counterexamples that a clause should exclude too
+_TROUBLE = 0.5  # what each counterexample to a clause adds to its price
+_MERIT = 1.5  # what a clause is worth if it excludes all earlier counterexamples
+
+
+@frozen
+class Attempt:
+    """The limits of one attempt: `effort` for `ClauseSource.excluding`, and the most `counterexamples`.
+
+    A clause with more than `patience` counterexamples is put aside until the next attempt.
+    """
+
+    effort: int
+    counterexamples: int
+    patience: int
+
+
+class Strengthening:
+    """`source` is called when clauses are needed. `working` is called with each goal, and may raise an exception."""
+
+    def __init__(
+        self,
+        goals: Goals,
+        source: Callable[[], ClauseSource],
+        profile: Profile,
+        working: Callable[[InductionGoal], None],
+    ) -> None:
+        self.goals, self.source, self.profile, self.working = goals, source, profile, working
+        self.roots: dict[InductionGoal, None] = {}
+        self.pools: dict[ScopeSolver, dict[Conjecture, None]] = {}
+        """For each scope, the smallest first, the clauses that were offered in it."""
+        self.supports: dict[tuple[InductionGoal, ScopeSolver], frozenset[Premise]] = {}
+        self.prices: dict[Conjecture, float] = {}
+        self.trouble: Counter[Conjecture] = Counter()
+        self.aside: set[Conjecture] = set()
+        self.rejected: set[Conjecture] = set()
+        self.earlier: defaultdict[Conjecture | None, list[ObservedState]] = defaultdict(list)
+        """The counterexamples to each clause, and to the obligations of the spec."""
+        self.counterexamples = 0
+
+    def close(self) -> None:
+        for solver in self.pools:
+            solver.close()
+
+    def require(self, obligations: Iterable[Obligation]) -> None:
+        self.roots |= dict.fromkeys(map(self.goals.of_obligation, obligations))
+
+    def add_scope(self, scope: FiniteScope) -> None:
+        if all(solver.scope != scope for solver in self.pools):
+            self.pools[ScopeSolver(self.goals, scope, self.profile)] = {}
+
+    def offer(self, clauses: Iterable[Conjecture]) -> None:
+        """Add clauses to the pool of the first scope."""
+        for clause in clauses:
+            self.prices.setdefault(clause, clause.price)
+            next(iter(self.pools.values()))[clause] = None
+
+    def reject(self, clauses: Iterable[Conjecture]) -> None:
+        """Never use these clauses again."""
+        self.rejected.update(clauses)
+        self._withdraw(self.rejected)
+
+    # --- what is needed
+
+    def needed(self) -> list[Conjecture]:
+        """The clauses on which the obligations rest, the nearest first."""
+        found: dict[Conjecture, None] = {}
+        todo = list(self.roots)
+        for goal in todo:
+            for clause in self._by_price(p for p in self.support(goal) if isinstance(p, Conjecture) and p not in found):
+                found[clause] = None
+                todo += self.goals.of_clause(clause)
+        return list(found)
+
+    def support(self, goal: InductionGoal) -> frozenset[Premise]:
+        return frozenset().union(*(self.supports.get((goal, solver), ()) for solver in self.pools))
+
+    def _goals(self, clauses: Iterable[Conjecture]) -> Iterator[InductionGoal]:
+        yield from self.roots
+        for clause in clauses:
+            yield from self.goals.of_clause(clause)
+
+    def _by_price(self, clauses: Iterable[Conjecture]) -> list[Conjecture]:
+        return sorted(clauses, key=lambda clause: (self.prices[clause] + _TROUBLE * self.trouble[clause], clause.key))
+
+    def _unnamed(self, goal: InductionGoal) -> list[str]:
+        if not isinstance(goal.origin, Obligation) or not goal.origin.named:
+            return []
+        added: defaultdict[str, frozenset[str]] = defaultdict(frozenset)
+        for root in self.roots:
+            if isinstance(root.origin, Obligation) and root.origin.kind == "derived":
+                added[root.origin.about] |= {p for p in self.support(root) if isinstance(p, str)}
+        return self.goals.unnamed(goal.origin, added)
+
+    # --- the search
+
+    def attempt(self, limits: Attempt) -> InductionGoal | None:
+        """Find a support for each goal in each scope. If this fails, the result is an obligation that lacks one."""
+        self.aside.clear()
+        last = self.counterexamples + limits.counterexamples
+        blamed = None
+        while True:
+            needed = self.needed()
+            pairs = ((goal, solver) for solver in self.pools for goal in self._goals(needed))
+            goal, solver = next((pair for pair in pairs if pair not in self.supports), (None, None))
+            if goal is None or solver is None:
+                return None
+            self.working(goal)
+            if (model := self._supported(goal, solver, needed)) is None:
+                continue
+            self.counterexamples += 1
+            is_excluded = self._exclude(goal, solver, model, limits.effort)
+            if isinstance(goal.origin, Conjecture):
+                self.trouble[goal.origin] += 1
+                if not is_excluded or self.trouble[goal.origin] > limits.patience:
+                    self.aside.add(goal.origin)
+                    self._withdraw({goal.origin})
+            else:
+                blamed = goal
+                if not is_excluded:
+                    return goal
+            if self.counterexamples >= last:
+                return blamed or next(iter(self.roots))
+
+    def _supported(self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture]) -> FiniteModel | None:
+        """Give the goal a support, or return a counterexample."""
+        free: list[Premise] = []
+        others: list[Premise] = []
+        if not goal.initial:
+            free = list(dict.fromkeys([*self._own(goal), *self._unnamed(goal), *self._by_price(needed)]))
+            others += self._by_price(self.pools[solver].keys() - self.aside - self.rejected - set(needed))
+        found = solver.decide(goal, [*free, *others], len(free))
+        if isinstance(found, FiniteModel):
+            return found
+        for smaller in self.pools:  # what a smaller scope has chosen may only be enough for its size
+            if smaller is solver:
+                break
+            if not self.supports[goal, smaller] <= found:
+                del self.supports[goal, smaller]
+        self.supports[goal, solver] = found
+        return None
+
+    def _own(self, goal: InductionGoal) -> list[Premise]:
+        """The support of a goal so far, in a fixed order."""
+        support = self.support(goal)
+        clauses = self._by_price(p for p in support if isinstance(p, Conjecture))
+        return [*sorted(p for p in support if isinstance(p, str)), *clauses]
+
+    def _withdraw(self, clauses: set[Conjecture]) -> None:
+        self.supports = {pair: support for pair, support in self.supports.items() if support.isdisjoint(clauses)}
+
+    def _exclude(self, goal: InductionGoal, solver: ScopeSolver, model: FiniteModel, effort: int) -> bool:
+        """Add clauses that exclude a counterexample to the pool of its scope. False if there is none."""
+        plan, clause = self.goals.plan, goal.origin if isinstance(goal.origin, Conjecture) else None
+        if goal.initial:
+            if clause is not None:
+                self._reachable(solver, model, plan.start.__getitem__)
+                self.reject([clause])
+            return False
+        if (state := solver.state(model, plan.state.__getitem__)) is None:
+            return False
+        source, pool = self.source(), self.pools[solver]
+        observed, earlier = source.observe(*state), self.earlier[clause][-_REMEMBERED:]
+        self.earlier[clause].append(observed)
+        barred = self.aside | self.rejected | pool.keys()
+        for level in range(effort, effort + 2):
+            answer = source.excluding(observed, earlier, _BATCH, level, goal.about, barred)
+            if answer.found or answer.exhausted:
+                break
+        for each in answer.found:
+            price = each.conjecture.price - _MERIT * len(each.also) / (1 + len(earlier))
+            self.prices[each.conjecture] = min(price, self.prices.get(each.conjecture, price))
+            pool[each.conjecture] = None
+        return bool(answer.found)
+
+    def _reachable(self, solver: ScopeSolver, model: FiniteModel, values: SymbolicState) -> None:
+        """Add a state to the samples, and reject the clauses that are false in it."""
+        if (state := solver.state(model, values)) is not None:
+            source = self.source()
+            observed = source.observe(*state)
+            source.accept(observed)
+            self.reject([clause for clause in self.prices if not source.holds(clause, observed)])
+
+    # --- reduction
+
+    def reduce(self) -> None:
+        """After a successful attempt, do without each clause that the others can replace, the dearest first."""
+        for clause in reversed(self._by_price(self.needed())):
+            needed = self.needed()
+            if clause in needed:
+                self._replace(clause, self._by_price(other for other in needed if other != clause))
+
+    def _replace(self, clause: Conjecture, rest: Sequence[Conjecture]) -> None:
+        users = [
+            (goal, solver, [*self._unnamed(goal), *rest])
+            for solver in self.pools
+            for goal in self._goals(rest)
+            if clause in self.supports[goal, solver]
+        ]
+        for goal, solver, premises in users:
+            self.working(goal)
+            if not solver.follows(goal, premises):
+                return
+        for goal, solver, _ in users:
+            premises = [*self._unnamed(goal), *rest]  # the previous user may have changed what is circular
+            found = solver.decide(goal, premises, len(premises))
+            if not isinstance(found, FiniteModel):
+                self.supports[goal, solver] = found

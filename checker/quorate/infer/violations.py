@@ -1,0 +1,56 @@
+"""The search for a run that violates a property. No lemma helps against one, so this search comes first."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from dataclasses import replace
+
+from quorate.engines import engine
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.language import ir
+from quorate.source import SpecError
+from quorate.verdict import Verdict
+
+_CLAIMS = ("invariant", "lemma", "step")
+
+
+class RunFinder:
+    """Explores the instances of a spec. `tick` is called now and then, and may raise an exception to end the search."""
+
+    def __init__(self, spec: ir.Spec, tick: Callable[[], None]) -> None:
+        self.spec, self.tick = spec, tick
+        self.complete: set[tuple[str, str]] = set()
+        """Pairs of an instance and a property that is decided in it."""
+
+    def violation(self, suspects: Collection[str], ignored: Collection[str], states: int) -> Verdict | None:
+        """A verdict with violations, from the first instances that have so many states together.
+
+        Only a property with an unproved obligation can be the first to become false in a run, so these `suspects` are
+        tested first. The verdict has all other violations in the same states too, except of the `ignored` lemmas.
+        """
+        claims = [p.name for p in self.spec.properties if p.kind in _CLAIMS and p.name not in ignored]
+        left = states
+        for decl in self.spec.instances:
+            wanted = [name for name in claims if name in suspects and (decl.name, name) not in self.complete]
+            if left <= 0 or not (wanted or (decl.name, "") not in self.complete):
+                continue
+            found = self._explored(decl, wanted, states)
+            if found is not None and found.violations:
+                return found if wanted == claims else self._explored(decl, claims, states)
+            if found is not None:
+                left -= found.census.states
+                self.complete.update((decl.name, name) for name in ("", *wanted) if not found.cut)
+        return None
+
+    def _explored(self, decl: ir.InstanceDecl, names: list[str], states: int) -> Verdict | None:
+        """None if the instance has an error. `check` reports these; proofs do not depend on instances."""
+        decl = replace(decl, only=tuple(names), expected=(), engine=None)
+        options = Options(states=states, deadlock=False, stop_at_first=False, threads=1)
+        try:
+            found = check(self.spec, decl, options, lambda _: self.tick(), engine=engine("auto"))
+        except SpecError:
+            return None
+        if found.cut == "interrupted":
+            raise KeyboardInterrupt
+        return found
