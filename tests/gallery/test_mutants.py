@@ -111,6 +111,13 @@ GUARDS_WITHOUT_MUTANT = {
     "gossip_counter": {"require downs[self] < down"},
     # In the election phase, `give_up` has no effect.
     "zab": {"require phase != election"},
+    # These let a message wait until it is useful, or avoid a second write of the same epoch.
+    "zab_sync": {
+        "require office != discovering and office != synchronising",
+        "require office != discovering or m.epoch != epoch",
+        "require received == none",
+        "require current < accepted",
+    },
     # The messages that a failed server still sends are correct.
     "chain_replication": {"require not failed and zero < i <= last"},
     "multi_paxos": {"require not leads"},
