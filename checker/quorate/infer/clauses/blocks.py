@@ -9,7 +9,7 @@ from array import array
 from collections.abc import Iterable, Iterator
 from enum import IntEnum
 
-from quorate.infer.clauses.core import LANES, CCircuit, CPacking, CPart, CTable, core, integers
+from quorate.infer.clauses.core import LANES, CCircuit, CConditions, CPacking, CPart, CTable, core, integers
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.tables import Slots, Tables, Tabulated
 from quorate.interpret.domains import Value
@@ -23,6 +23,10 @@ from quorate.native.compiler.state_packing import Layout, lay_out
 
 MOST_ELEMENTS = 100
 """Of a range with more, only the first ones are keys of tables and values of variables."""
+
+
+LEAST_SLOTS = 2
+"""An empty set has slots too, so that random changes can fill them."""
 
 
 class _Form(IntEnum):
@@ -44,7 +48,7 @@ class LoadedCircuit:
         self.gates, self.tables = gates, gates.tables
         keys = self.tables.keys
         tables = itertools.zip_longest(self.tables.values, map(len, keys), keys, fillvalue=-1)
-        listed = (CTable * len(keys))(*tables)
+        listed = (CTable * len(keys))(*itertools.starmap(CTable, tables))
         self._numbers = array("i")
         self._struct = CCircuit(None, listed, len(keys), len(self.tables.domains))
 
@@ -76,20 +80,24 @@ class StateBlock:
         """Change some values of each state at random."""
         core().damage(self.circuit.struct, self.address, seed)
 
+    def vary(self, number: int, conditions: CConditions, seed: int, tidy: int, work: int) -> None:
+        """Make a state a variant of the one before it; see `vary` in changes.h."""
+        core().vary(self.circuit.struct, self.address, number, conditions, seed, tidy, work)
+
 
 def packed(layout: Layout, values: Iterable[Value]) -> bytes:
     """The values of the fields of a layout, in whole words. Raises TooLong."""
     return layout.encode(values).ljust(8 * layout.state_words, b"\0")
 
 
-def block_of(circuit: LoadedCircuit, instance: Instance, state: State) -> StateBlock:
-    """The block of one state of the interpreter."""
-    tables, world = circuit.tables, instance.worlds[state[-1]]
+def packed_state(tables: Tables, instance: Instance, state: State) -> tuple[CPacking, bytes]:
+    """One state of the interpreter, as a block is made of it."""
+    world = instance.worlds[state[-1]]
     alone = Instance(instance.spec, instance.decl, (world,), instance.open)
     values = {v.name: value for v, value in zip(instance.spec.variables, state, strict=False) if v.name in tables.roots}
     shapes = sh.Shapes(world.domains, max(1, *map(_most_items, values.values()), 1))
     layout = lay_out((name, shapes.of(tables.roots[name].type)) for name in values)
-    return StateBlock(circuit, packing_of(tables, alone, layout), packed(layout, values.values()))
+    return packing_of(tables, alone, layout), packed(layout, values.values())
 
 
 def _most_items(value: Value) -> int:
@@ -117,13 +125,14 @@ def packing_of(tables: Tables, instance: Instance, layout: Layout) -> CPacking:
     parts = list(_parts([(stored, field.shape) for stored, field, _ in placed]))
     roots = [number for i, (_, field, constant) in enumerate(placed) for number in (i, field.at, constant)]
     lows = [domains.bounds(each)[0] if isinstance(each, ty.Range) else 0 for each in tables.domains]
-    sizes = [0 if isinstance(each, Slots) else min(MOST_ELEMENTS, domains.size(each)) for each in tables.domains]
+    sizes = [-1 if isinstance(each, Slots) else min(MOST_ELEMENTS, domains.size(each)) for each in tables.domains]
     world = layout.by_name.get(WORLD)
     return CPacking(
         (CPart * (len(parts) + 1))(*parts),
         *(integers(roots), worlds, integers(lows), integers(sizes)),
         *(len(placed), layout.state_words, of_world.state_words),
         *((0, 0) if world is None else (world.at, world.shape.bits)),
+        LEAST_SLOTS,
     )
 
 

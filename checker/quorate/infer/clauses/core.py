@@ -51,8 +51,12 @@ class CPacking(Structure):
         ("worlds", c_char_p),
         ("low", POINTER(c_int32)),
         ("size", POINTER(c_int32)),
-        *_integers("root_count state_words world_words world_at world_bits"),
+        *_integers("root_count state_words world_words world_at world_bits least_slots"),
     )
+
+
+class CConditions(Structure):
+    _fields_ = (("gates", POINTER(c_int32)), ("reads", c_char_p), ("count", c_int32))
 
 
 class CSampling(Structure):
@@ -121,22 +125,24 @@ class CQuery(Structure):
         ("state", c_void_p),
         ("others", c_void_p * MOST_OTHERS),
         ("surcharges", c_char_p),
+        ("facts", POINTER(c_void_p)),
         ("results", POINTER(CResult)),
         ("most_work", c_uint64),
-        *_integers("other_count penalty most_literals result_count result_room"),
+        *_integers("other_count penalty unstable most_literals result_count result_room"),
     )
 
 
 class CProgress(Structure):
     _fields_ = (
-        *((name, c_void_p) for name in ("rows", "choices", "places", "truths")),
-        *_integers("row_count filled truth_count cut"),
+        *((name, c_void_p) for name in ("places", "truths")),
+        *_integers("truth_count cut"),
     )
 
 
 _FUNCTIONS: dict[str, tuple[Any, ...]] = {
     "violations": (None, POINTER(CCircuit), c_void_p, c_int32, c_char_p),
     "damage": (None, POINTER(CCircuit), c_void_p, c_uint64),
+    "vary": (None, POINTER(CCircuit), c_void_p, c_int32, POINTER(CConditions), c_uint64, c_uint64, c_uint64),
     "new_block": (c_void_p, POINTER(CCircuit), POINTER(CPacking), c_char_p, c_int32),
     "free_block": (None, c_void_p),
     "sample": (c_bool, POINTER(CSampling)),
@@ -144,6 +150,7 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {
     "open_samples": (c_bool, POINTER(CSamples)),
     "close_samples": (None, POINTER(CSamples)),
     "close_template": (None, POINTER(CTemplate)),
+    "close_query": (None, POINTER(CSamples), POINTER(CQuery)),
     "close_progress": (None, POINTER(CProgress)),
     "search": (None, POINTER(CSamples), POINTER(CTemplate), POINTER(CQuery), POINTER(CProgress), c_int32),
 }

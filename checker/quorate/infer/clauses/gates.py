@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from enum import IntEnum
-from functools import reduce
+from functools import partial, reduce
 from typing import Any, TypeAlias
 
 from quorate.infer.clauses.tables import Tables, Tabulated, Untabulated, is_scalar
@@ -72,6 +72,7 @@ class GateList:
         self._numbers: dict[tuple[int, int, int, int], int] = {}
         self.listed: list[tuple[int, int, int, int]] = []
         self._free = MOST_HOLES
+        self._inputs: list[int] = []
         self.constant(FALSE)
         self.constant(TRUE)
 
@@ -114,9 +115,40 @@ class GateList:
             raise Untabulated
         self._free += 1
         try:
-            return self.gate(operation, register, domain, body(self.gate(Gate.REGISTER, register)))
+            inner = body(self.gate(Gate.REGISTER, register))
         finally:
             self._free = register
+        if operation is not Gate.SOME or inner == FALSE:
+            return inner and self.gate(operation, register, domain, inner)
+        parts = sorted(self.conjuncts(inner))  # those that do not depend on the element are tested once
+        inside = [part for part in parts if self.inputs(part) >> register & 1]
+        loop = self.gate(operation, register, domain, self.every(inside))
+        return self.both(self.every(part for part in parts if part not in inside), loop)
+
+    def inputs(self, gate: int) -> int:
+        """A bit for each free register that a gate depends on, and from `MOST_REGISTERS` on for each table."""
+        known = self._inputs
+        for operation, a, b, c in self.listed[len(known) : gate + 1]:
+            if operation is Gate.LOAD:
+                known.append(known[b] | 1 << MOST_REGISTERS + a)
+            elif operation >= Gate.SOME:
+                known.append(known[c] & ~(1 << a))
+            elif operation > Gate.LOAD:
+                known.append(known[a] | known[b] | known[c])
+            else:
+                known.append(1 << a if operation is Gate.REGISTER else 0)
+        return known[gate]
+
+    def the(self, type_: ty.Type, some: Callable[[Test], int]) -> Wires:
+        """The item of a set that has exactly one. It must be a scalar, or a record of these."""
+        if isinstance(type_, ty.Record | ty.Message):
+            fields = enumerate(ty.fields(self.spec, type_))
+            return tuple(self.the(part, partial(_some_field, some, i)) for i, (_, part) in fields)
+
+        def if_chosen(value: int) -> int:
+            return self.gate(Gate.SELECT, some(lambda item: self.equal(type_, item, value)), value, FALSE)
+
+        return self.over(Gate.SUM, self.tables.domain(type_), if_chosen)
 
     def some(self, type_: ty.Type, test: Test) -> int:
         """Whether the test is true for some value of a type."""
@@ -234,3 +266,7 @@ class GateList:
         if isinstance(a, SetWires):
             return SetWires(self.select(test, a.has, b.has), self.select(test, a.some, b.some))
         return lambda argument: self.select(test, a(argument), b(argument))
+
+
+def _some_field(some: Callable[[Test], int], place: int, test: Test) -> int:
+    return some(lambda record: test(record[place]))

@@ -25,7 +25,10 @@ from quorate.support.frozen import frozen
 STEP = 4
 """By this much the budget grows in each round."""
 
-LEAST_USE = 3
+UNSTABLE, PENALTY = 2, 4
+"""What a literal costs more for each variant in which it is false, and a cube for each other state that fails it."""
+
+LEAST_USE = 2
 """What it costs at least to use one more variable in an atom."""
 
 FIRST_BLOCKS = 16
@@ -36,13 +39,12 @@ MOST_RESULTS = 256  # of one template in one round
 
 @frozen
 class CubeQuery:
-    """A cube costs its price, the `surcharges` of its families, and `penalty` for each of `others` that fails it."""
+    """`state` has the state to exclude, and then its variants. `surcharges` has what each family costs more."""
 
     state: StateBlock
     work: int
     surcharges: bytes
     others: Sequence[StateBlock] = ()
-    penalty: int = 0
     literals: int = MOST_LITERALS
 
 
@@ -74,7 +76,7 @@ class CubeSearch:
             literals = gates.both(each.guard, gates.negated(each.gate)), gates.both(each.guard, each.gate)
             holes = tuple(domain[type_] for type_ in each.pattern.phrase.holes)
             prices, twins, compared = each.pattern.prices, each.pattern.twins, each.pattern.compared
-            families[i] = (each.guard, each.gate, literals, prices, twins, compared, len(holes), holes)
+            families[i] = CFamily(each.guard, each.gate, literals, prices, twins, compared, len(holes), holes)
         self._templates = {t: CTemplate(len(t.types), tuple(domain[e] for e in t.types)) for t in vocabulary.templates}
         self._samples = CSamples(ctypes.pointer(circuit.struct), families, None, len(families))
         self.blocks: list[StateBlock] = []
@@ -109,11 +111,12 @@ class CubeSearch:
     def rounds(self, asked: CubeQuery, tick: Callable[[], None]) -> Iterator[BudgetRound]:
         """The cubes for ever greater budgets, until the work is spent. A round includes the cubes of earlier ones."""
         others, results = tuple(each.address for each in asked.others), (CResult * MOST_RESULTS)()
-        query = CQuery(asked.state.address, others, asked.surcharges, results, 0, len(others), asked.penalty)
+        facts = (ctypes.c_void_p * self._samples.family_count)()
+        query = CQuery(asked.state.address, others, asked.surcharges, facts, results, 0, len(others), PENALTY, UNSTABLE)
         query.most_literals, query.result_room = asked.literals, MOST_RESULTS
         samples, left, known = self._samples, asked.work, [CProgress(cut=True) for _ in self._templates]
         try:
-            for budget in range(3 * STEP, MOST_PRICE, STEP):
+            for budget in range(2 * STEP, MOST_PRICE, STEP):
                 samples.circuit, query.most_work = ctypes.pointer(self._circuit.struct), samples.work + left
                 cubes = list(self._round(query, known, budget, tick))
                 left = query.most_work - samples.work
@@ -122,6 +125,7 @@ class CubeSearch:
                 if is_last or left <= 0:
                     return
         finally:
+            core().close_query(samples, query)
             for progress in known:
                 core().close_progress(progress)
 

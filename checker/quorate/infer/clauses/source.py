@@ -9,9 +9,8 @@ from contextlib import suppress
 from functools import cached_property
 
 from quorate.explore.engine import Unavailable
-from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, block_of
+from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed_state
 from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
-from quorate.infer.clauses.core import MOST_OTHERS
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
 from quorate.infer.clauses.instances import small_instances
@@ -20,6 +19,7 @@ from quorate.infer.clauses.sampling import InstanceSample
 from quorate.infer.clauses.search import CubeQuery, CubeSearch, EmptyCube
 from quorate.infer.clauses.strength import independent, is_among, strongest
 from quorate.infer.clauses.tables import Tables, Untabulated
+from quorate.infer.clauses.variants import Variation
 from quorate.infer.clauses.wiring import Wiring
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff, Fault
@@ -35,9 +35,11 @@ STATES, DAMAGED = 49_152, 2_048
 WORK = 40_000_000
 """Of a search with the least effort. A unit takes about 10 ns."""
 
-UNRELATED, PENALTY, MOST_PENALTIES, SPREAD = 3, 8, 32, 12
-"""What a clause costs more: for an atom that the failed obligation does not read, for each other state that it does not
-exclude, and for all of these. No clause is returned that costs `SPREAD` more than the best."""
+UNRELATED = 2
+"""What an atom costs more if the failed obligation does not read its variables."""
+
+OTHERS, SPREAD = 3, 12
+"""The number of other states that guide a search, and how far it goes beyond the cost of its first clause."""
 
 SEED_STATES, MOST_SEED = 12, 32
 """The number of random states from which seeds come, and the greatest price of a seed."""
@@ -49,8 +51,8 @@ LARGE = 400
 class ObservedState:
     """A state of any instance, prepared for searches."""
 
-    def __init__(self, instance: Instance, state: State, block: StateBlock) -> None:
-        self.instance, self.state, self.block = instance, state, block
+    def __init__(self, instance: Instance, state: State, copies: Callable[[int], StateBlock]) -> None:
+        self.instance, self.state, self.copies, self.block = instance, state, copies, copies(1)
         self.truths: dict[Conjecture, bool] = {}
 
     @cached_property
@@ -72,6 +74,9 @@ class ClauseSource:
         self._progress("listing atoms")
         self._vocabulary = ClauseGrammar(self._circuit.gates)
         self._search = CubeSearch(self._circuit, self._vocabulary)
+        self._variation = Variation(self._circuit.gates, self._chance)
+        stated = [c for p in spec.properties if p.kind in ("invariant", "lemma") for c in p.clauses]
+        self._stated = [Conjecture(f"stated {i}", clause, 0) for i, clause in enumerate(stated)]
         self._made: dict[str, Conjecture] = {}
         self._cubes: dict[Conjecture, EmptyCube] = {}
         self._confirmed: dict[Conjecture, bool] = {}
@@ -98,7 +103,8 @@ class ClauseSource:
     # --- states
 
     def observe(self, instance: Instance, state: State) -> ObservedState:
-        return ObservedState(instance, state, block_of(self._circuit, instance, state))
+        packing, packed = packed_state(self._circuit.tables, instance, state)
+        return ObservedState(instance, state, lambda count: StateBlock(self._circuit, packing, count * packed))
 
     def accept(self, observed: ObservedState) -> None:
         """Treat a state as reachable."""
@@ -192,13 +198,10 @@ class ClauseSource:
         """
         read = {part.name for part in reached(self.spec, tuple(about)) if isinstance(part, ir.Read)}
         surcharges = bytes(UNRELATED * (bool(about) and not each.reads <= read) for each in self._vocabulary.families)
-        work, latest = WORK * 4**effort, [each.block for each in others[-MOST_OTHERS:]]
-        penalty = min(PENALTY, MOST_PENALTIES // max(1, len(latest)))
-        costs, exhausted = self._best(CubeQuery(observed.block, work, surcharges, latest, penalty), most, without)
-        if latest and len(costs) < most:
-            alone, exhausted = self._best(CubeQuery(observed.block, work // 2, surcharges), most, without)
-            for each, cost in alone.items():
-                costs.setdefault(each, cost + penalty * sum(not self._excludes(each, o) for o in others[-MOST_OTHERS:]))
+        variants, latest = self._variants(observed, about, without), [each.block for each in others[-OTHERS:]]
+        costs, exhausted = self._best(CubeQuery(variants, WORK * 4**effort, surcharges, latest), most, without)
+        if not costs and not exhausted and (latest or variants.count > 1):
+            costs, exhausted = self._best(CubeQuery(observed.block, WORK * 4**effort // 2, surcharges), most, without)
         best = [each for each in self._strongest(costs, most) if not self.holds(each, observed)]
         found = (Exclusion(c, frozenset(i for i, o in enumerate(others) if self._excludes(c, o))) for c in best)
         return Exclusions(tuple(found), exhausted and len(best) < most)
@@ -219,6 +222,16 @@ class ClauseSource:
                     break
         found = {clause: cost for clause, cost in found.items() if cost <= limit}
         return tuple(itertools.islice(independent(self._strongest(found, 2 * most), self._violations), most))
+
+    def _variants(
+        self, observed: ObservedState, about: Sequence[ir.Expr | ir.ActionDecl], known: Collection[Conjecture]
+    ) -> StateBlock:
+        goal = next((each for each in about if not isinstance(each, ir.ActionDecl)), None)
+        action = next((each for each in about if isinstance(each, ir.ActionDecl)), None)
+        if goal is None:
+            return observed.block
+        facts = map(self._gate, (*self._stated, *sorted(known, key=lambda clause: clause.key)))
+        return self._variation.variants(observed.copies, goal, action, (gate for gate in facts if gate is not None))
 
     def _best(self, query: CubeQuery, most: int, without: Collection[Conjecture]) -> tuple[dict[Conjecture, int], bool]:
         """Clauses with their costs, and whether there are no others."""

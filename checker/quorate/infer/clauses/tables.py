@@ -55,8 +55,9 @@ class Tables:
         self.domains: dict[ty.Type | Slots, int] = {ty.Bool(): 0}
         self.roots: dict[str, Tabulated] = {}
         self.left_out: list[str] = []
-        named = (*map(ty.Sort, _names(spec.sorts)), *map(ty.Order, _names(spec.orders)))
-        for type_ in (*named, *map(ty.Quorum, _names(spec.quorums)), *map(ty.Enum, _names(spec.enums))):
+        named: list[ty.Type] = [*map(ty.Sort, _names(spec.sorts)), *map(ty.Order, _names(spec.orders))]
+        named += (*map(ty.Quorum, _names(spec.quorums)), *map(ty.Enum, _names(spec.enums)))
+        for type_ in named:
             self._added(type_)
         self._add(spec.variables)
         of_variables = len(self.keys)

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import field, replace
 from functools import reduce
 from typing import assert_never
 
-from quorate.infer.clauses.gates import FALSE, TRUE, Gate, GateList, OptionWires, SetWires, Test, Wires
+from quorate.infer.clauses.gates import FALSE, TRUE, Gate, GateList, OptionWires, SequenceWires, SetWires, Test, Wires
 from quorate.infer.clauses.tables import Untabulated
 from quorate.language import ir
 from quorate.language import types as ty
@@ -20,15 +21,17 @@ class Wiring:
     """Translates expressions, given the values of bound names. Its methods raise Untabulated.
 
     `known` has gates that are true where the expression is evaluated. Unless it is None, an operation is rejected if
-    they do not show that it is defined. Otherwise, the value of an undefined operation has no meaning.
+    they do not show that it is defined. Otherwise, the value of an undefined operation has no meaning. `written` has
+    the variables that a step has changed.
     """
 
     gates: GateList
     names: Mapping[int, Wires]
     known: frozenset[int] | None = None
+    written: Mapping[str, Wires] = field(default_factory=dict)
 
     def given(self, gate: int) -> Wiring:
-        return self if self.known is None else Wiring(self.gates, self.names, self.known | self.gates.conjuncts(gate))
+        return self if self.known is None else replace(self, known=self.known | self.gates.conjuncts(gate))
 
     def of(self, expr: ir.Expr) -> Wires:
         gates = self.gates
@@ -44,6 +47,8 @@ class Wiring:
                 self._need(gates.is_position(place, whole))
                 return whole.at(place)
             case ir.Read(name=name):
+                if name in self.written:
+                    return self.written[name]
                 if name not in gates.tables.roots:
                     raise Untabulated
                 return gates.read(gates.tables.roots[name])
@@ -67,7 +72,7 @@ class Wiring:
             case ir.Call(name=name, arguments=arguments):
                 called = next(each for each in gates.spec.definitions if each.name == name)
                 names = {b.uid: self.of(argument) for b, argument in zip(called.parameters, arguments, strict=True)}
-                return Wiring(gates, names, self.known).of(called.body)
+                return Wiring(gates, names, self.known, self.written).of(called.body)
             case ir.Not(operand=operand):
                 return gates.negated(self.of(operand))
             case ir.And(items=items):
@@ -78,19 +83,19 @@ class Wiring:
                 test = self.of(condition)
                 return gates.select(test, self.given(test).of(then), self.given(gates.negated(test)).of(otherwise))
             case ir.Quantified(kind="exists", binders=binders, where=where, body=body):
-                return self._some(binders, where, lambda inner: inner.of(body))
+                return self.some(binders, where, lambda inner: inner.of(body))
             case ir.Quantified(binders=binders, where=where, body=body):
-                return gates.negated(self._some(binders, where, lambda inner: gates.negated(inner.of(body))))
+                return gates.negated(self.some(binders, where, lambda inner: gates.negated(inner.of(body))))
             case ir.SetOf(binders=binders, where=where, item=item):
-                return self._set(item.type, lambda test: self._some(binders, where, lambda w: test(w.of(item))))
+                return self._set(item.type, lambda test: self.some(binders, where, lambda w: test(w.of(item))))
             case ir.SetLiteral(items=items):
                 values = [self.of(item) for item in items]
                 item_type = items[0].type if items else ty.Int()
                 return self._set(item_type, lambda test: reduce(gates.either, map(test, values), FALSE))
             case ir.MapOf(binder=binder, body=body):
-                return lambda key: self._with(binder, key).of(body)
+                return lambda key: self.binding(binder, key).of(body)
             case ir.SentMatch(messages=messages, fields=fields):
-                given = [(i, field.type, self.of(field)) for i, field in enumerate(fields) if field is not None]
+                given = [(i, each.type, self.of(each)) for i, each in enumerate(fields) if each is not None]
                 return self.of(messages).some(lambda m: gates.every(gates.equal(t, m[i], v) for i, t, v in given))
             case ir.Length(operand=operand):
                 return self.of(operand).length
@@ -101,9 +106,29 @@ class Wiring:
             case ir.Previous(operand=operand):
                 self._need(gates.negated(gates.equal(operand.type, self.of(operand), FALSE)))
                 return gates.gate(Gate.SUBTRACT, self.of(operand), TRUE)
+            case ir.Old(operand=operand):
+                self._need(FALSE)
+                return replace(self, written={}).of(operand)
+            case ir.WithField(operand=operand, field=name, value=value):
+                record, place = self.of(operand), self._place(operand.type, name)
+                return (*record[:place], self.of(value), *record[place + 1 :])
+            case ir.WithAt(operand=operand, key=key, value=value):
+                return self._with_entry(self.of(operand), self.of(key), self.of(value))
+            case ir.Next(operand=operand):
+                self._need(FALSE)
+                return gates.gate(Gate.ADD, self.of(operand), TRUE)
+            case ir.Append(operand=operand, item=item):
+                whole = self.of(operand)
+                longer = SequenceWires(gates.gate(Gate.ADD, whole.length, TRUE), whole.at)
+                return self._with_entry(longer, longer.length, self.of(item))
+            case ir.Prefix(operand=operand, end=end):
+                self._need(FALSE)
+                return SequenceWires(self.of(end), self.of(operand).at)
+            case ir.Extreme():
+                self._need(FALSE)
+                return self._extreme(expr)
             case (
-                ir.Old() | ir.WithField() | ir.WithAt() | ir.SeqLiteral() | ir.Extreme() | ir.Next() | ir.Append()
-                | ir.Prefix() | ir.Suffix() | ir.Concat() | ir.Divide() | ir.Interval() | ir.Subsets() | ir.Fold()
+                ir.SeqLiteral() | ir.Suffix() | ir.Concat() | ir.Divide() | ir.Interval() | ir.Subsets() | ir.Fold()
                 | ir.Closure() | ir.Recursive() | ir.Recur() | ir.BagWith() | ir.BagWithAll() | ir.BagWithout()
                 | ir.BagItems() | ir.InTransit() | ir.Heads() | ir.Enqueue() | ir.Dequeue() | ir.QueueLength()
                 | ir.Empty()
@@ -142,6 +167,22 @@ class Wiring:
 
         return SetWires(lambda x: gates.both(a.has(x), kept(x)), lambda t: a.some(lambda x: gates.both(kept(x), t(x))))
 
+    def _with_entry(self, whole: Wires, key: int, value: Wires) -> Wires:
+        if isinstance(whole, SequenceWires):
+            self._need(FALSE)
+            return SequenceWires(whole.length, self._with_entry(whole.at, key, value))
+        return lambda other: self.gates.select(self.gates.equal(ty.Int(), key, other), value, whole(other))
+
+    def _extreme(self, expr: ir.Extreme) -> Wires:
+        gates, binders = self.gates, (expr.binder,)
+
+        def is_chosen(inner: Wiring, test: Test) -> int:
+            own, step = inner.of(expr.key), 1 if expr.kind == "max" else -1
+            beaten = self.some(binders, expr.where, lambda other: gates.less(*(own, other.of(expr.key))[::step]))
+            return gates.both(gates.negated(beaten), test(inner.names[expr.binder.uid]))
+
+        return gates.the(expr.binder.type, lambda test: self.some(binders, expr.where, lambda w: is_chosen(w, test)))
+
     def _set(self, item: ty.Type, some: Callable[[Test], int]) -> SetWires:
         return SetWires(lambda value: some(lambda each: self.gates.equal(item, each, value)), some)
 
@@ -153,7 +194,7 @@ class Wiring:
             return next(each.of for each in self.gates.spec.quorums if each.name == type_.name)
         return ty.component_types(type_)[0]
 
-    def _some(self, binders: Sequence[ir.Binder], where: ir.Expr | None, body: Callable[[Wiring], int]) -> int:
+    def some(self, binders: Sequence[ir.Binder], where: ir.Expr | None, body: Callable[[Wiring], int]) -> int:
         """Whether the body is true for some choice of the binders."""
         if not binders:
             test = TRUE if where is None else self.of(where)
@@ -161,26 +202,26 @@ class Wiring:
         first = binders[0]
 
         def rest(value: Wires) -> int:
-            return self._with(first, value)._some(binders[1:], where, body)
+            return self.binding(first, value).some(binders[1:], where, body)
 
         return self.gates.some(first.type, rest) if first.domain is None else self._members(first.domain).some(rest)
 
-    def _with(self, binder: ir.Binder, value: Wires) -> Wiring:
-        return Wiring(self.gates, {**self.names, binder.uid: value}, self.known)
+    def binding(self, binder: ir.Binder, value: Wires) -> Wiring:
+        return Wiring(self.gates, {**self.names, binder.uid: value}, self.known, self.written)
 
-    def _place(self, type_: ty.Type, field: str) -> int:
+    def _place(self, type_: ty.Type, name: str) -> int:
         assert isinstance(type_, ty.Record | ty.Message)
-        return [name for name, _ in ty.fields(self.gates.spec, type_)].index(field)
+        return [each for each, _ in ty.fields(self.gates.spec, type_)].index(name)
 
     def _need(self, gate: int) -> None:
         if self.known is not None and not self.gates.conjuncts(gate) <= self.known | {TRUE}:
             raise Untabulated
 
-    def _is_case_known(self, field: ir.FieldOf) -> bool:
+    def _is_case_known(self, part: ir.FieldOf) -> bool:
         """Whether the operand is an enum with fields that is known to be in a case with this field."""
-        union = ty.union(self.gates.spec, field.operand.type)
+        union = ty.union(self.gates.spec, part.operand.type)
         if union is None or self.known is None:
             return False
-        case = self.of(field.operand)[0]
-        having = (i for i, fields in enumerate(union.cases) if field.field in dict(fields))
+        case = self.of(part.operand)[0]
+        having = (i for i, fields in enumerate(union.cases) if part.field in dict(fields))
         return any(self.gates.equal(ty.Int(), case, self.gates.constant(i)) in self.known for i in having)

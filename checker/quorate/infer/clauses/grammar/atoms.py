@@ -10,13 +10,13 @@ from functools import cache
 from typing import TypeAlias
 
 from quorate.infer.clauses.grammar.operators import FIELD, GUARD, Operators
-from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase, applied
+from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase, applied, with_holes
 from quorate.infer.clauses.grammar.usage import Usage
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.support.frozen import frozen_by_identity
 
-ATOM, VARIABLES, UNUSUAL_PLACE, UNUSUAL_PAIR, PATTERN_PREMISE = 6, 5, 4, 3, 3
+ATOM, VARIABLES, UNUSUAL_PLACE, UNUSUAL_PAIR, PATTERN_PREMISE = 6, 4, 4, 3, 3
 """The prices of an atom, and of a comparison of two variables. The surcharges for a term in a place, or next to a term,
 where the spec has none like it, and for a premise that a variable for a message can express too."""
 
@@ -70,8 +70,10 @@ class Atoms:
         self._arguments = [*holes, *plain, *self._terms_of(others, [*holes, *plain])]
         self._terms = [*holes, *plain, *self._terms_of(others, self._arguments)]
 
-    def in_order(self) -> Iterator[AtomPattern]:
+    def in_order(self, quoted: Iterable[Operator]) -> Iterator[AtomPattern]:
         waiting: dict[int, list[AtomPattern]] = defaultdict(list)
+        for each in quoted:
+            waiting[each.price].append(AtomPattern(with_holes(each), (each.price, each.price)))
         groups: dict[ty.Type, dict[int, list[Phrase]]] = defaultdict(lambda: defaultdict(list))
         for term in self._terms:
             if not isinstance(term.type, ty.Message | ty.Bool):
@@ -132,8 +134,8 @@ class Atoms:
 
     def _unwrapping(self, type_: ty.Type) -> Operator:
         option = self._make.binder(type_)
-        item, present = self._make.unwrapped(self._make.local(option))
-        return Operator((option,), item, _item(type_), GUARD, (present,))
+        item = self._make.unwrapped(self._make.local(option))
+        return Operator((option,), item, _item(type_), GUARD, self._make.guards(item))
 
     def _constant(self, kind: type[ir.NoneValue | ir.SetLiteral], type_: ty.Type) -> Phrase:
         type_, span = ty.erased(type_), self._make.span
@@ -252,8 +254,15 @@ def _applications(choices: _Choices, price: int) -> Iterator[Phrase]:
         for prices in _shares(places, price - operator.price):
             for arguments in itertools.product(*(place[p] for place, p in zip(places, prices, strict=True))):
                 phrase = Phrase(operator.type, operator, arguments, price)
-                if len(phrase.messages) <= 1 and len(phrase.holes) <= MOST_HOLES:
+                if len(phrase.messages) <= 1 and len(phrase.holes) <= MOST_HOLES and not _is_contrived(phrase):
                     yield phrase
+
+
+def _is_contrived(phrase: Phrase) -> bool:
+    """Whether it is a pattern for messages with unusual terms in it. There are many, and each is slow to test."""
+    assert phrase.operator is not None
+    surcharges = phrase.price - phrase.operator.price - sum(each.price for each in phrase.arguments)
+    return isinstance(phrase.operator.expr, ir.SentMatch) and surcharges > 1
 
 
 def _shares(places: Sequence[_ByPrice], total: int) -> Iterator[tuple[int, ...]]:
@@ -266,7 +275,7 @@ def _shares(places: Sequence[_ByPrice], total: int) -> Iterator[tuple[int, ...]]
 
 
 def _conclusion(parameters: tuple[ir.Binder, ...], formula: ir.Expr, price: int) -> AtomPattern:
-    phrase = applied(Operator(parameters, formula, ty.Bool(), price), [Phrase(each.type) for each in parameters])
+    phrase = with_holes(Operator(parameters, formula, ty.Bool(), price))
     return AtomPattern(phrase, (price + (0 if parameters else UNUSUAL_PLACE), NEVER))
 
 

@@ -1,4 +1,4 @@
-"""The operators of a spec: the parts of its state, constants and messages, its definitions, and some of its text."""
+"""The operators of a spec: its definitions, the parts of its state, constants and messages, and literal values."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from quorate.infer.clauses.grammar.usage import Usage, is_alias
 from quorate.infer.clauses.tables import Tables, is_scalar
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.traverse import children, everything, free, subterms
+from quorate.language.traverse import everything, subterms
 from quorate.support.frozen import frozen
 
-READ, FIELD, GUARD, ZERO, QUOTED = 3, 1, 1, 2, 5
-"""The prices of a variable or definition, a field of a message, an option that must have a value, the least element of
-an order, and a formula or number from the text."""
+READ, FIELD, GUARD, ZERO = 3, 1, 1, 2
+"""The prices of a variable or definition, a field of a message, an option that must have a value, and a number or the
+least element of an order."""
 
 MOST_GIVEN = 4
 """A pattern for messages gives at most this number of fields, or all."""
@@ -46,6 +46,9 @@ class Operators:
         self.messages: dict[ty.Type, ir.VariableDecl] = {
             kind: v for v, kind in self._networks if v.kind == "sent" and len(ty.fields(self.spec, kind)) > 2
         }
+        roles = {"", *(role.name for role in self.spec.roles)}
+        self._names = {each.name for each in self.spec.definitions if each.name.rpartition(".")[0] in roles}
+        self._names |= {each.name for each in (*self._stored, *self.spec.constants)}
         keys = {domain for keys in tables.keys for domain in keys}
         self.variables: list[ty.Type] = [
             each
@@ -59,7 +62,9 @@ class Operators:
         yield from self._constants()
         for path in self._definitions():
             yield from self._parts(path)
-        for each in (*(v for v in self._stored if not v.holds_messages), *self.spec.constants):
+        declared: list[ir.VariableDecl | ir.ConstantDecl] = [v for v in self._stored if not v.holds_messages]
+        declared += self.spec.constants
+        for each in declared:
             if each.name in self._tables.roots and not any(isinstance(t, ty.Message) for t in ty.types_in(each.type)):
                 yield from self._parts(_Path(make.read(each), each.type, READ))
         for kind in self.messages:
@@ -76,7 +81,10 @@ class Operators:
                 yield self._operator(_Path(built, type_, 1, fields))
         for variable, kind in self._networks:
             yield from self._patterns(variable, kind)
-        yield from map(self._operator, self._quoted())
+
+    def can_write(self, name: str) -> bool:
+        """Whether the text of a lemma can name this variable, constant or definition."""
+        return name in self._names
 
     def _operator(self, path: _Path) -> Operator:
         uses = [use for part in subterms(path.expr) for use in self._usage.places(part)]
@@ -96,9 +104,8 @@ class Operators:
         return (Operator((), self._make.constant(type_, value), type_, price) for type_, value, price in values)
 
     def _definitions(self) -> Iterator[_Path]:
-        roles = {"", *(role.name for role in self.spec.roles)}
         for each in self.spec.definitions:
-            if each.name.rpartition(".")[0] in roles and not is_alias(each):
+            if self.can_write(each.name) and not is_alias(each):
                 parameters = tuple(self._make.binder(binder.type) for binder in each.parameters)
                 arguments, span = tuple(map(self._make.local, parameters)), self._make.span
                 yield _Path(
@@ -115,23 +122,19 @@ class Operators:
     def _inside(self, path: _Path) -> Iterator[Operator]:
         make, type_, span = self._make, path.type, self._make.span
         if isinstance(type_, ty.Option):
-            item, present = make.unwrapped(path.expr)
-            yield from self._inside(
-                _Path(item, type_.item, path.price + GUARD, path.parameters, (*path.guards, present))
-            )
+            item = make.unwrapped(path.expr)
+            guards = (*path.guards, *make.guards(item))
+            yield from self._inside(_Path(item, type_.item, path.price + GUARD, path.parameters, guards))
         elif isinstance(type_, ty.Record):
             yield from self._fields(path)
         elif isinstance(type_, ty.Map | ty.Seq):
             key_type, item_type = ty.component_types(type_)
-            key, guards = make.binder(key_type), path.guards
+            key = make.binder(key_type)
             if isinstance(type_, ty.Seq):
                 length = ir.Length(path.expr, type=ty.erased(key_type), span=span)
                 yield self._operator(replace(path, expr=length, type=key_type))
-                guards += (
-                    make.test("<", make.constant(key_type, 0), make.local(key)),
-                    make.test("<=", make.local(key), length),
-                )
             entry = ir.At(path.expr, make.local(key), type=ty.erased(item_type), span=span)
+            guards = (*path.guards, *make.guards(entry))
             yield from self._parts(_Path(entry, item_type, path.price, (*path.parameters, key), guards))
         elif isinstance(type_, ty.Set):
             quorums = [ty.Quorum(each.name) for each in self.spec.quorums if each.of == type_.item]
@@ -151,11 +154,11 @@ class Operators:
             test = make.test("==", parts[ty.CASE], make.constant(fields[0][1], number))
             yield self._operator(replace(path, expr=test, type=ty.Bool()))
             for name, part in case:
-                value = parts[name] if isinstance(part, ty.Option) else make.unwrapped(parts[name])[0]
+                value = parts[name] if isinstance(part, ty.Option) else make.unwrapped(parts[name])
                 yield from self._parts(_Path(value, part, path.price + GUARD, path.parameters, (*path.guards, test)))
 
     def _patterns(self, variable: ir.VariableDecl, kind: ty.Message) -> Iterator[Operator]:
-        """`sent M(x, _) from y` and its like. Long ones cost more, unless the spec has them."""
+        """`sent M(x, _) from y` and its like. Those that leave out fields of long messages cost more."""
         make, fields = self._make, ty.fields(self.spec, kind)
         plain = [i for i, (_, part) in enumerate(fields) if not isinstance(part, ty.Map | ty.Seq | ty.Set)]
         for count in range(len(plain) + 1):
@@ -163,27 +166,6 @@ class Operators:
                 parameters = {i: make.binder(fields[i][1]) for i in given}
                 values = tuple(make.local(parameters[i]) if i in given else None for i in range(len(fields)))
                 test = ir.SentMatch(make.read(variable), values, type=ty.Bool(), span=make.span)
-                price = READ + (min(2, len(fields) - count) + max(0, len(fields) - 4) if count < len(fields) else 0)
+                price = READ + (min(2, len(fields) - count) + max(0, len(fields) - 3) if count < len(fields) else 0)
                 price += 2 * (count == 0 < len(fields))
                 yield self._operator(_Path(test, ty.Bool(), price, tuple(parameters.values())))
-
-    # --- the text
-
-    def _quoted(self) -> Iterator[_Path]:
-        """The quantified formulas and the arithmetic of the spec, with their free names as parameters."""
-        spec = self.spec
-        claims = [
-            c
-            for p in spec.properties
-            if p.kind in ("invariant", "lemma")
-            for clause in p.clauses
-            for c in children(clause)
-        ]
-        bodies = [part for each in spec.definitions if "." not in each.name for part in children(each.body)]
-        declared = {part.uid: part for part in everything(spec) if isinstance(part, ir.Binder)}
-        for part in everything((spec.actions, spec.procedures, tuple(claims), tuple(bodies))):
-            number = isinstance(part, ir.Size | ir.Binary) and isinstance(part.type, ty.Int)
-            if isinstance(part, ir.Quantified | ir.Size | ir.Binary) and (number or isinstance(part, ir.Quantified)):
-                parameters = tuple(replace(declared[uid], domain=None) for uid in sorted(free(part)))
-                if all(is_scalar(each.type) or each.type in self.messages for each in parameters):
-                    yield _Path(part, part.type, QUOTED, parameters)

@@ -62,8 +62,12 @@ class Phrase:
         return substitute(self.operator.expr, given)
 
 
-def applied(operator: Operator, arguments: Sequence[Phrase] = (), surcharge: int = 0) -> Phrase:
-    return Phrase(operator.type, operator, arguments, operator.price + surcharge + sum(a.price for a in arguments))
+def applied(operator: Operator, arguments: Sequence[Phrase] = ()) -> Phrase:
+    return Phrase(operator.type, operator, arguments, operator.price + sum(a.price for a in arguments))
+
+
+def with_holes(operator: Operator) -> Phrase:
+    return applied(operator, [Phrase(each.type) for each in operator.parameters])
 
 
 class ExpressionMaker:
@@ -99,8 +103,18 @@ class ExpressionMaker:
     def exists(self, binder: ir.Binder, body: ir.Expr) -> ir.Expr:
         return ir.Quantified("exists", (binder,), None, body, type=ty.Bool(), span=self.span)
 
-    def unwrapped(self, option: ir.Expr) -> tuple[ir.Expr, ir.Expr]:
-        """The value in an option, and the formula that it has one."""
+    def unwrapped(self, option: ir.Expr) -> ir.Expr:
         assert isinstance(option.type, ty.Option)
-        present = self.test("!=", option, ir.NoneValue(type=option.type, span=self.span))
-        return ir.Unwrap(option, type=option.type.item, span=self.span), present
+        return ir.Unwrap(option, type=option.type.item, span=self.span)
+
+    def guards(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+        """When the value of an option or an item of a sequence is defined. There are none for other operations."""
+        if isinstance(expr, ir.At) and isinstance(expr.operand.type, ty.Seq):
+            index = expr.operand.type.index
+            length = ir.Length(expr.operand, type=ty.erased(index), span=self.span)
+            return self.test("<", self.constant(index, 0), expr.key), self.test("<=", expr.key, length)
+        if not isinstance(expr, ir.Unwrap):
+            return ()
+        if isinstance(expr.operand, ir.FieldOf) and ty.union(self.spec, expr.operand.operand.type):
+            return ()  # that depends on the case
+        return (self.test("!=", expr.operand, ir.NoneValue(type=expr.operand.type, span=self.span)),)

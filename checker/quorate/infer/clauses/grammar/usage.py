@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Iterator
 
 from quorate.infer.clauses.grammar.phrases import Head
@@ -40,7 +39,7 @@ class Usage:
                     self._relate(place, argument)
 
     def are_related(self, a: Head, b: Head) -> bool:
-        return a == b or (a, b) in self._related
+        return a == b or (a, b) in self._related or (b, a) in self._related
 
     def heads(self, expr: ir.Node) -> list[Head]:
         """The heads of the terms whose value an expression may have."""
@@ -92,7 +91,7 @@ class Usage:
 
     def _relate(self, head: Head, expr: ir.Expr) -> None:
         for other in self.heads(expr):
-            self._related.update(itertools.permutations((head, other)))
+            self._related.add((head, other))
 
     def _assign(self, target: Head, value: ir.Expr) -> None:
         match value:
@@ -112,7 +111,7 @@ class Usage:
                 self._relate(target, value)
                 if isinstance(value.type, ty.Map | ty.Seq):
                     for head in self.heads(value):
-                        self._related.update(itertools.permutations((f"{target}[]", f"{head}[]")))
+                        self._related.add((f"{target}[]", f"{head}[]"))
 
 
 def is_alias(definition: ir.DefinitionDecl) -> bool:

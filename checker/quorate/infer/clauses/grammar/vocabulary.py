@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
@@ -11,6 +11,7 @@ from quorate.infer.clauses.gates import FALSE, MOST_HOLES, TRUE, Gate, GateList,
 from quorate.infer.clauses.grammar.atoms import AtomPattern, Atoms, Twins
 from quorate.infer.clauses.grammar.operators import Operators
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase
+from quorate.infer.clauses.grammar.quotations import Quotations
 from quorate.infer.clauses.grammar.usage import Usage
 from quorate.infer.clauses.tables import Untabulated, is_scalar
 from quorate.infer.clauses.wiring import Wiring
@@ -20,7 +21,7 @@ from quorate.language.analysis import Analysis
 from quorate.language.traverse import freshened
 from quorate.support.frozen import frozen_by_identity
 
-MOST_FAMILIES = 12_000
+MOST_FAMILIES = 10_000
 
 VARIABLE, REPEATED, MESSAGE, SECOND_MESSAGE, MOST_TEMPLATE = 4, 1, 6, 4, 30
 """The price of a variable, and the surcharge for each earlier one of its type. The same for messages.
@@ -62,8 +63,10 @@ class ClauseGrammar:
         self._operators = Operators(gates.tables, self._make, usage)
         self._wired: dict[tuple[Phrase, int], tuple[Wires, int, frozenset[str]]] = {}
         self._reads: dict[Operator, frozenset[str]] = {}
-        atoms = Atoms(self._operators, list(filter(self._is_usable, self._operators.all())), self._make, usage)
-        found = self._families(atoms)
+        quoted = Quotations(self._operators, self._make)
+        usable = [each for each in (*self._operators.all(), *quoted.numbers()) if self._is_usable(each)]
+        atoms = Atoms(self._operators, usable, self._make, usage)
+        found = self._families(atoms.in_order(filter(self._is_usable, quoted.atoms())))
         self.families = list(itertools.islice(found, MOST_FAMILIES))
         self.is_complete = next(found, None) is None
         self.templates = sorted(self._templates((), 0, self._operators.variables), key=lambda each: each.price)
@@ -153,13 +156,13 @@ class ClauseGrammar:
         guard = self._gates.every((guard, *map(wiring.of, operator.guards)))
         return self._wired.setdefault((phrase, first), (wiring.of(operator.expr), guard, reads))
 
-    def _families(self, atoms: Atoms) -> Iterator[AtomFamily]:
+    def _families(self, patterns: Iterable[AtomPattern]) -> Iterator[AtomFamily]:
         seen = set()
-        for pattern in atoms.in_order():
+        for pattern in patterns:
             with suppress(Untabulated):
                 gate, guard, reads = self._wire(pattern.phrase, 0)
                 key = min(gate, self._gates.negated(gate)), guard, pattern.phrase.holes
-                if gate not in (FALSE, TRUE) and key not in seen:
+                if gate not in (FALSE, TRUE) and key not in seen and len(pattern.phrase.holes) <= MOST_HOLES:
                     seen.add(key)
                     yield AtomFamily(pattern, guard, gate, reads)
 

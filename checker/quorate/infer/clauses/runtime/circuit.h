@@ -30,6 +30,7 @@ typedef struct {
 typedef struct {
     int32_t count, stride; /* the stride is 1 for a single state, and LANES otherwise */
     int32_t *low, *size;   /* of each domain */
+    int32_t *filled;       /* the same as `size`, but without the slots that were empty at first */
     size_t *first;
     Cell *cells;
 } Block;

@@ -1,4 +1,4 @@
 /* The search for clauses. It does not depend on a model, so it is compiled once. core.py declares its functions. */
+#include "changes.h"
 #include "hitting_sets.h"
-#include "unpack.h"
 #include "walks.h"

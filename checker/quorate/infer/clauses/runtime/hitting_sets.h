@@ -12,6 +12,7 @@
 #define MOST_PRICE 160
 #define MOST_OTHERS 8
 #define MOST_CHOICES 1024 /* of the variables in another state; with more, every cube counts as satisfied in it */
+#define MOST_FACTS 4096   /* of one family; more are not kept */
 #define OTHER_WORDS (MOST_OTHERS * MOST_CHOICES / 64)
 
 typedef struct {
@@ -20,23 +21,28 @@ typedef struct {
     uint8_t variable[MOST_LITERALS][MOST_HOLES];
 } Result;
 
-/* The cost of a cube is the sum of the prices and surcharges of its literals, and a penalty for each of the other states
- * that does not satisfy it. */
+/* Whether an atom is true, and the price of saying so. The price is 0 while it is unknown. */
+typedef struct {
+    uint8_t price, sign;
+} Fact;
+
+/* The first lane of `state` is the state to exclude, and up to 63 others are its variants. A literal costs its price, the
+ * surcharge of its family, and `unstable` for each variant in which it is false for the same choice of the variables. A
+ * cube costs the sum of these, and `penalty` for each of the `others` that does not satisfy it for any choice. */
 typedef struct {
     const Block *state, *others[MOST_OTHERS];
-    const uint8_t *surcharges; /* of each family */
+    const uint8_t *surcharges;
+    Fact **facts; /* for each family: NULL, or one for each choice of its holes */
     Result *results;
     uint64_t most_work;
-    int32_t other_count, penalty, most_literals, result_count, result_room;
+    int32_t other_count, penalty, unstable, most_literals, result_count, result_room;
 } Query;
 
 /* What is known about one template for one query. It is kept from one budget to the next. */
 typedef struct {
-    uint64_t *rows;    /* of the state, for the first `filled` atoms */
-    int32_t *choices;  /* of the variables, for each row */
     int32_t *places;   /* for each literal: 0, or 1 + its place in `truths` */
     uint64_t *truths;  /* for some literals: a bit for each choice of the variables in each of the other states */
-    int32_t row_count, filled, truth_count;
+    int32_t truth_count;
     int32_t cut;       /* the last search left out a cube because of its cost */
 } Progress;
 
@@ -98,6 +104,8 @@ static const uint64_t *truth_of(Search *s, int32_t literal)
 {
     Progress *p = s->progress;
     size_t words = s->first_word[s->query->other_count];
+    if (!p->places && !(p->places = calloc(2 * (size_t)s->template->listed, sizeof *p->places))) s->samples->failed = true;
+    if (s->samples->failed) return NULL;
     if (!p->places[literal]) {
         if (p->truth_count % 64 == 0) p->truths = resized(s->samples, p->truths, (size_t)(p->truth_count + 64) * words * 8);
         if (s->samples->failed) return NULL;
@@ -198,59 +206,81 @@ static void extend(Search *s, int32_t left, uint32_t used, uint32_t needless, co
     cube->count--;
 }
 
-/* List the choices in which the variables of each domain ascend. Others give the same cubes, or those of fewer variables. */
-static void list_choices(Search *s, int32_t *choice, int32_t v)
+/* The literal of an atom that the state satisfies, for one choice of the variables. */
+static Fact fact_of(Search *s, const Atom *atom, const int32_t *choice)
 {
-    const Template *t = s->template;
-    Progress *p = s->progress;
-    if (v < t->variables) {
-        choice[v] = v && t->domain[v - 1] == t->domain[v] ? choice[v - 1] + 1 : 0;
-        for (; choice[v] < s->query->state->size[t->domain[v]]; choice[v]++) list_choices(s, choice, v + 1);
-        return;
+    Query *q = s->query;
+    const Family *family = &s->samples->families[atom->family];
+    size_t place = 0, count = 1;
+    for (int32_t h = 0; h < family->holes; h++) {
+        size_t size = (size_t)q->state->size[family->domain[h]];
+        place = place * size + (size_t)choice[atom->variable[h]], count *= size;
     }
-    if (p->row_count % 16 == 0) p->choices = resized(s->samples, p->choices, (size_t)(p->row_count + 16) * MOST_VARIABLES * sizeof *choice);
-    if (!s->samples->failed) memcpy(p->choices + MOST_VARIABLES * p->row_count++, choice, MOST_VARIABLES * sizeof *choice);
+    if (!q->facts[atom->family] && count <= MOST_FACTS) q->facts[atom->family] = calloc(count, sizeof(Fact));
+    Fact spare = {0}, *fact = q->facts[atom->family] ? &q->facts[atom->family][place] : &spare;
+    if (fact->price) return *fact;
+    Evaluation e = {.circuit = s->samples->circuit, .block = q->state};
+    bind(s->samples, &e, atom, choice);
+    *fact = (Fact){MOST_PRICE, 0};
+    if (value_in_lane(&e, family->guard)) {
+        fact->sign = (uint8_t)value_in_lane(&e, family->gate);
+        int32_t price = family->price[fact->sign] + q->surcharges[atom->family];
+        if (price < MOST_PRICE && q->state->count > 1)
+            price += q->unstable * __builtin_popcountll(~where_true(&e, family->literal[fact->sign]).word[0] << (64 - q->state->count));
+        fact->price = (uint8_t)(price < MOST_PRICE ? price : MOST_PRICE);
+    }
+    charge(s->samples, &e);
+    return *fact;
 }
 
-static bool has_rows(Search *s)
-{
-    Progress *p = s->progress;
-    int32_t choice[MOST_VARIABLES] = {0};
-    if (p->rows) return true;
-    list_choices(s, choice, 0);
-    if (!p->row_count || !has_atoms(s->samples, s->template)) return false;
-    p->rows = calloc((size_t)p->row_count * ((size_t)s->template->listed / 32 + 1), 8);
-    p->places = calloc(2 * (size_t)s->template->listed + 1, sizeof *p->places);
-    s->samples->failed |= !p->rows || !p->places;
-    return !s->samples->failed;
-}
-
-/* Sort the literals by price. The result is the number of atoms that the budget can pay for. */
-static int32_t price_literals(Search *s)
+/* Sort the literals of one row by price. The result is the number of atoms up to the last that the budget can pay for. */
+static int32_t price_literals(Search *s, const int32_t *choice)
 {
     const Template *t = s->template;
-    int32_t atoms = 0;
-    memset(s->within, 0, (size_t)(s->budget + 1) * sizeof *s->within);
+    int32_t atoms = 0, a = 0;
+    for (int32_t price = 0; price <= s->budget; price++) memset(s->within[price], 0, ((size_t)t->listed / 32 + 1) * 8);
     memset(s->words_within, 0, sizeof s->words_within);
     s->cheapest = MOST_PRICE;
-    for (int32_t l = 0; l < 2 * t->listed; l++) {
-        int32_t family = t->atoms[l / 2].family;
-        int32_t price = s->prices[l] = s->samples->families[family].price[l % 2] + s->query->surcharges[family];
-        if (price < s->cheapest) s->cheapest = price;
-        if (price > s->budget) {
-            s->progress->cut |= price < MOST_PRICE;
+    for (; a < t->listed && least_price(&s->samples->families[t->atoms[a].family]) <= s->budget; a++) {
+        int32_t rest = t->atoms[a].needs + 1 == 1 << t->variables ? 0 : least_price(s->samples->families);
+        if (least_price(&s->samples->families[t->atoms[a].family]) + rest > s->budget) {
+            s->progress->cut = true;
             continue;
         }
-        s->within[price][l / 64] |= UINT64_C(1) << l % 64;
-        s->words_within[price] = (size_t)l / 64 + 1;
-        atoms = l / 2 + 1;
+        Fact fact = fact_of(s, &t->atoms[a], choice);
+        int32_t literal = 2 * a + fact.sign, price = s->prices[literal] = fact.price;
+        if (price < s->cheapest) s->cheapest = price;
+        s->progress->cut |= price > s->budget && price < MOST_PRICE;
+        if (price > s->budget) continue;
+        s->within[price][literal / 64] |= UINT64_C(1) << literal % 64;
+        s->words_within[price] = (size_t)literal / 64 + 1;
+        atoms = a + 1;
     }
+    s->progress->cut |= a < t->listed;
     for (int32_t price = 1; price <= s->budget; price++) {
         if (s->words_within[price] < s->words_within[price - 1]) s->words_within[price] = s->words_within[price - 1];
         for (size_t i = 0; i < s->words_within[price - 1]; i++) s->within[price][i] |= s->within[price - 1][i];
     }
-    s->samples->work += (uint64_t)t->listed / 2;
+    s->samples->work += 30 + (uint64_t)a;
     return atoms;
+}
+
+/* Search the rows in which the variables of each domain ascend. Others give the same cubes, or those of fewer variables. */
+static void search_rows(Search *s, int32_t *choice, int32_t v)
+{
+    Template *t = s->template;
+    if (v < t->variables) {
+        choice[v] = v && t->domain[v - 1] == t->domain[v] ? choice[v - 1] + 1 : 0;
+        for (; choice[v] < s->query->state->filled[t->domain[v]] && !is_over(s); choice[v]++) search_rows(s, choice, v + 1);
+        return;
+    }
+    if (!has_atoms(s->samples, t)) return;
+    int32_t atoms = price_literals(s, choice);
+    if (!atoms) return;
+    uint64_t everywhere[OTHER_WORDS];
+    memset(everywhere, 0xff, sizeof everywhere);
+    widen(t, atoms);
+    extend(s, s->budget, 0, (1u << t->variables) - 1, s->within[s->budget], everywhere);
 }
 
 /* Add to the results the minimal empty cubes that the state satisfies, that need all variables of the template, and cost at
@@ -259,34 +289,21 @@ void search(Samples *samples, Template *t, Query *query, Progress *p, int32_t bu
 {
     Search *s = resized(samples, NULL, sizeof *s);
     if (!s) return;
-    s->samples = samples, s->template = t, s->query = query, s->progress = p, s->cube.count = 0, s->first_word[0] = 0;
-    p->cut = false;
+    s->samples = samples, s->template = t, s->query = query, s->progress = p, s->budget = budget;
+    s->cube.count = 0, s->first_word[0] = 0, p->cut = false;
     for (int32_t o = 0; o < query->other_count; o++) {
         size_t count = choices_in(t, query->others[o]);
-        if (!count) budget -= query->penalty;
         s->first_word[o + 1] = s->first_word[o] + (count <= MOST_CHOICES ? (count + 63) / 64 : 0);
     }
-    s->budget = budget;
-    if (budget <= 0) p->cut = true;
-    else if (has_rows(s) && t->listed) {
-        int32_t atoms = price_literals(s), earlier = query->result_count;
-        widen(t, atoms);
-        uint64_t everywhere[OTHER_WORDS];
-        memset(everywhere, 0xff, sizeof everywhere);
-        Evaluation e = {.circuit = samples->circuit, .block = query->state};
-        for (int32_t r = 0; r < p->row_count && atoms && !is_over(s); r++) {
-            uint64_t *row = p->rows + (size_t)r * ((size_t)t->listed / 32 + 1);
-            if (atoms > p->filled) fill_row(samples, t, &e, p->choices + MOST_VARIABLES * r, p->filled, atoms, row);
-            extend(s, budget, 0, (1u << t->variables) - 1, row, everywhere);
-        }
-        if (atoms > p->filled && !is_over(s)) p->filled = atoms;
-        for (int32_t o = 0; o < query->other_count; o++)
-            for (int32_t r = earlier; r < query->result_count && !choices_in(t, query->others[o]); r++)
-                query->results[r].cost += query->penalty;
-    }
+    search_rows(s, (int32_t[MOST_VARIABLES]){0}, 0);
     free(s);
 }
 
-void close_progress(Progress *p) { free(p->rows), free(p->choices), free(p->places), free(p->truths); }
+void close_query(const Samples *samples, Query *query)
+{
+    for (int32_t f = 0; f < samples->family_count; f++) free(query->facts[f]);
+}
+
+void close_progress(Progress *p) { free(p->places), free(p->truths); }
 
 #endif

@@ -89,6 +89,8 @@ static void charge(Samples *s, Evaluation *e)
 
 /* --- atoms --------------------------------------------------------------------------------------------------------- */
 
+static int32_t least_price(const Family *f) { return f->price[0] < f->price[1] ? f->price[0] : f->price[1]; }
+
 static void add_atoms(Template *t, const Family *family, Atom atom, int32_t hole)
 {
     if (hole < family->holes) {
@@ -134,10 +136,9 @@ static const Family *bind(const Samples *s, Evaluation *e, const Atom *atom, con
     return family;
 }
 
-/* Set the bits of the atoms from `first` to before `end` in a row. */
-static void fill_row(Samples *s, const Template *t, Evaluation *e, const int32_t *choice, int32_t first, int32_t end, uint64_t *row)
+static void fill_row(Samples *s, const Template *t, Evaluation *e, const int32_t *choice, uint64_t *row)
 {
-    for (int32_t a = first; a < end; a++) {
+    for (int32_t a = 0; a < t->atom_count; a++) {
         const Family *family = bind(s, e, &t->atoms[a], choice);
         if (value_in_lane(e, family->guard)) row[a / 32] |= UINT64_C(1) << (a % 32 * 2 + value_in_lane(e, family->gate));
     }
@@ -253,7 +254,7 @@ static void learn(Samples *s, Template *t, Witness *w)
         memset(t->columns + place / 64 * literals, 0, literals * 8);
     }
     uint64_t *row = memset(t->rows + place * t->words, 0, t->words * 8), *columns = t->columns + place / 64 * literals;
-    fill_row(s, t, &w->e, w->choice, 0, t->atom_count, row);
+    fill_row(s, t, &w->e, w->choice, row);
     for (size_t l = 0; l < literals; l++)
         columns[l] = (columns[l] & ~(UINT64_C(1) << place % 64)) | (row[l / 64] >> l % 64 & 1) << place % 64;
     t->refutations++;

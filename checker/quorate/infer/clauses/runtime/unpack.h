@@ -25,8 +25,8 @@ typedef struct {
     const Part *parts;
     const Root *roots;
     const uint64_t *worlds;
-    const int32_t *low, *size; /* of each domain; the number of slots of a set depends on the block */
-    int32_t root_count, state_words, world_words, world_at, world_bits;
+    const int32_t *low, *size; /* of each domain; the size is -1 for slots, whose number depends on the block */
+    int32_t root_count, state_words, world_words, world_at, world_bits, least_slots;
 } Packing;
 
 typedef struct {
@@ -134,12 +134,15 @@ void free_block(Block *block)
 Block *new_block(const Circuit *circuit, const Packing *packing, const uint64_t *states, int32_t count)
 {
     size_t domains = (size_t)circuit->domain_count, tables = (size_t)circuit->table_count, cells = 0;
-    Block *block = calloc(1, sizeof *block + tables * sizeof(size_t) + 2 * domains * sizeof(int32_t));
+    Block *block = calloc(1, sizeof *block + tables * sizeof(size_t) + 3 * domains * sizeof(int32_t));
     if (!block) return NULL;
     *block = (Block){.count = count, .stride = count == 1 ? 1 : LANES, .first = (size_t *)(block + 1)};
     block->low = memcpy(block->first + tables, packing->low, domains * sizeof(int32_t));
     block->size = memcpy(block->low + domains, packing->size, domains * sizeof(int32_t));
     unpack_states(packing, states, block);
+    block->filled = memcpy(block->size + domains, block->size, domains * sizeof(int32_t));
+    for (size_t d = 0; d < domains; d++)
+        if (packing->size[d] < 0 && block->size[d] < packing->least_slots) block->size[d] = packing->least_slots;
     for (size_t t = 0; t < tables; t++) {
         block->first[t] = cells;
         cells += entries_of(circuit, block, t);
@@ -147,23 +150,6 @@ Block *new_block(const Circuit *circuit, const Packing *packing, const uint64_t 
     if (!(block->cells = calloc(cells + 1, (size_t)block->stride))) return free_block(block), NULL;
     unpack_states(packing, states, block);
     return block;
-}
-
-/* Give a cell a random value, or clear a table: once in some states, and often in others. */
-void damage(const Circuit *circuit, Block *block, uint64_t seed)
-{
-    for (int32_t lane = 0; lane < block->count; lane++)
-        for (int32_t changes = 1 << lane % 6, tries = 64 * changes; changes && tries && circuit->table_count; tries--) {
-            size_t t = mix(seed++, 0) % (size_t)circuit->table_count, entries = entries_of(circuit, block, t);
-            int32_t domain = circuit->tables[t].values;
-            if (domain < 0 || !entries || !block->size[domain]) continue;
-            size_t cell = block->first[t] + mix(seed, 1) % entries;
-            int32_t value = block->low[domain] + (int32_t)(mix(seed, 2) % (size_t)block->size[domain]);
-            for (size_t k = 0; k < entries && mix(seed, 3) % 8 == 0; k++)
-                block->cells[(block->first[t] + k) * (size_t)block->stride + (size_t)lane] = (Cell)block->low[domain];
-            if (mix(seed, 3) % 8) block->cells[cell * (size_t)block->stride + (size_t)lane] = (Cell)value;
-            changes--;
-        }
 }
 
 #endif

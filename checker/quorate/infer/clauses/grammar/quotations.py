@@ -1,0 +1,77 @@
+"""The atoms and numbers in the text of a spec, with their free names as parameters. Most lemmas are made of these."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from quorate.infer.clauses.grammar.operators import Operators
+from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import children, everything, free, substitute, subterms
+
+IN_PROPERTY, IN_STEP, VARIED, COMPOUND, NUMBER = 5, 6, 2, 3, 5
+"""The price of an atom of a property or definition, and of a step. The surcharges for another comparison of the same
+terms, and for a quantified formula. The price of a sum or size as a term."""
+
+_ORDERINGS = ("<", "<=", ">", ">=")
+
+
+class Quotations:
+    def __init__(self, operators: Operators, make: ExpressionMaker) -> None:
+        self._operators, self._make, spec = operators, make, operators.spec
+        self._declared = {part.uid: part for part in everything(spec) if isinstance(part, ir.Binder)}
+        clauses = [clause for p in spec.properties if p.kind in ("invariant", "lemma", "step") for clause in p.clauses]
+        claims = [part for c in clauses for part in (children(c) if isinstance(c, ir.Quantified) else (c,))]
+        stated = (*claims, *(each.body for each in spec.definitions))
+        self._parts = [(part, IN_PROPERTY) for each in stated for part in subterms(each)]
+        self._parts += [(p, IN_STEP) for p in everything((spec.actions, spec.procedures)) if isinstance(p, ir.Expr)]
+
+    def numbers(self) -> Iterator[Operator]:
+        for part, _ in self._parts:
+            if isinstance(part, ir.Size | ir.Binary) and isinstance(part.type, ty.Int):
+                yield from (replace(each, head="?") for each in self._quoted(part, NUMBER))
+
+    def atoms(self) -> Iterator[Operator]:
+        for part, price in self._parts:
+            if isinstance(part, ir.Binary) and part.operator in ("==", "!=", *_ORDERINGS):
+                yield from self._comparisons(part, price)
+            elif isinstance(part, ir.Quantified):
+                yield from self._quoted(part, price + COMPOUND)
+            elif _is_test(part):
+                yield from self._quoted(part, price)
+
+    def _comparisons(self, written: ir.Binary, price: int) -> Iterator[Operator]:
+        make, left, right = self._make, written.left, written.right
+        if isinstance(left, ir.Local) and isinstance(right, ir.Local):
+            return
+        others = [make.test("==", left, right)]
+        if isinstance(left.type, ty.Order) and any(isinstance(side, ir.Const) for side in (left, right)):
+            yield from self._quoted(others[0], price)
+            return
+        if ty.is_ordered(left.type) and not isinstance(right, ir.NoneValue):
+            others += (make.test("<", left, right), make.test("<", right, left))
+        own = 0 if written.operator not in _ORDERINGS else 1 if written.operator in ("<", ">=") else 2
+        for i, each in enumerate(others):
+            yield from self._quoted(each, price + VARIED * (i != own))
+
+    def _quoted(self, expr: ir.Expr, price: int) -> Iterator[Operator]:
+        """The expression as an operator, if a clause can have it."""
+        make, parts = self._make, list(subterms(expr))
+        uids = dict.fromkeys(part.uid for part in parts if isinstance(part, ir.Local) and part.uid in free(expr))
+        parameters = tuple(make.binder(self._declared[uid].type) for uid in uids if uid in self._declared)
+        if len(parameters) < len(uids) or any(each.type not in self._operators.variables for each in parameters):
+            return
+        if not all(self._operators.can_write(part.name) for part in parts if isinstance(part, ir.Read | ir.Call)):
+            return
+        names = {uid: make.local(binder) for uid, binder in zip(uids, parameters, strict=True)}
+        guards = [guard for part in reversed(parts) if free(part) <= uids.keys() for guard in make.guards(part)]
+        guarded = tuple(dict.fromkeys(substitute(guard, names) for guard in guards))
+        yield Operator(parameters, substitute(expr, names), expr.type, price, guarded, places=("?",) * len(parameters))
+
+
+def _is_test(part: ir.Expr) -> bool:
+    if isinstance(part, ir.Binary):
+        return part.operator in ("in", "subset")
+    return isinstance(part, ir.Read | ir.At | ir.FieldOf | ir.Call | ir.SentMatch) and part.type == ty.Bool()

@@ -1,0 +1,108 @@
+"""Variants of a counterexample to induction: states that differ from it at random, and fail for the same reason.
+
+Most of a solver's counterexample is arbitrary, and violates many true clauses that no proof needs. The clause that is
+missing is false in the variants too, and these others are not.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache, partial
+
+from quorate.infer.clauses.blocks import StateBlock
+from quorate.infer.clauses.core import CConditions, integers
+from quorate.infer.clauses.gates import MOST_REGISTERS, TRUE, Gate, GateList
+from quorate.infer.clauses.tables import Untabulated
+from quorate.infer.clauses.wiring import Wiring
+from quorate.language import control_paths as cp
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import everything, free
+
+SWEEPS = (4, 4, 0, 0, 1, 0, 4, 4, 0, 2, 0, 0)
+"""For each variant, the odds to 4 that a cell is cleared. Some variants lack all that they can, and others are full."""
+
+WORK = 6_000_000
+"""Of one sweep. A unit takes about 3 ns."""
+
+
+class Variation:
+    def __init__(self, gates: GateList, chance: random.Random) -> None:
+        self._gates, self._chance = gates, chance
+        self._failures = cache(lambda goal, action: list(self._failing(goal, action)))
+
+    def variants(
+        self, copies: Callable[[int], StateBlock], goal: ir.Expr, action: ir.ActionDecl | None, facts: Iterable[int]
+    ) -> StateBlock:
+        """A state, and variants in which the goal still fails and those of the facts stay true that are so now.
+
+        The goal fails after a step of the action, or else in the state itself. If it does not, there are no variants.
+        """
+        state = copies(1)
+
+        def is_true(gate: int) -> bool:
+            return not any(state.violations(gate))
+
+        failure = next(filter(is_true, self._failures(goal, action)), None)
+        if failure is None:
+            return state
+        gates = [self._pinned(failure, is_true), *filter(is_true, dict.fromkeys(facts))]
+        read = [self._gates.inputs(gate) >> MOST_REGISTERS for gate in gates]
+        reads = bytes(each >> table & 1 for table in range(len(self._gates.tables.keys)) for each in read)
+        conditions, block = CConditions(integers(gates), reads, len(gates)), copies(1 + len(SWEEPS))
+        for number, tidy in enumerate(SWEEPS, 1):
+            block.vary(number, conditions, self._chance.getrandbits(64), tidy, WORK)
+        return block
+
+    def _pinned(self, gate: int, is_true: Callable[[int], bool]) -> int:
+        """A true formula with fixed witnesses, so that the same elements play the same parts in all variants."""
+        gates = self._gates
+        operation, a, b, c = gates.listed[gate]
+        if operation is Gate.AND:
+            return gates.both(self._pinned(a, is_true), self._pinned(b, is_true))
+        if operation is Gate.NOT and gates.listed[a][0] is Gate.AND:
+            return self._pinned(next(filter(is_true, map(gates.negated, gates.listed[a][1:3]))), is_true)
+        if operation is not Gate.SOME:
+            return gate
+
+        def at(value: int, body: int) -> int:
+            chosen = gates.equal(ty.Int(), gates.gate(Gate.REGISTER, a), gates.constant(value))
+            return gates.gate(Gate.SOME, a, b, gates.both(chosen, body))
+
+        witness = next((k for k in sorted(range(-128, 128), key=abs) if is_true(at(k, c))), None)
+        return gate if witness is None else at(witness, self._pinned(c, lambda part: is_true(at(witness, part))))
+
+    def _failing(self, goal: ir.Expr, action: ir.ActionDecl | None) -> Iterator[int]:
+        """For each way in which the goal can fail, the gate that says that it does."""
+        start = Wiring(self._gates, {})
+        if action is None:
+            with suppress(Untabulated):
+                yield self._gates.negated(start.of(goal))
+        for path in cp.paths(self._gates.spec, action) if action else ():
+            with suppress(Untabulated):
+                yield start.some(path.parameters, None, partial(self._after, goal, path, path.items))
+
+    def _after(self, goal: ir.Expr, path: cp.Path, items: Sequence[cp.Item], wiring: Wiring) -> int:
+        """Whether the rest of a path can be taken, and makes the goal false."""
+        gates = self._gates
+        if not items:
+            after = replace(wiring, written={each.variable: wiring.of(each.value) for each in path.updates})
+            return gates.both(self._is_within_orders(wiring, path.updates), gates.negated(after.of(goal)))
+        item, rest = items[0], partial(self._after, goal, path, items[1:])
+        if isinstance(item, cp.Choose):
+            return wiring.some((item.binder,), item.where, rest)
+        if isinstance(item, cp.Define):
+            value = wiring.of(item.value)
+            return gates.both(self._is_within_orders(wiring, item), rest(wiring.binding(item.binder, value)))
+        return gates.both(wiring.of(item.condition) if isinstance(item, cp.Guard) else TRUE, rest(wiring))
+
+    def _is_within_orders(self, wiring: Wiring, part: object) -> int:
+        """Whether no `next` passes the end of its order."""
+        gates = self._gates
+        steps = [e for e in everything(part) if isinstance(e, ir.Next) and free(e) <= wiring.names.keys()]
+        return gates.every(
+            gates.less(wiring.of(e), gates.gate(Gate.ELEMENTS, gates.tables.domain(e.type))) for e in steps
+        )
