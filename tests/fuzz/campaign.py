@@ -93,7 +93,11 @@ HINTS: Mapping[Check, int] = {
     safety.compiled_code_agrees: 7,
 }
 PROTOCOLS: Mapping[Check, int] = {reduction.reductions_agree: 1}
-COUNTING: Mapping[Check, int] = {counting.counts_hold: 1, safety.meanings_agree: 1}
+COUNTING: Mapping[Check, int] = {
+    counting.sizes_are_removed_exactly: 1,
+    counting.counts_hold: 1,
+    safety.meanings_agree: 1,
+}
 
 KINDS = {
     "safety": (spec_text, SAFETY),

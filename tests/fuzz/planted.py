@@ -24,6 +24,7 @@ from quorate.native.compiler.lower import quantifiers
 from quorate.native.compiler.lower.functions.actions import _Steps
 from quorate.native.compiler.optimise.masks import _Masks
 from quorate.prove import counterexample, obligations, prove
+from quorate.prove.counting import linear, regions
 from quorate.prove.instance.integers import _Names
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.liveness import conditions
@@ -136,6 +137,10 @@ FAULTS = {
     "quorum_in_a_set": fault(
         "compiled_code_agrees", 191, (_Masks.masked, "if isinstance(node.source, c.Range):", "if True:")
     ),
+    "regions_may_be_empty": fault(
+        "counts_hold", 1, (regions.arithmetic, "t.le(t.integer(0), size)", "t.le(ONE, size)"), kind="counting"
+    ),
+    "rounded_half": fault("sizes_are_removed_exactly", 1, (linear.surplus, "divisor - 1", "divisor"), kind="counting"),
     "same_name": fault(
         "cuts_prove_nothing",
         2,

@@ -66,6 +66,12 @@ def test_names_change_no_proof() -> None:
 
 
 @pytest.mark.slow
+def test_proofs_about_sizes_hold() -> None:
+    campaign = compare(seed=1, specs=4, kind="counting")
+    assert campaign.outcomes["proved"] and campaign.outcomes["violated"] and not campaign.unsupported.total()
+
+
+@pytest.mark.slow
 def test_exported_formulas_agree() -> None:
     campaign = compare(seed=1, specs=30, kind="formulas")
     assert campaign.checked["names_for_tla"] - campaign.unsupported["names_for_tla"] > 20
@@ -80,7 +86,7 @@ def test_engines_agree_where_they_did_not(path: Path) -> None:
         assert campaign.check(check, case) is None
 
 
-@pytest.mark.parametrize(("kind", "specs"), [("safety", 40), ("liveness", 20), ("formulas", 10)])
+@pytest.mark.parametrize(("kind", "specs"), [("safety", 40), ("liveness", 20), ("formulas", 10), ("counting", 10)])
 def test_most_specs_have_no_errors(kind: str, specs: int) -> None:
     refused = 0
     for number in range(specs):

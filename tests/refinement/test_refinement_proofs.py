@@ -109,7 +109,7 @@ def test_the_premises_of_a_step_can_be_named() -> None:
 
 def test_an_unsupported_abstract_step_costs_the_refinement_and_what_it_gives() -> None:
     own = "    invariant Own\n        taken or not taken\n"
-    verdict = proof(FLAG + own, MUTEX.replace("require inside == {}", "require size(inside) == 0"))
+    verdict = proof(FLAG + own, MUTEX.replace("require inside == {}", "require (sum m in inside: 1) == 0"))
     assert "Own" in proved(verdict) and "R" not in proved(verdict)
 
 

@@ -59,7 +59,7 @@ def _quorums(thresholds: Sequence[Threshold]) -> dict[Term, Threshold]:
 
 
 def premises(assumptions: Iterable[Term], counted: Iterable[Term]) -> list[Term]:
-    """What the assumptions say about integers and about the sizes of constant sets.
+    """The parts of the assumptions about integers and about the sizes of constant sets.
 
     `forall` and `exists` are read as sizes if they only mention sets that are `counted`.
     """
@@ -110,9 +110,9 @@ class FactSearch:
         found = [
             m for n in (1, 2) for group in combinations_with_replacement(possible, n) for m in self.meetings(group)
         ]
-        ways = Counter(m.fact.thresholds for m in found)
+        meet = {m.fact.thresholds for m in found}
         for group in combinations_with_replacement([each for each in possible if _are_flat([each])], 3):
-            if all(ways[pair] == 1 for pair in combinations(group, 2)):  # a third quorum multiplies the instances
+            if meet.issuperset(combinations(group, 2)):
                 found += self.meetings(group)
         needed = [m.fact for m in found if not any(_implies(other, m) for other in found)]
         return [*self.ranges(), *self.limits(), *impossible, *needed]
@@ -183,8 +183,10 @@ def _lacks(threshold: Threshold, levels: Sequence[Term]) -> list[tuple[Fraction,
 
 
 def _implies(strong: _Meeting, weak: _Meeting) -> bool:
-    same_kinds = set(strong.fact.thresholds) == set(weak.fact.thresholds)
-    return weak.is_plain and _are_flat(strong.fact.thresholds) and same_kinds and weak.parts < strong.parts
+    """Whether one fact makes another needless. One about three quorums has too many instances to replace a smaller."""
+    more, fewer = strong.fact.thresholds, weak.fact.thresholds
+    same_kinds = more == fewer or more == fewer * 2
+    return weak.is_plain and _are_flat(more) and same_kinds and weak.parts < strong.parts
 
 
 def _are_flat(thresholds: Iterable[Threshold]) -> bool:

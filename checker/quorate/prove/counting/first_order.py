@@ -1,8 +1,8 @@
 """Replaces each comparison of sizes by an equivalent formula without sizes.
 
 A small literal bound becomes "there are so many different elements". Any other constant bound becomes "a quorum of
-this threshold lies inside the sets". Both are exact, so they may stand anywhere in a formula. What the solver knows
-about the quorums is up to `facts`: a missing fact can make a proof fail, but never succeed.
+this threshold is inside the sets". Both are exact, so they can be anywhere in a formula. The solver knows only the
+`facts` about these quorums: a missing fact can make a proof fail, but never succeed.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ def has_count(f: Term) -> bool:
 
 @frozen
 class _Place:
-    """Where a subformula stands. `sign`: 1 if it is asserted, -1 if it is denied, 0 if both.
+    """The position of a subformula. `sign`: 1 if it is asserted, -1 if it is denied, 0 if both.
 
     `open`: the variables around it that a solver has to instantiate. `witnesses`: those of `the`, by their definition.
     """
@@ -179,7 +179,7 @@ class SizeRemover:
         return {ONE: size.number} if size.op == "int" else {size: 1}
 
     def weighed(self, sizes: Sequence[Term], varying: Sequence[Term]) -> Sequence[Term]:
-        """The sizes that give elements a weight. That of a constant set is otherwise a part of the bound."""
+        """The sizes that give elements a weight. The others, of constant sets, are a part of the bound."""
 
         def contains(large: Term, small: Term) -> bool:
             return _sorts(large) == _sorts(small) and is_inside(small.args[0], member(large, *small.bound))

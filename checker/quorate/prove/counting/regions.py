@@ -12,6 +12,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import LogicVariable, Sort, Vocabulary
 from quorate.prove.logic.terms import Term
 
+_MOST_ATOMS = 10  # of a claim; each doubles the number of its unknowns
 _CONNECTIVES = ("true", "false", "not", "and", "or", "iff")
 
 
@@ -88,6 +89,8 @@ def arithmetic(claim: Term, vocabulary: Vocabulary) -> Term:
     known: list[Term] = []
     for sort in dict.fromkeys(count.bound[0].sort for count in sets):
         own = {count: formula for count, formula in sets.items() if count.bound[0].sort == sort}
+        if len(atoms(own.values())) > _MOST_ATOMS:
+            return t.FALSE
         diagram = Diagram(own.values())
         sizes = [t.var(LogicVariable("a", len(known) + i), t.INT) for i in range(diagram.everything.bit_length())]
         known += [t.le(t.integer(0), size) for size in sizes]

@@ -127,7 +127,7 @@ class Threshold:
         return [t.app(Counting("level", self.key, i), (quorum, element), t.BOOL) for i in range(len(self.steps))]
 
     def meaning(self, quorum: Term, element: Term) -> Term:
-        """What is known about a quorum that passes, in terms of sizes."""
+        """The meaning of `passes`, in terms of sizes."""
         sets = self.sets(quorum, element)
         total = as_term((t.count((element,), s), step) for s, step in zip(sets, self.steps, strict=True))
         strays = (t.count((element,), t.and_(inner, t.not_(outer))) for outer, inner in pairwise(sets))

@@ -93,7 +93,7 @@ OPERATIONS: Mapping[str, Meaning] = {
         "x is the last element; a step is disabled instead", ("Q0607",)),
     "Previous": Meaning("`x.prev`", "x - 1", "the order's predecessor function", ("p.prev == p2", "p.prev < p"),
         "x is zero", ("Q0605",)),
-    "Size": Meaning("`size(s)`", "len", "a count (see `prove.counting`)", ("size(s) == 1", "2 * size(s union s2) > size(q)")),
+    "Size": Meaning("`size(s)`", "len", "quantifiers, or hidden quorums", ("size(s) == 1", "2 * size(s) > size(q)")),
     "SizeOf": Meaning("`size(S)`", "the size in the instance", "an unknown integer", ("size(Node) == n",)),
     "Length": Meaning("`length(s)`", "len", "the length", ("length(l) == n", "length(k) == p")),
     "Append": Meaning("`append(s, x)`", "(*s, x)", "the next length, with x at the end",

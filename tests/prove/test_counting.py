@@ -1,0 +1,126 @@
+"""Proofs about the sizes of sets need no axiom, and accept no claim that is false by one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+import z3
+from proving import spec, verdict
+from quorate.prove.prove import planned
+from quorate.source import SpecError
+from quorate.verdict import Assurance
+
+from tests.fuzz.solvers import solving_here
+
+SETS = """\
+spec Sets
+sort Node
+order Round from zero
+enum Colour = red, green, blue
+constant f: Int
+constant faulty: Set[Node]
+state a: Set[Node] = any
+state b: Set[Node] = any
+state c: Set[Node] = any
+state rounds: Set[Round] = any
+state colours: Set[Colour] = any
+define most(group in Set[Node], of in Set[Node]) = 2 * size(group intersect of) > size(of)
+define strong(group in Set[Node]) = size(group) >= size(Node) - f
+"""
+BYZANTINE = "size(Node) > 3 * f and size(faulty) <= f"
+MEET = "a intersect b != {}"
+
+
+@pytest.fixture(autouse=True)
+def solvers() -> Iterator[None]:
+    with solving_here():
+        yield
+
+
+def claiming(claim: str, assumed: str = "true") -> str:
+    return f"{SETS}assume {assumed}\ninvariant P\n    forall x, y in Node: {claim}\n"
+
+
+@pytest.mark.parametrize(
+    ("claim", "assumed"),
+    [
+        (f"most(a, c) and most(b, c union {{x}}) => {MEET}", "true"),
+        ("most(a, c) => c != {}", "true"),
+        ("most(a, c) <=> size({n in c | n in a}) > size(c minus a)", "true"),
+        (f"most(a, faulty) and size(b intersect faulty) > size(faulty) / 2 => {MEET}", "true"),
+        ("strong(a) and strong(b) => (a intersect b) minus faulty != {}", BYZANTINE),
+        ("strong(a) => size(a minus faulty) > f", BYZANTINE),
+        ("not strong({}) and strong({n in Node | n not in faulty})", BYZANTINE),
+        ("strong(a) and strong(b) => size(a intersect b) > f", BYZANTINE),
+        (f"size(a) >= 2 and size(b) >= 2 => {MEET}", "size(Node) == 3"),
+        ("size(a minus b) + size(b minus a) == 1 => a subset b or b subset a", "true"),
+        ("size(a) <= size(Node) + f", "f >= 0"),
+        ("size(rounds) <= 1 => (forall r, s in rounds: r == s)", "true"),
+        ("size(colours) == size(Colour) <=> {red, green, blue} subset colours", "true"),
+    ],
+)
+def test_true_claim_is_proved(claim: str, assumed: str) -> None:
+    assert verdict(claiming(claim, assumed)).assurance is Assurance.PROVED
+
+
+@pytest.mark.parametrize(
+    ("claim", "assumed"),
+    [
+        (f"most(a, c union {{y}}) and most(b, c union {{x}}) => {MEET}", "true"),
+        ("most(c, c)", "true"),
+        ("strong(a) and strong(b) => (a intersect b) minus faulty != {}", BYZANTINE.replace(">", ">=")),
+        ("size(a) > size(Node) + f", "f >= 0"),  # a threshold without a quorum makes nothing else true
+        ("2 * size(a) == size(Node) => 2 * size(a union b) == size(Node)", "true"),
+    ],
+)
+def test_false_claim_has_a_counterexample_that_counts(claim: str, assumed: str) -> None:
+    found = verdict(claiming(claim, assumed))
+    assert found.assurance is not Assurance.PROVED
+    assert [o.name for o in found.obligations if o.failure is not None] == ["P initially"]
+
+
+@pytest.mark.parametrize(
+    ("claim", "reason"),
+    [
+        ("size(a) * size(b) >= 0", "only in comparisons"),
+        ("forall k in 0..f: size(a) >= k", "only in comparisons"),
+        ("size(rounds) <= f", "unless the elements are of a `sort`"),
+        ("size(rounds) <= size(a)", "sets of one type"),
+    ],
+)
+def test_other_uses_are_refused(claim: str, reason: str) -> None:
+    with pytest.raises(SpecError) as error:
+        planned(spec(claiming(claim)))
+    assert [(d.code, reason in d.message) for d in error.value.diagnostics] == [("Q0902", True)]
+
+
+def test_the_facts_that_were_used_are_reported_and_written(tmp_path: Path) -> None:
+    found = verdict(claiming("strong(a) and strong(b) => (a intersect b) minus faulty != {}", BYZANTINE), smt2=tmp_path)
+    fact = "size(A) + f >= size(Node) and size(B) + f >= size(Node) => size(A intersect B minus faulty) > 0"
+    assert [note for note in found.notes if "count" in note] == [
+        f"by counting: {fact}",
+        "the proof counts the elements of Node, so it covers only finitely many of them",
+    ]
+    (text,) = (text for text in map(Path.read_text, tmp_path.iterdir()) if text.startswith(f"; {fact}\n"))
+    solver = z3.Solver()
+    solver.from_string(text)
+    assert "forall" not in text and solver.check() == z3.unsat
+
+
+def test_a_quorum_can_be_chosen_and_sent() -> None:
+    text = """\
+spec Certificates
+sort Node
+message Certificate(signers: Set[Node])
+network duplicating, reordering
+action certify(q in Set[Node])
+    require size(q) > size(Node) / 2
+    send Certificate(q)
+invariant Meet
+    forall m, n in sent Certificate: m.signers intersect n.signers != {}
+lemma Large
+    forall m in sent Certificate: 2 * size(m.signers) > size(Node)
+"""
+    assert verdict(text).assurance is Assurance.PROVED
