@@ -21,7 +21,7 @@ def atoms(formulas: Iterable[Term]) -> list[Term]:
     return list(dict.fromkeys(a for f in formulas for a in (atoms(f.args) if f.op in _CONNECTIVES else [t.renamed(f)])))
 
 
-class Diagram:
+class Venn:
     """A region for each truth assignment to the atoms. A set of regions is an integer with a bit for each.
 
     It ignores what the atoms mean, so some regions may be necessarily empty.
@@ -91,7 +91,7 @@ def arithmetic(claim: Term, vocabulary: Vocabulary) -> Term:
         own = {count: formula for count, formula in sets.items() if count.bound[0].sort == sort}
         if len(atoms(own.values())) > _MOST_ATOMS:
             return t.FALSE
-        diagram = Diagram(own.values())
+        diagram = Venn(own.values())
         sizes = [t.var(LogicVariable("a", len(known) + i), t.INT) for i in range(diagram.everything.bit_length())]
         known += [t.le(t.integer(0), size) for size in sizes]
         known += [t.eq(added(sizes), size_of(sort, vocabulary)), t.le(ONE, size_of(sort, vocabulary))]

@@ -15,7 +15,7 @@ from math import gcd
 
 from quorate.language import types as ty
 from quorate.prove.counting.linear import ONE, Sum, as_term, combined
-from quorate.prove.counting.regions import Diagram, atoms
+from quorate.prove.counting.regions import Venn, atoms
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Counting, LogicVariable, Sort
 from quorate.prove.logic.terms import Term
@@ -73,7 +73,7 @@ def _rows(sets: Sequence[Term]) -> list[tuple[bool, ...]]:
     rows = list(product((True, False), repeat=len(sets)))
     if len(atoms(sets)) > _MOST_ATOMS:
         return rows
-    diagram = Diagram(sets)
+    diagram = Venn(sets)
     return [row for row in rows if diagram.regions(_region(sets, dict(enumerate(row))))]
 
 
