@@ -23,9 +23,9 @@ from quorate.language.specialise import for_instance
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
-from quorate.prove.obligations import clause_name, stated
+from quorate.prove.obligations import stated
 from quorate.prove.prove import ProofProgress
-from quorate.prove.transitions import DEFINEDNESS, placed
+from quorate.prove.transitions import DEFINEDNESS, clause_name, placed
 from quorate.support.frozen import frozen
 from quorate.verdict import (
     Assurance,
