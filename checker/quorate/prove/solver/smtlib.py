@@ -151,6 +151,7 @@ class _Text:
     style: Style
     symbols: dict[str, _Declaration] = field(default_factory=dict)
     sorts: dict[str, Sort] = field(default_factory=dict)
+    written: dict[Term, str] = field(default_factory=dict)
 
     def piece(self, origin: Origin, formula: Term) -> _Piece:
         formula = first_order(formula, self.vocabulary, self.style.generous)
@@ -240,6 +241,10 @@ class _Text:
         return text
 
     def term(self, x: Term) -> str:
+        """The text of a term. Expanded definitions repeat most of their subterms."""
+        return self.written.get(x) or self.written.setdefault(x, self._term(x))
+
+    def _term(self, x: Term) -> str:
         match x.op:
             case "var":
                 assert isinstance(x.name, LogicVariable)
