@@ -238,8 +238,11 @@ def _run(
 def _premises(obligations: ProofPlan, discharger: Discharger, cache: HintCache) -> Vacuity:
     """The vacuity check of the axioms, properties and guards.
 
-    Only a success is cached, by the text of these: a search that found nothing may have been cut short.
+    Only a success is cached, by the text of these: a search that found nothing may have been cut short. A
+    derived property is left out, because it follows from the others or its own obligation fails.
     """
+    derived = {proof.name for proof in obligations.spec.proofs}
+    obligations = replace(obligations, invariants=tuple(f for f in obligations.invariants if f.source not in derived))
     groups = [("axiom", obligations.axioms), ("initial", obligations.initial), ("range", obligations.ranges)]
     groups += [("property", obligations.invariants)]
     groups += [(f"{i} {step.path.action}", step.guards) for i, step in enumerate(obligations.transitions)]
