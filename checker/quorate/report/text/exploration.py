@@ -16,7 +16,7 @@ from quorate.verdict import Assurance, Clause, Expectation, Place, PropertyResul
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
 _LIMITS = ("crashes", "timeouts", "partitions", "messages")
 
-PART_OF_A_PROOF: Cell = ("the selected obligations hold; this is not a proof of the spec", "warn")
+PART_OF_A_PROOF: Cell = ("the selected obligations hold: this is not a proof of the spec", "warn")
 
 
 def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, witness: frozenset[str] = frozenset()) -> str:
