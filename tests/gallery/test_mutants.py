@@ -92,6 +92,14 @@ GUARDS_WITHOUT_MUTANT = {
         "require n not in faulty and n.ready_for == none",
         "require n not in faulty and n.delivered == none",
     },
+    # A faulty node has sent everything anyway. Safety does not depend on proposals or timeouts.
+    "tendermint": {
+        "require correct and self == proposer[round] and not has_proposed",
+        "require valid == none or valid.value == v",
+        "require correct and stage != precommitting",
+        "require correct",
+        "require n.correct and n.decided == none",
+    },
     "floodset": {"require round < rounds"},
     "byzantine_generals": {"require round == 0"},
     "ticket_lock": {"require phase[p] == outside"},

@@ -14,7 +14,7 @@ _SPECS = ROOT / "specs"
 _GROUPS = {
     "Locks and mutual exclusion": "bakery* chubby* dining_* lock_* peterson* ricart_* spin_* ticket_* token_ring*",
     "Atomic commit": "two_phase_* three_phase_*",
-    "Consensus and broadcast": "paxos* fast_paxos* flexible_* multi_paxos* floodset* byzantine_* reliable_*",
+    "Consensus and broadcast": "paxos* fast_paxos* flexible_* multi_paxos* floodset* byzantine_* reliable_* tender*",
     "Replicated logs": "raft* viewstamped_* zab*",
     "Replicated stores": "abd_* cap cap_* chain_* dynamo* gossip_* isr_* primary_backup* sharded_*",
     "Elections and routing": "election* ring_election* learning_switch*",
