@@ -171,8 +171,8 @@ class FormulaPrinter:
             case ir.BagItems(bag):
                 return self._text(bag, last)
             case ir.InTransit(_, fields):
-                kind = _messages_in(expr.type)
-                return self._pattern(f"flying {kind}", kind, fields) if any(fields) else f"flying {kind}", _P.PREFIX
+                head = f"flying {_messages_in(expr.type)}"
+                return self._pattern(head, _messages_in(expr.type), fields) if any(fields) else head, _P.PREFIX
             case ir.QueueLength(operand):
                 return f"copies({self.text(operand)})", _P.POSTFIX
             case (

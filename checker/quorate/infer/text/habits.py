@@ -48,7 +48,7 @@ class Habits:
 
     def _candidates(self, type_: ty.Type) -> Iterator[str]:
         """The names that the spec uses for this type, then letters that it does not use for another one."""
-        own = [name for of, name in self._usual if of == ty.erased(type_)]
+        own = [name for of, name in self._usual if of == _kind(type_)]
         yield from own
         first = (own[0] if own else _initial(type_))[0].lower()
         start = _LETTERS.find(first)
@@ -63,7 +63,7 @@ class Habits:
         spec, found = self.spec, list[tuple[ty.Type, str]]()
         for place in (spec.properties, (spec.definitions, spec.actions)):
             bound = (part for part in everything(place) if isinstance(part, ir.Binder))
-            written = Counter((ty.erased(b.type), b.name) for b in bound if len(b.name) < 3 and b.span.text == b.name)
+            written = Counter((_kind(b.type), b.name) for b in bound if len(b.name) < 3 and b.span.text == b.name)
             found += [each for each, _ in written.most_common()]
         return tuple(dict.fromkeys(found))
 
@@ -100,9 +100,14 @@ class Habits:
         return tuple(d for d in declared if children(d.body) and d.name not in self.spec.folded)
 
 
+def _kind(type_: ty.Type) -> ty.Type:
+    """The type as far as it matters for names: all messages are named alike, and so are all integers."""
+    return ty.Message("message") if isinstance(type_, ty.Message) else ty.erased(type_)
+
+
 def _initial(type_: ty.Type) -> str:
     """A word whose first letter suits a variable of the type."""
-    word = "k" if isinstance(type_, ty.Range) else ty.show(type_)
+    word = "k" if isinstance(type_, ty.Range) else ty.show(_kind(type_))
     return word if word[0].lower() in ascii_lowercase else "x"
 
 

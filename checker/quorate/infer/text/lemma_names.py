@@ -73,7 +73,7 @@ def _word(spec: ir.Spec, literal: ir.Expr) -> str:
             isinstance(value.type, ty.Enum)
         ):
             word = _camel(next(enum.values[value.value] for enum in spec.enums if enum.name == value.type.name))
-        case ir.Binary("==", left, ir.NoneValue()):
+        case ir.Binary("==", left, ir.NoneValue() | ir.SetLiteral(()) | ir.SeqLiteral(()) | ir.Const(0)):
             word = "No" + _subject(left)
         case ir.Quantified(_, (first, *_), _, body):
             word = ("Quorum" if isinstance(first.type, ty.Quorum) else "") + _word(spec, body)

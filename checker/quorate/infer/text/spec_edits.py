@@ -102,7 +102,7 @@ class SpecEditor:
         items = [item.item if isinstance(item, s.ReplaceItem) else item for item in self._own]
         private = [i for i, item in enumerate(items) if isinstance(item, s.PrivateProofItem)]
         items = items[min(private, default=0) :]  # a lemma above that line could not mention what is below it
-        known = [item for item in items if isinstance(item, s.PropertyItem) and item.kind == "lemma"]
+        known: list[s.Tree] = [item for item in items if isinstance(item, s.PropertyItem) and item.kind == "lemma"]
         before = (known or [item for item in items if not isinstance(item, s.InstanceItem)])[-1].span
         last = [before, *(i.span for i in items if isinstance(i, s.ProofItem) and i.span.line > before.line)][-1]
         places = ((before, lemmas), (last, proofs))
