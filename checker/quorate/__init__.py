@@ -12,11 +12,14 @@ if TYPE_CHECKING:
     from quorate.source import Diagnostic, SpecError
     from quorate.support.version import __version__ as __version__
     from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Step, Trace, Verdict
+    from quorate.verdict.repair import NewLemma, ProofRepair
 
 __all__ = [
     "Assurance",
     "Diagnostic",
+    "NewLemma",
     "Outcome",
+    "ProofRepair",
     "PropertyResult",
     "Spec",
     "SpecError",
@@ -34,6 +37,7 @@ _HOMES = {
     "quorate.source": ("Diagnostic", "SpecError"),
     "quorate.support.version": ("__version__",),
     "quorate.verdict": ("Assurance", "Outcome", "PropertyResult", "Status", "Step", "Trace", "Verdict"),
+    "quorate.verdict.repair": ("NewLemma", "ProofRepair"),
 }
 
 

@@ -1,4 +1,4 @@
-"""The Python API: loads specs, and checks, hunts in, simulates and proves them.
+"""The Python API: loads specs, and checks, hunts in, simulates, proves and repairs them.
 
 The package `quorate` exports the public names. All others may change.
 """
@@ -18,9 +18,11 @@ from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.frozen import frozen
 from quorate.support.machine import cores
 from quorate.verdict import Trace, Verdict
+from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
     from quorate.explore.search import Progress
+    from quorate.infer.results import RepairProgress
     from quorate.steering.route import Route
 
 EngineName: TypeAlias = ir.EngineName
@@ -36,12 +38,15 @@ def loads(text: str, name: str = "text.spec") -> Spec:
     return _spec(load_source(Source(name, text)))
 
 
-def as_text(verdict: Verdict, *, full: bool = False, width: int = 100) -> str:
+def as_text(verdict: Verdict | ProofRepair, *, full: bool = False, width: int = 100) -> str:
     """A verdict as the command line prints it, without colour. With `full`, traces show complete states."""
+    from quorate.report.text import repair
     from quorate.report.text.style import Look
     from quorate.report.text.trace import View
     from quorate.report.text.verdicts import report
 
+    if isinstance(verdict, ProofRepair):
+        return repair.report(verdict, Look(width), View(full))
     return report(verdict, Look(width), View(full))
 
 
@@ -183,18 +188,49 @@ class Spec:
         seed: int = 0,
         jobs: int | None = None,
         only: Sequence[str] = (),
+        suggest: bool = False,
     ) -> Verdict:
         """Proves the invariants, lemmas and step properties for every size.
 
         `timeout` is the time for each obligation, `total` for all of them, in seconds. With `only`, it tries the
-        obligations that match these patterns, and proves no property. Raises SpecError if the spec uses constructs that
-        proofs do not support.
+        obligations that match these patterns, and proves no property. `suggest` proposes lemmas and rankings for a
+        proof that fails. Raises SpecError if the spec uses constructs that proofs do not support.
         """
         from quorate.prove.prove import prove
         from quorate.prove.solver.discharge import ProofOptions
 
         patterns = (only,) if isinstance(only, str) else tuple(only)
-        return prove(self.typed, ProofOptions(timeout, total=total, seed=seed, jobs=jobs or cores(), only=patterns))
+        options = ProofOptions(timeout, total=total, seed=seed, jobs=jobs or cores(), only=patterns)
+        if suggest:
+            from quorate.infer.suggest import prove_with_suggestions
+
+            return prove_with_suggestions(self.typed, options)
+        return prove(self.typed, options)
+
+    def repair(
+        self,
+        *,
+        total: float | None = 600.0,
+        timeout: float = 20.0,
+        seed: int = 0,
+        jobs: int | None = None,
+        candidates: Sequence[str] = (),
+        progress: Callable[[RepairProgress], None] | None = None,
+    ) -> ProofRepair:
+        """Searches for the lemmas that the proof lacks, and proves the spec with them. It changes no file.
+
+        `total` is the time for the whole search, `timeout` for each obligation, in seconds. To continue a search that
+        was cut short, pass its `candidates`. `progress` can end the search by raising KeyboardInterrupt. Raises
+        SpecError like `prove`.
+        """
+        from quorate.infer.answers import find_lemmas
+        from quorate.prove.solver.discharge import ProofOptions
+
+        options = ProofOptions(timeout, seed=seed, jobs=jobs or cores())
+        known = (candidates,) if isinstance(candidates, str) else candidates
+        return find_lemmas(self.typed, options, total, known, progress or (lambda _: None))
+
+    infer = repair
 
     def _instance(self, name: str | None, sizes: Mapping[str, object] | None) -> ir.InstanceDecl:
         from quorate.interpret.instance import default_instance, find_instance

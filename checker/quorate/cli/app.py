@@ -19,6 +19,7 @@ VERBS = {
     "simulate": "Take random walks through a spec's instances.",
     "explore": "Take steps by hand, and see why others are disabled.",
     "prove": "Prove a spec for all sizes.",
+    "infer": "Find the lemmas that a proof needs.",
     "conform": "Check whether a recorded run is a behaviour of a spec.",
     "ci": "Check all specs of a project, for CI.",
     "generate": "Generate test scenarios for an implementation.",

@@ -6,10 +6,11 @@ from typing import Any
 
 import click
 
+from quorate.cli.commands.infer import search_options, solver_options
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.load_specs import read
-from quorate.cli.options import console_options, duration, specs_argument
+from quorate.cli.options import console_options, specs_argument
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file, report_of
 from quorate.explore.resource_limits import ResourceGuard
@@ -32,21 +33,13 @@ from quorate.explore.resource_limits import ResourceGuard
     help="Try only the obligations of a property, or of 'PROPERTY by STEP'. * matches any text. Can be repeated.",
 )
 @click.option("--list", "listing", is_flag=True, help="Print the proof obligations without proving them.")
-@click.option(
-    "--timeout",
-    callback=duration,
-    metavar="SECONDS",
-    help="Work for each obligation, in seconds of an idle core; default: 20.",
-)
-@click.option("--seed", type=click.IntRange(0), default=0, metavar="N", help="Seed of the solver.")
-@click.option(
-    "--jobs", type=click.IntRange(1, 256), metavar="N", help="Number of solver processes; default: all cores."
-)
-@click.option("--cache/--no-cache", default=True, help="Reuse earlier proofs.")
+@solver_options
 @click.option("--dot", callback=output_file, metavar="FILE", help="Write the proof graph for Graphviz.")
 @click.option("--smt2", metavar="DIR", help="Write each proved obligation as SMT-LIB 2.")
 @click.option("--recheck", is_flag=True, help="Check each proved obligation with cvc5, if it is installed.")
 @click.option("--suggest", is_flag=True, help="Suggest lemmas and rankings for proofs that fail.")
+@click.option("--repair", is_flag=True, help="Search for the lemmas that the proof lacks.")
+@search_options
 @click.option("--profile", is_flag=True, help="Prove again, and print the CPU time of each phase.")
 @click.option("--full", is_flag=True, help="Show all counterexamples to induction, with complete states.")
 @format_options
@@ -57,6 +50,10 @@ def command(
     k: int,
     listing: bool,
     dot: str | None,
+    repair: bool,
+    write: bool,
+    total: float | None,
+    resume: bool,
     full: bool,
     formats: Formats,
     console: Console,
@@ -65,16 +62,22 @@ def command(
     """Prove the invariants, lemmas, step and liveness properties of each FILE for all sizes.
 
     Proofs replace the network by the monotonic message set, except with rounds. If a property cannot be
-    proved, prints a small counterexample to induction, and whether it is reachable.
+    proved, prints a small counterexample to induction, and whether it is reachable. `--repair` then searches for the
+    lemmas that are missing.
     """
     from quorate.cli.proving import ProofRequest, draw_graphs, list_obligations, proof_results
 
+    _check_repair_options(repair)
     with ResourceGuard(solver["timeout"]):
         found = read(files)
     console.diagnose((*found.errors, *found.warnings))
     if found.errors:
         formats.write(console, report_of(found.results, found.warnings, Exit.USAGE))
         return Exit.USAGE
+    if repair:
+        from quorate.cli.repairing import RepairRequest, repair_files
+
+        return repair_files(found, RepairRequest(solver, total, write, resume, full), formats, console)
     if listing:
         for _, loaded in found.loaded:
             list_obligations(loaded, solver["only"], console)
@@ -90,3 +93,19 @@ def command(
         draw_graphs(results, dot)
     formats.write(console, report_of(results, found.warnings, code))
     return code
+
+
+_OF_REPAIR = ("write", "total", "resume")
+_NOT_WITH_REPAIR = ("instance", "k", "only", "listing", "dot", "smt2", "recheck", "suggest", "profile")
+
+
+def _check_repair_options(repair: bool) -> None:
+    """Raises SpecError (Q0713) for an option that would have no effect."""
+    context = click.get_current_context()
+    for option in context.command.params:
+        given = context.get_parameter_source(option.name or "") is click.core.ParameterSource.COMMANDLINE
+        if given and repair and option.name in _NOT_WITH_REPAIR:
+            hint = "run `--repair --write` first, and then prove the file with this option"
+            raise usage("Q0713", f"`{option.opts[-1]}` cannot be used with `--repair`", hint)
+        if given and not repair and option.name in _OF_REPAIR:
+            raise usage("Q0713", f"`{option.opts[-1]}` needs `--repair`", "it is an option of the search for lemmas")

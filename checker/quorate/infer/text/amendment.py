@@ -15,14 +15,7 @@ from quorate.language import ir
 from quorate.language.load import reload
 from quorate.source import Edit, edited
 from quorate.support.frozen import frozen
-
-
-@frozen
-class NewLemma:
-    """A lemma that a spec lacks. `text` is its whole declaration."""
-
-    name: str
-    text: str
+from quorate.verdict.repair import NewLemma
 
 
 @frozen

@@ -1,0 +1,79 @@
+"""`quorate infer`: finds the lemmas for a proof. `quorate prove --repair` shares its options."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+import click
+
+from quorate.cli.exit_codes import Exit
+from quorate.cli.load_specs import read
+from quorate.cli.options import console_options, duration, specs_argument
+from quorate.cli.output.console import Console
+from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
+from quorate.explore.resource_limits import ResourceGuard
+
+_F = TypeVar("_F", bound=Callable[..., Any])
+
+
+def _together(*options: Callable[[Any], Any]) -> Callable[[_F], _F]:
+    def decorate(body: _F) -> _F:
+        for option in reversed(options):
+            body = option(body)
+        return body
+
+    return decorate
+
+
+solver_options = _together(
+    click.option(
+        "--timeout",
+        callback=duration,
+        metavar="SECONDS",
+        help="Work for each obligation, in seconds of an idle core; default: 20.",
+    ),
+    click.option("--seed", type=click.IntRange(0), default=0, metavar="N", help="Seed of the solver."),
+    click.option(
+        "--jobs", type=click.IntRange(1, 256), metavar="N", help="Number of solver processes; default: all cores."
+    ),
+    click.option("--cache/--no-cache", default=True, help="Reuse earlier proofs."),
+)
+search_options = _together(
+    click.option("--write", is_flag=True, help="Add the lemmas that are found to the file."),
+    click.option("--total", callback=duration, metavar="TIME", help="Time for the search for lemmas; default: 10m."),
+    click.option("--continue", "resume", is_flag=True, help="Start from the candidates of an unfinished search."),
+)
+
+
+@click.command("infer", cls=JsonCommand)
+@specs_argument
+@search_options
+@solver_options
+@click.option("--full", is_flag=True, help="Show the whole proof, all counterexamples and all candidates.")
+@format_options
+@console_options
+def command(
+    files: tuple[str, ...],
+    write: bool,
+    total: float | None,
+    resume: bool,
+    full: bool,
+    formats: Formats,
+    console: Console,
+    **solver: Any,
+) -> Exit:
+    """Find lemmas with which the properties of each FILE can be proved for all sizes.
+
+    Lemmas that are in the file stay, and are used. Each lemma that is printed is proved. The exit code is 0 only if the
+    file itself is proved, so it is 4 without `--write`.
+    """
+    from quorate.cli.repairing import RepairRequest, repair_files
+
+    with ResourceGuard(solver["timeout"]):
+        found = read(files)
+    console.diagnose((*found.errors, *found.warnings))
+    if found.errors:
+        formats.write(console, report_of(found.results, found.warnings, Exit.USAGE))
+        return Exit.USAGE
+    return repair_files(found, RepairRequest(solver, total, write, resume, full), formats, console)

@@ -1,0 +1,77 @@
+"""Edits of a spec file in place. All other bytes stay: the encoding, a byte order mark, and the end of each line."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Sequence
+from pathlib import Path
+
+from quorate.cli.errors import usage
+from quorate.cli.output.output_files import save_bytes
+from quorate.files import STANDARD_INPUT, compression, encoding_of
+from quorate.language.syntax.parser import read_source
+from quorate.source import Source, SpecError
+from quorate.verdict.repair import TextChange
+
+_MARK = "\ufeff"
+
+
+def require_editable(file: str) -> None:
+    """Raises SpecError (Q0715) unless `edit_in_place` can write the file, so that no search ends in vain."""
+    real = os.path.realpath(file)
+    if file == STANDARD_INPUT or not os.path.isfile(real):
+        raise usage("Q0715", f"`{file}` cannot be written: it is not a regular file", "leave out `--write`")
+    if not os.access(real, os.W_OK) or not os.access(os.path.dirname(real), os.W_OK):
+        raise usage("Q0715", f"`{file}` cannot be written", "check that the file and its directory are writable")
+    if method := compression(_content(file)):
+        raise usage("Q0715", f"`{file}` cannot be written: it is compressed", f"unpack it with `{method} -d`")
+
+
+def edit_in_place(file: str, sources: Sequence[Source], changes: Sequence[TextChange]) -> None:
+    """Applies changes to the file of the first source, atomically. A symbolic link remains one.
+
+    Raises SpecError (Q0715) if the file cannot be written, or if one of the sources is no longer the text of its file.
+    """
+    require_editable(file)
+    before = _content(file)
+    for source in sources:
+        if not _is_current(source):
+            message = f"`{file}` is not written: `{source.name}` has changed during the search"
+            raise usage("Q0715", message, "run the command again, or paste the lemmas")
+    save_bytes(changed(before, changes), os.path.realpath(file))
+
+
+def _content(file: str) -> bytes:
+    try:
+        return Path(file).read_bytes()
+    except OSError as error:
+        raise usage("Q0715", f"`{file}` cannot be written: {error.strerror}") from None
+
+
+def _is_current(source: Source) -> bool:
+    try:
+        return read_source(source.name).text == source.text
+    except SpecError:
+        return False
+
+
+def changed(content: bytes, changes: Sequence[TextChange]) -> bytes:
+    """The content of a file after changes, which are in order. New lines end like the first line."""
+    encoding = encoding_of(content)
+    errors = "surrogateescape" if encoding == "utf-8" else "surrogatepass"
+    text = content.decode(encoding, errors)
+    ends = list(re.finditer(r"\r\n|\r|\n", text))
+    starts = [len(text) - len(text.lstrip(_MARK)), *(end.end() for end in ends)]
+    stops = [*(end.start() for end in ends), len(text)]
+
+    def offset(line: int, column: int) -> int:
+        start, stop = starts[line - 1], stops[line - 1]
+        # In a comment, several bytes that are not UTF-8 can count as one column.
+        read = text[start:stop].encode(encoding, errors).decode(encoding, "replace")
+        return stop if column > len(read) else start + column - 1
+
+    places = [(offset(c.line, c.column), offset(c.end_line, c.end_column), c.text) for c in changes]
+    for start, stop, new in reversed(places):
+        text = text[:start] + new.replace("\n", ends[0][0] if ends else "\n") + text[stop:]
+    return text.encode(encoding, errors)

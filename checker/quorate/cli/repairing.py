@@ -1,0 +1,172 @@
+"""The work of `quorate prove --repair` and `quorate infer`: searches for lemmas, prints them, and writes them."""
+
+from __future__ import annotations
+
+import json
+import os
+import time
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+from quorate.ci.digests import digests
+from quorate.cli.errors import exceeded
+from quorate.cli.exit_codes import Exit, of_outcome, worst
+from quorate.cli.load_specs import LoadedSpecs
+from quorate.cli.output.console import Console
+from quorate.cli.output.progress import ProgressLine
+from quorate.cli.output.report_files import Formats, report_of
+from quorate.cli.output.spec_files import edit_in_place, require_editable
+from quorate.cli.proving import proof_options
+from quorate.explore.resource_limits import Exceeded, ResourceGuard
+from quorate.language.load import Loaded
+from quorate.report.formats.json import decode, document, encode
+from quorate.report.formats.repair import repair_to_json
+from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
+from quorate.report.text.repair import answer, report
+from quorate.report.text.style import count, seconds, sentence
+from quorate.report.text.trace import View
+from quorate.source import SpecError
+from quorate.support.cache_directory import directory
+from quorate.support.digests import digest, program_digest
+from quorate.support.frozen import frozen
+from quorate.support.store import Store
+from quorate.verdict import Outcome
+from quorate.verdict.repair import ProofRepair
+
+if TYPE_CHECKING:
+    from quorate.infer.results import RepairProgress
+
+_TOTAL = 600.0  # seconds
+
+_STAGES = {
+    "checking": "checking the proof as it is",
+    "exploring": "exploring small instances",
+    "searching": "searching for lemmas",
+    "reducing": "removing needless lemmas",
+    "proving": "proving the result",
+}
+
+
+@frozen
+class RepairRequest:
+    """The options for the search in each file. `solver`: those of the solver, by name."""
+
+    solver: dict[str, Any]
+    total: float | None
+    write: bool
+    resume: bool
+    full: bool
+
+
+def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, console: Console) -> Exit:
+    """Searches in each file until an interrupt, and writes the reports."""
+    for path, _ in found.loaded if request.write else ():
+        require_editable(path)
+    results, repairs = list[Result](), list[object]()
+    for path, loaded in found.loaded:
+        search = _FileSearch(path, loaded, request, console)
+        try:
+            repair = search.result()
+        except Exceeded as reason:
+            console.diagnose([exceeded(reason)])
+            results.append(unknown(path, "proof", "proof", str(reason)))
+            continue
+        except KeyboardInterrupt:
+            results.append(interrupted(path, "proof", "proof"))
+            console.note(f"{results[-1].title}: {results[-1].message}")
+            break
+        results.append(search.finish(repair, printed=not formats.fill_stdout))
+        repairs.append(
+            repair_to_json(repair, path, repair.repaired is not None and results[-1].verdict is repair.repaired)
+        )
+        if repair.verdict.cut == "interrupted":
+            break
+    code = worst(of_outcome(result.outcome) for result in results)
+    whole = report_of(results, found.warnings, code)
+    formats.write(console, whole, {**document(whole), "repairs": repairs})
+    return code
+
+
+class _FileSearch:
+    """The search in one file. The cache keeps its repair for `--write`, and its candidates for `--continue`."""
+
+    def __init__(self, path: str, loaded: Loaded, request: RepairRequest, console: Console) -> None:
+        self.path, self.loaded, self.request, self.console = path, loaded, request, console
+        self.store = Store(directory("repairs"))
+        self.candidates_key = digest("candidates", os.path.realpath(path))
+        self.repair_key = digest(program_digest(), repr(digests(loaded.sources)), str(request.solver["seed"]))
+
+    def result(self) -> ProofRepair:
+        cached = self.request.solver["cache"]
+        if cached and (stored := self.store.get(self.repair_key)) is not None:
+            self.console.note("nothing has changed since this repair was found and proved", "soft")
+            return decode(ProofRepair, json.loads(stored))
+        found = self._search()
+        if cached and found.repaired is not None and not found.repaired.cut:
+            self.store.put(self.repair_key, json.dumps(encode(found)).encode())
+        if found.candidates:
+            self.store.put(self.candidates_key, "\n".join(found.candidates).encode())
+        return found
+
+    def _search(self) -> ProofRepair:
+        from quorate.infer.answers import find_lemmas
+
+        stored = self.store.get(self.candidates_key) if self.request.resume else None
+        if self.request.resume and stored is None:
+            self.console.note(f"{self.path} has no unfinished search, so a new one starts", "soft")
+        spec, total = self.loaded.spec, self.request.total or _TOTAL
+        options = proof_options(**{"smt2": None, "suggest": False, "profile": False, **self.request.solver})
+        with _SearchLine(self.console, spec.name) as line, ResourceGuard(total, tick=line.refresh) as limits:
+            found = find_lemmas(spec, options, total, (stored or b"").decode().splitlines(), line)
+            if limits.limit and found.verdict.cut == "interrupted":
+                found = replace(found, verdict=replace(limits.with_reason(found.verdict), cut=limits.limit))
+        return found
+
+    def finish(self, found: ProofRepair, printed: bool) -> Result:
+        """Writes the repair if that is requested, and prints it. The result is about the file as it is then."""
+        written, refusal = "", None
+        if self.request.write and found.repaired is not None:
+            try:
+                edit_in_place(self.path, self.loaded.sources, found.edits)
+                written = self.path
+            except SpecError as error:
+                refusal = error
+        console = self.console
+        if printed and console.quiet:
+            console.out(f"{found.verdict.spec}: {sentence(answer(found, written), console.look)}")
+        elif printed:
+            console.out(report(found, console.look, View(self.request.full), written))
+        if refusal is not None:
+            console.diagnose(refusal.diagnostics)
+            return invalid(refusal.diagnostics, self.path)
+        if not written and (advice := self._advice(found)):
+            console.note(f"  {advice}", "soft")
+        return of_verdict(found.repaired if written and found.repaired else found.verdict, self.path)
+
+    def _advice(self, found: ProofRepair) -> str:
+        if found.repaired is not None:
+            return f"{self.path} is unchanged: add `--write` to put this into the file"
+        if found.verdict.cut and found.candidates and self.store.place is not None:
+            return "add `--continue` to go on from these candidates"
+        if found.verdict.cut == "time":
+            return "`--total` sets the time limit"
+        wrong = found.verdict.outcome is Outcome.VIOLATED and len(found.false_lemmas) < len(found.verdict.violations)
+        return "" if found.proved or wrong or found.verdict.cut else "what to try next: `quorate explain inference`"
+
+
+class _SearchLine(ProgressLine):
+    """The progress callback of a search for lemmas."""
+
+    def __init__(self, console: Console, label: str) -> None:
+        super().__init__(console, label)
+        self.began, self.text = time.monotonic(), "starting"
+
+    def __call__(self, now: RepairProgress) -> None:
+        counts = [count(now.counterexamples, "counterexample"), count(now.lemmas, "candidate")]
+        self.text = ", ".join([_STAGES[now.stage], *(counts if now.counterexamples else [])])
+        self.text += f", at {now.subject}" if now.subject else ""
+
+    def refresh(self) -> None:
+        elapsed = time.monotonic() - self.began
+        if self.due(elapsed):
+            self.show(f"{seconds(elapsed)}, {self.text}", elapsed)

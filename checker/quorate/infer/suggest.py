@@ -1,0 +1,85 @@
+"""Suggested lemmas: the first step of a search, which finds clauses from which one failed obligation follows.
+
+A suggestion is true in all explored states, but it is not proved, and it may need lemmas of its own.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from contextlib import closing, suppress
+from dataclasses import replace
+from functools import cache
+
+from quorate.explore.engine import Unavailable
+from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.clauses.source import ClauseSource
+from quorate.infer.search.goals import Goals, InductionGoal
+from quorate.infer.search.strengthening import Attempt, Strengthening
+from quorate.infer.text.formulas import clause_texts
+from quorate.language import ir
+from quorate.prove.obligations import Obligation
+from quorate.prove.prove import ProofProgress, planned, prove
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.solver.finite_scope import scope
+from quorate.verdict import ObligationResult, Verdict
+
+_SECONDS = 10.0  # for one obligation, unless the budget has another limit
+_LIMITS = Attempt(effort=0, counterexamples=30, patience=0)
+
+
+def prove_with_suggestions(
+    spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgress], None] = lambda _: None
+) -> Verdict:
+    """Like `prove`, with suggestions for rankings, and for counterexamples to induction that may be unreachable."""
+    options = replace(options, budget=replace(options.budget, suggest=options.budget.suggest or _SECONDS))
+    verdict = prove(spec, options, progress)
+    wanted = {o.name for o in verdict.obligations if _lacks_a_lemma(o)}
+    if not wanted or verdict.cut:
+        return verdict
+    goals, done = Goals(planned(spec)), ProofProgress(len(verdict.obligations), len(verdict.obligations))
+    source = cache(lambda: ClauseSource(goals.plan.spec, options.seed, lambda _: progress(done)))
+    found: dict[str, tuple[str, ...]] = {}
+    note = "suggestions are true in all explored states, but not proved; `--repair` proves what it finds"
+    try:
+        source()
+        for o in (o for o in goals.plan.obligations if o.name in wanted):
+            progress(done)
+            found[o.name] = clause_texts(spec, [clause.formula for clause in _support(goals, o, source, options)])
+        note = note if any(found.values()) else "no lemma was found to suggest; `--repair` tries harder"
+    except Unavailable as reason:
+        note = f"no lemmas are suggested, because that needs native code: {reason}"
+    except KeyboardInterrupt:
+        verdict = replace(verdict, cut="interrupted")
+    obligations = (
+        replace(o, failure=replace(o.failure, suggestions=found.get(o.name, ()))) if o.failure else o
+        for o in verdict.obligations
+    )
+    return replace(verdict, obligations=tuple(obligations), notes=(*verdict.notes, note))
+
+
+def _lacks_a_lemma(o: ObligationResult) -> bool:
+    return o.failure is not None and not o.failure.reachable and o.kind in ("kept", "step", "derived")
+
+
+class _Enough(Exception):
+    """The search has reached the clauses' own obligations, or its time limit."""
+
+
+def _support(
+    goals: Goals, o: Obligation, source: Callable[[], ClauseSource], options: ProofOptions
+) -> list[Conjecture]:
+    """Clauses from which the obligation follows in the first small scope in which it needs any."""
+    end = time.monotonic() + options.budget.suggest
+
+    def working(goal: InductionGoal) -> None:
+        if goal.origin is not o or time.monotonic() > end:
+            raise _Enough
+
+    with closing(Strengthening(goals, source, options.profile, working)) as search:
+        search.require([o])
+        for size in (2, 3):
+            search.add_scope(scope(goals.plan, size))
+        with suppress(_Enough):
+            search.attempt(_LIMITS)
+        return search.needed()

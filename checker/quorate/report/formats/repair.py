@@ -1,0 +1,19 @@
+"""The results of searches for lemmas in a JSON document. The schema is docs/verdict.schema.json."""
+
+from __future__ import annotations
+
+from quorate.report.formats.json import JsonObject, encode
+from quorate.verdict.repair import ProofRepair
+
+_AS_THEY_ARE = ("lemmas", "proofs", "dropped", "edits", "candidates", "stuck", "counterexamples", "seconds")
+
+
+def repair_to_json(found: ProofRepair, file: str, written: bool) -> JsonObject:
+    """An item of `repairs`. The verdict about the file is among the verdicts of the document."""
+    return {
+        "file": file,
+        "written": written,
+        "proved": found.proved,
+        "false_lemmas": [lemma.name for lemma in found.false_lemmas],
+        **{name: encode(getattr(found, name)) for name in _AS_THEY_ARE},
+    }

@@ -1,0 +1,110 @@
+"""The result of a search for lemmas as text: false lemmas, the new declarations, or why there are none."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.report.text import proof
+from quorate.report.text.exploration import render_result
+from quorate.report.text.style import Cell, Look, count, printable, seconds, sentence, wrap
+from quorate.report.text.trace import DEFAULT_VIEW, View
+from quorate.verdict import Status
+from quorate.verdict.repair import ProofRepair
+
+_MOST_CANDIDATES = 12  # in a short report
+
+
+def report(found: ProofRepair, look: Look, view: View = DEFAULT_VIEW, written: str = "") -> str:
+    """The report. `written` is the file that has received the edits, if any."""
+    if found.repaired is None:
+        blocks = [proof.report(found.verdict, look, view), *_failed_search(found, look, view)]
+    else:
+        blocks = [render_result(lemma, found.verdict, look, view) for lemma in found.false_lemmas]
+        blocks += _declarations(found, look)
+        blocks.append(proof.report(found.repaired, look, view) if view.full or not found.proved else "")
+    blocks.append(sentence(answer(found, written), look))
+    if found.repaired is not None:
+        blocks.append("\n".join(_remarks(found, look, view)))
+    return "\n\n".join(block for block in blocks if block)
+
+
+def answer(found: ProofRepair, written: str = "") -> Cell:
+    """The result on one line, and its tone."""
+    verdict = found.verdict
+    if found.repaired is not None and not found.proved:
+        names = ", ".join(p.name for p in found.repaired.properties if p.status is not Status.HOLDS) or "the spec"
+        done = f"{written} now has" if written else "even with"
+        return printable(f"partly repaired: {done} {changes(found)}; still not proved: {names}"), "warn"
+    if found.repaired is not None:
+        text, tone = proof.answer(found.repaired)
+        proved = text.partition(": ")[2]
+        if written:
+            return printable(f"repaired: {written} now has {changes(found)}; it is {proved}"), tone
+        return printable(f"repair found: with {changes(found)}, the spec is {proved}"), "warn"
+    if found.proved:
+        return "nothing to add: the spec is proved for every size as it is", "good"
+    if wrong := [p.name for p in verdict.violations if p.kind != "lemma"]:
+        return printable(f"not repaired: a run violates {', '.join(wrong)}, so no lemma can help"), "bad"
+    return printable(f"not repaired: {_obstacle(found)}"), "warn"
+
+
+def changes(found: ProofRepair) -> str:
+    """`2 new lemmas and 1 changed proof`"""
+    false = ", ".join(lemma.name for lemma in found.false_lemmas)
+    lines = len(found.proofs) + len(found.dropped)
+    parts = [
+        count(len(found.lemmas), "new lemma") if found.lemmas else "",
+        count(lines, "changed `proof` line") if lines else "",
+        f"{false} commented out" if false else "",
+    ]
+    *others, last = [part for part in parts if part] or ["no change"]
+    return f"{', '.join(others)} and {last}" if others else last
+
+
+def _obstacle(found: ProofRepair) -> str:
+    match found.verdict.cut:
+        case "interrupted":
+            return "the search was interrupted"
+        case "time" | "memory":
+            return f"the search ran out of {found.verdict.cut}"
+        case _ if found.stuck:
+            return f"no candidate excludes a counterexample to `{found.stuck}`"
+        case _:
+            return "the search found no lemmas that complete the proof"
+
+
+def _declarations(found: ProofRepair, look: Look) -> Iterator[str]:
+    """The new text. It is neither wrapped nor indented, so that it can be pasted."""
+    for text in (*(lemma.text for lemma in found.lemmas), *found.proofs):
+        head, *lines = map(printable, text.expandtabs(4).split("\n"))
+        yield "\n".join([look.paint(head, "strong"), *lines])
+    yield "\n".join(printable(f"# Delete `proof {head}`.") for head in found.dropped)
+
+
+def _remarks(found: ProofRepair, look: Look, view: View) -> Iterator[str]:
+    assert found.repaired is not None
+    for note in () if view.full or not found.proved else found.repaired.notes:
+        yield from ("  " + look.paint(line, "warn") for line in wrap(printable(note), look.width - 2, indent=2))
+    yield "  " + look.paint(_numbers(found), "soft")
+
+
+def _numbers(found: ProofRepair) -> str:
+    work = f"{count(found.counterexamples, 'counterexample')} to induction"
+    seed = (found.repaired or found.verdict).seed
+    return f"search: {work}, {'' if seed is None else f'seed {seed}, '}{seconds(found.seconds)}"
+
+
+def _failed_search(found: ProofRepair, look: Look, view: View) -> Iterator[str]:
+    verdict = found.verdict
+    if found.proved or any(p.kind != "lemma" for p in verdict.violations):
+        return
+    if verdict.obligations:  # otherwise the report of the proof has shown them
+        yield from (render_result(p, verdict, look, view) for p in found.false_lemmas if p.status is Status.VIOLATED)
+    shown = found.candidates if view.full else found.candidates[:_MOST_CANDIDATES]
+    if shown:
+        lines = ["  Candidates that are true in all explored states, but NOT proved:"]
+        lines += [f"    {line}" for text in shown for line in wrap(printable(text), look.width - 4, indent=4)]
+        if more := len(found.candidates) - len(shown):
+            lines.append("    " + look.paint(f"and {more} more; --full shows all", "soft"))
+        yield "\n".join(lines)
+    yield "  " + look.paint(_numbers(found), "soft")

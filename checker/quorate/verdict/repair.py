@@ -1,0 +1,63 @@
+"""The result of a search for the lemmas that a proof lacks."""
+
+from __future__ import annotations
+
+from dataclasses import field
+
+from quorate.support.frozen import frozen
+from quorate.verdict.check import PropertyResult, Verdict
+from quorate.verdict.outcome import Assurance
+
+
+@frozen
+class NewLemma:
+    """A lemma that a spec lacks. `text` is its whole declaration."""
+
+    name: str
+    text: str
+
+
+@frozen
+class TextChange:
+    """The replacement of a range of a file. Lines and columns count from 1, and the end column is exclusive."""
+
+    line: int
+    column: int
+    end_line: int
+    end_column: int
+    text: str
+
+
+@frozen
+class ProofRepair:
+    """What a search for lemmas found. `verdict` is about the spec as it is, and `repaired` about `text`.
+
+    `text` is the spec after the `edits`. These add the `lemmas`, add or change the `proofs`, and turn the false lemmas
+    and the `dropped` proofs into comments. There are edits only if all new lemmas are proved.
+    Properties that no lemma can help, such as those that need a ranking, may still be open.
+
+    If the search fails, `candidates` has formulas that are true in all explored states but not proved, and `stuck` may
+    name an obligation with a counterexample that no formula excludes.
+    """
+
+    verdict: Verdict = field(repr=False)
+    text: str = field(repr=False)
+    repaired: Verdict | None = field(default=None, repr=False)
+    edits: tuple[TextChange, ...] = field(default=(), repr=False)
+    lemmas: tuple[NewLemma, ...] = ()
+    proofs: tuple[str, ...] = ()
+    dropped: tuple[str, ...] = ()
+    candidates: tuple[str, ...] = ()
+    stuck: str = ""
+    counterexamples: int = 0
+    seconds: float = 0.0
+
+    @property
+    def proved(self) -> bool:
+        """Whether `text` is proved for every size."""
+        return (self.repaired or self.verdict).assurance is Assurance.PROVED
+
+    @property
+    def false_lemmas(self) -> tuple[PropertyResult, ...]:
+        """The lemmas of the spec that a run violates, each with this run."""
+        return tuple(p for p in self.verdict.violations if p.kind == "lemma")

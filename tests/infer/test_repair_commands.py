@@ -1,0 +1,148 @@
+"""`quorate infer`, `prove --repair` and `prove --suggest` from end to end, and the same in the API."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import jsonschema
+import pytest
+import quorate
+from quorate.cli import run
+from quorate.infer import answers
+
+from tests.catalogue import ROOT
+
+LIGHTS = """\
+# Two lights.
+spec Lights
+
+sort Car
+
+state asked: Set[Car] = {}
+state gone: Set[Car] = {}
+state red: Bool = false
+
+action ask(c in Car)
+    require not red
+    asked := asked union {c}
+
+action go(c in asked)
+    gone := gone union {c}
+
+action stop
+    require asked == {}
+    red := true
+
+invariant Safe
+    forall c in Car: c in gone => not red
+
+reachable Moving
+    gone != {}
+
+instance small
+    Car = 2
+    allow deadlock
+"""
+FALSE_LEMMA = LIGHTS.replace("reachable", "lemma NobodyAsks\n    forall c in Car: c not in asked\n\nreachable")
+WRONG = LIGHTS.replace("    require not red\n", "")
+
+
+class Shell:
+    """Runs commands on the file `lights.spec`, with a cache of its own."""
+
+    def __init__(self, path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+        self.path, self.capsys, self.out, self.err = path, capsys, "", ""
+
+    def __call__(self, verb: str, *options: str) -> int:
+        code = run([verb, self.path.name, "--jobs=1", *options])
+        self.out, self.err = self.capsys.readouterr()
+        return code
+
+    @property
+    def document(self) -> Any:
+        found = json.loads(self.out)
+        jsonschema.validate(found, json.loads((ROOT / "docs" / "verdict.schema.json").read_text()))
+        return found
+
+
+@pytest.fixture
+def shell(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Shell:
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "lights.spec").write_text(LIGHTS)
+    return Shell(tmp_path / "lights.spec", capsys)
+
+
+def test_lemmas_are_printed_and_then_written_without_a_second_search(shell: Shell) -> None:
+    shell.path.write_bytes(before := LIGHTS.replace("\n", "\r\n").encode("utf-8-sig"))
+    assert shell("infer", "--junit=out.xml") == 4
+    printed = shell.out.partition("\nrepair found: ")[0]
+    assert printed.startswith("lemma ") and shell.path.read_bytes() == before
+    assert "<error" in Path("out.xml").read_text()
+
+    assert shell("prove", "--repair", "--write", "--json") == 0
+    (repair,) = shell.document["repairs"]
+    assert repair["written"] and "nothing has changed" in shell.err
+    assert shell.path.read_bytes() == before.replace(b"instance", f"{printed}\ninstance".replace("\n", "\r\n").encode())
+    assert shell("infer") == 0 and "nothing to add" in shell.out
+
+
+@pytest.mark.slow
+def test_a_false_lemma_is_named_with_its_run_and_commented_out(shell: Shell) -> None:
+    shell.path.write_text(FALSE_LEMMA)
+    assert shell("prove", "--repair") == 1
+    assert shell.out.startswith("NobodyAsks is violated after 1 step") and "NobodyAsks commented out" in shell.out
+    assert shell("prove", "--repair", "--write") == 0
+    assert "# lemma NobodyAsks\n#     forall" in shell.path.read_text() and shell("prove", "--no-cache") == 0
+
+
+def test_a_wrong_protocol_gets_a_run_and_no_lemma(shell: Shell) -> None:
+    shell.path.write_text(WRONG)
+    assert shell("infer", "--write") == 1
+    assert "not repaired: a run violates Safe" in shell.out and "go(" in shell.out
+    assert "\nlemma" not in shell.out and shell.path.read_text() == WRONG
+
+
+@pytest.mark.slow
+def test_an_interrupted_search_keeps_candidates_and_continues(shell: Shell, monkeypatch: pytest.MonkeyPatch) -> None:
+    search, known = answers.repair, []
+
+    def interrupt(now: Any) -> None:
+        if now.stage == "proving":
+            raise KeyboardInterrupt
+
+    def watched(spec: Any, options: Any, progress: Any) -> Any:
+        known.append(len(options.known))
+        return search(spec, options, progress if options.known else interrupt)
+
+    monkeypatch.setattr(answers, "repair", watched)
+    shell.path.write_text(text := LIGHTS + "# Interrupted.\n")
+    assert shell("infer", "--write") == 130
+    assert "NOT proved" in shell.out and "\nlemma " not in shell.out and "--continue" in shell.err
+    assert shell.path.read_text() == text
+    assert shell("infer", "--write", "--continue") == 0
+    assert known[0] == 0 < known[1]
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        (["--write"], "`--write` needs `--repair`"),
+        (["--repair", "-i", "small"], "`--instance` cannot be used with `--repair`"),
+        (["--repair", "--only", "Safe"], "`--only` cannot be used with `--repair`"),
+    ],
+)
+def test_options_without_an_effect_are_refused(shell: Shell, options: list[str], message: str) -> None:
+    assert shell("prove", *options) == 2
+    assert message in shell.err
+
+
+@pytest.mark.slow
+def test_the_api_gives_the_same_lemmas_for_the_same_seed() -> None:
+    spec = quorate.loads(LIGHTS)
+    first, second = spec.infer(seed=3, jobs=1), spec.repair(seed=3, jobs=1)
+    assert first.proved and first.lemmas and first.text == second.text
+    assert first.verdict.outcome is quorate.Outcome.UNKNOWN
+    assert quorate.as_text(first).startswith(first.lemmas[0].text)
+    assert spec.repair(jobs=1, candidates=["no such formula", "forall c in gone: c in asked"]).proved
