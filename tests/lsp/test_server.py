@@ -56,7 +56,10 @@ class Editor:
         self.incoming.put(None)
 
     def send(self, method: str, params: object, **more: object) -> None:
-        body = json.dumps({"jsonrpc": "2.0", "method": method, "params": params, **more}).encode()
+        self.post({"method": method, "params": params, **more})
+
+    def post(self, message: dict[str, object]) -> None:
+        body = json.dumps({"jsonrpc": "2.0", **message}).encode()
         self.process.stdin.write(b"Content-Length: %d\r\n\r\n%s" % (len(body), body))
         self.process.stdin.flush()
 
@@ -114,14 +117,14 @@ class Editor:
 
 
 @contextmanager
-def session(temporary: Path, documents: object = None, **options: object) -> Iterator[Editor]:
+def session(
+    temporary: Path, documents: object = None, interactive: bool = False, **options: object
+) -> Iterator[Editor]:
     command, environment = [sys.executable, "-m", "quorate", "lsp"], {**os.environ, "TMPDIR": str(temporary)}
     process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment)
     try:
-        editor, capabilities = (
-            Editor(process),
-            {"window": {"showDocument": {"support": True}}, "textDocument": documents},
-        )
+        editor, window = Editor(process), {"showDocument": {"support": True}, "workDoneProgress": interactive}
+        capabilities = {"window": window, "workspace": {"applyEdit": interactive}, "textDocument": documents}
         editor.request("initialize", {"capabilities": capabilities, "initializationOptions": options})
         editor.send("initialized", {})
         yield editor
@@ -262,3 +265,56 @@ def test_a_missing_extra_is_explained(monkeypatch: pytest.MonkeyPatch, capsys: p
     monkeypatch.setitem(sys.modules, "lsprotocol", None)
     assert run(["lsp"]) == 2
     assert "Q0730" in capsys.readouterr().err
+
+
+WEAK = LOCK.replace("state holders", "state free: Bool = true\nstate holders").replace(
+    "    require holders == {}\n", "    require free\n    free := false\n"
+)
+MARKED = {"start": at(11, 10), "end": at(11, 19)}
+
+
+def quick_fixes(editor: Editor) -> list[Any]:
+    return editor.ask("codeAction", range=MARKED, context={"diagnostics": [], "only": ["quickfix"]})
+
+
+@pytest.mark.slow
+def test_a_failed_proof_is_repaired_by_a_quick_fix(editor: Editor) -> None:
+    editor.change(WEAK)
+    assert quick_fixes(editor) == []
+    editor.click("prove")
+    assert "not proved" in editor.message()
+    (mark,) = editor.receive("textDocument/publishDiagnostics", lambda p: p["diagnostics"])["diagnostics"]
+    assert (mark["message"], mark["range"]) == ("Exclusive is not preserved by acquire", MARKED)
+
+    (search,) = quick_fixes(editor)
+    editor.request("workspace/executeCommand", search["command"])
+    assert "stop repairing" in editor.lenses()
+    assert "to prove it for every size, add " in editor.message()
+    (fix,) = quick_fixes(editor)
+    editor.unread.clear()
+    assert editor.apply(fix["edit"]["changes"][editor.uri]) == [] and "\nlemma " in editor.text
+    editor.click("prove")
+    assert "proved for every size" in editor.message()
+
+
+@pytest.mark.slow
+def test_a_repair_shows_progress_can_be_cancelled_and_is_applied(tmp_path: Path) -> None:
+    def answer(method: str, result: object) -> Any:
+        request = editor.take(lambda message: message.get("method") == method)
+        editor.post({"id": request["id"], "result": result})
+        return request["params"]
+
+    with session(tmp_path, interactive=True) as editor:
+        editor.open((tmp_path / "weak.quorate").as_uri(), WEAK + "# Applied.\n")
+        command = {"command": "quorate.repair", "arguments": [editor.uri, ""]}
+        editor.request("workspace/executeCommand", command)
+        token = answer("window/workDoneProgress/create", None)["token"]
+        assert editor.receive("$/progress")["value"]["cancellable"]
+        editor.send("window/workDoneProgress/cancel", {"token": token})
+        editor.receive("$/progress", lambda p: p["value"]["kind"] == "end")
+        assert "proved for every size" not in editor.message()
+
+        editor.request("workspace/executeCommand", command)
+        (edit,) = answer("workspace/applyEdit", {"applied": True})["edit"]["changes"][editor.uri]
+        assert edit["newText"].startswith("\n\nlemma ")
+        assert editor.message().endswith("repaired, and proved for every size")

@@ -12,8 +12,10 @@ from pygls.uris import from_fs_path, to_fs_path
 from pygls.workspace import PositionCodec
 
 from quorate.lsp.completion import Completion
+from quorate.lsp.index import Index
 from quorate.lsp.outline import OutlineEntry
 from quorate.lsp.rename import by_file
+from quorate.lsp.repairs import OpenProperty
 from quorate.lsp.runs import Lens
 from quorate.source import Diagnostic, Edit, Severity, Source, Span
 from quorate.support.frozen import frozen
@@ -94,6 +96,10 @@ class Converter:
     def command(self, lens: Lens) -> lsp.Command:
         arguments = [self.uri(lens.target.file), lens.target.instance]
         return lsp.Command(title=lens.title, command=lens.command, arguments=arguments)
+
+    def unproved(self, found: OpenProperty, index: Index) -> lsp.Diagnostic:
+        where = self.range(found.span(index))
+        return lsp.Diagnostic(where, found.message, lsp.DiagnosticSeverity.Warning, source="quorate")
 
     def diagnostic(self, found: Diagnostic, source: Source) -> lsp.Diagnostic:
         """A diagnostic for this source. An error in a base is shown at the `extends` line, with a link."""

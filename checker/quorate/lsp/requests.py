@@ -16,7 +16,7 @@ from quorate.lsp.index import Index
 from quorate.lsp.protocol import Converter, completion_item
 from quorate.lsp.references import references
 from quorate.lsp.rename import renamable, rename
-from quorate.lsp.runs import CommandRun, Target, lenses
+from quorate.lsp.runs import REPAIR, CommandRun, Lens, Target, lenses, proof_answer
 from quorate.lsp.workspace import Workspace
 from quorate.source import Edit, Source, Span, SpecError
 from quorate.support.frozen import frozen
@@ -134,7 +134,9 @@ def _lenses(document: Document, _: lsp.CodeLensParams) -> list[lsp.CodeLens]:
 def _actions(document: Document, params: lsp.CodeActionParams) -> list[lsp.CodeAction]:
     """The quick fixes on these lines, and the commands of their code lenses, for editors that do not show those."""
     only = params.context.only
-    found = list(_fixes(document, params.range)) if not only or lsp.CodeActionKind.QuickFix in only else []
+    found: list[lsp.CodeAction] = []
+    if not only or lsp.CodeActionKind.QuickFix in only:
+        found += [*_fixes(document, params.range), *_repairs(document, params.range)]
     if not only:
         here = (lens for lens in lenses(document.index, document.runs) if _touches(lens.span, params.range))
         found += [lsp.CodeAction(lens.title, command=document.convert.command(lens)) for lens in here]
@@ -153,6 +155,23 @@ def _fixes(document: Document, lines: lsp.Range) -> Iterator[lsp.CodeAction]:
                     is_preferred=True,
                     edit=convert.workspace_edit(fix.edits),
                 )
+
+
+def _repairs(document: Document, lines: lsp.Range) -> Iterator[lsp.CodeAction]:
+    """The quick fix for a failed proof. It starts a search, because that takes too long for a request.
+
+    The result of a search that the editor has not applied is offered on each line.
+    """
+    index, convert, kind = document.index, document.convert, lsp.CodeActionKind.QuickFix
+    if (answer := proof_answer(index, document.runs)) is None:
+        return
+    marks = [convert.unproved(each, index) for each in answer.unproved if _touches(each.span(index), lines)]
+    if answer.repair is not None:
+        edit = convert.workspace_edit(answer.repair.edits(index))
+        yield lsp.CodeAction(f"Repair the proof: {answer.repair.title}", kind, marks, is_preferred=True, edit=edit)
+    elif marks:
+        lens = Lens(index.outline[0].head, "Search for the missing lemmas", REPAIR, Target(index.source.name, ""))
+        yield lsp.CodeAction(lens.title, kind, marks, command=convert.command(lens))
 
 
 def _touches(span: Span, lines: lsp.Range) -> bool:

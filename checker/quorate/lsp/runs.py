@@ -1,4 +1,4 @@
-"""Checks and proofs that the user starts in the editor. Each is a process that reads a copy of the current texts."""
+"""Checks, proofs and repairs that start in the editor. Each is a process that reads a copy of the current texts."""
 
 from __future__ import annotations
 
@@ -11,12 +11,14 @@ from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 from quorate.lsp.index import Index
-from quorate.source import Span
+from quorate.lsp.repairs import FoundRepair, OpenProperty, open_properties
+from quorate.source import Source, Span
 from quorate.support import processes
 from quorate.support.frozen import frozen
 from quorate.verdict import Outcome
 
 CHECK, PROVE, STOP, SHOW = "quorate.check", "quorate.prove", "quorate.stop", "quorate.showReport"
+REPAIR = "quorate.repair"
 
 GRACE = 5.0  # seconds that a process has to end its children and write its answer, before it is killed
 
@@ -34,24 +36,30 @@ class Target(NamedTuple):
 
 @frozen
 class CommandResult:
-    """A verdict with its scope, or the reason why there is none. `page` is the HTML report of a verdict."""
+    """A verdict with its scope, or the reason why there is none. `page` is the HTML report of a verdict.
+
+    A proof that fails has `unproved` properties, and a search for lemmas that succeeds has a `repair`.
+    """
 
     text: str
     passed: bool = False
     page: Path | None = None
+    unproved: tuple[OpenProperty, ...] = ()
+    repair: FoundRepair | None = None
 
 
 class CommandRun:
     """A process of `quorate check` or `quorate prove`. `answer` is None while it runs. Raises OSError."""
 
-    def __init__(self, target: Target, index: Index) -> None:
+    def __init__(self, target: Target, index: Index, repairs: bool = False) -> None:
         self.answer: CommandResult | None = None
-        self.stopped = False
-        self._texts = [source.text for source in index.sources]
+        self.stopped, self.repairs = False, repairs
+        self._texts = [source.text for source in _inputs(index)]
         self._temporary = TemporaryDirectory(prefix="quorate-", ignore_cleanup_errors=True)
         self._directory = Path(self._temporary.name)
         file = _copy(index, self._directory)
         verb = ["check", f"--instance={target.instance}"] if target.instance else ["prove"]
+        verb += ["--repair"] if repairs else []
         arguments = [*verb, "--json=verdict.json", "--html=report.html", "--", str(file)]
         with (self._directory / "errors.txt").open("wb") as errors:
             command = processes.module("quorate", *arguments)
@@ -61,9 +69,14 @@ class CommandRun:
     def is_running(self) -> bool:
         return self._process.poll() is None
 
+    @property
+    def progress(self) -> str:
+        """The latest line of progress, without its label; empty before the first one."""
+        return next(reversed(self._messages()), "").partition(": ")[2]
+
     def is_about(self, index: Index) -> bool:
         """Whether the spec and its bases still have the texts that this run reads."""
-        return self._texts == [source.text for source in index.sources]
+        return self._texts == [source.text for source in _inputs(index)]
 
     def stop(self) -> None:
         """Ask the process to end with what it has found so far."""
@@ -88,26 +101,42 @@ class CommandRun:
         from quorate.report.text.verdicts import answer
 
         try:
-            (data,) = json.loads((self._directory / "verdict.json").read_bytes())["verdicts"]
+            document = json.loads((self._directory / "verdict.json").read_bytes())
+            (data,) = document["verdicts"]
         except (OSError, ValueError):
             return CommandResult(f"no verdict: {self._reason()}")
         verdict, page = verdict_from_json(data), self._directory / "report.html"
-        return CommandResult(answer(verdict)[0], verdict.outcome is Outcome.PASSED, page if page.exists() else None)
+        for repair in (FoundRepair(each) for each in document.get("repairs", ()) if each["edits"]):
+            unproved = open_properties(verdict)
+            return CommandResult(f"{repair.purpose}, {repair.title}", True, None, unproved, repair)
+        text = ("no repair was found; " if self.repairs and verdict.outcome is not Outcome.PASSED else "") + answer(
+            verdict
+        )[0]
+        unproved = open_properties(verdict) if verdict.engine == "prover" else ()
+        return CommandResult(text, verdict.outcome is Outcome.PASSED, page if page.exists() else None, unproved)
+
+    def _messages(self) -> list[str]:
+        try:
+            return (self._directory / "errors.txt").read_text(encoding="utf-8", errors="replace").splitlines()
+        except OSError:
+            return []
 
     def _reason(self) -> str:
         if self.stopped:
             return "stopped"
-        try:
-            lines = (self._directory / "errors.txt").read_text(encoding="utf-8", errors="replace").splitlines()
-        except OSError:
-            lines = []
         ended = f"the process ended with code {self._process.returncode}"
-        return next((line for line in lines if line.startswith("error")), ended)
+        return next((line for line in self._messages() if line.startswith("error")), ended)
+
+
+def _inputs(index: Index) -> tuple[Source, ...]:
+    """A spec, its bases, and the specs that they refine."""
+    own = {source.name for source in index.sources}
+    return (*index.sources, *(source for source in index.needed if source.name not in own))
 
 
 def _copy(index: Index, directory: Path) -> Path:
-    """Write a spec and its bases below a directory, in their own layout. Returns the relative path of the spec."""
-    paths = {source: Path(abspath(source.name)) for source in index.sources}
+    """Write the files of a spec below a directory, in their own layout. Returns the relative path of the spec."""
+    paths = {source: Path(abspath(source.name)) for source in _inputs(index)}
     root = commonpath([path.parent for path in paths.values()])
     for source, path in paths.items():
         copy = directory / path.relative_to(root)
@@ -140,8 +169,17 @@ def lenses(index: Index, runs: Mapping[Target, CommandRun]) -> Iterator[Lens]:
         if run is None or run.answer is not None:
             yield Lens(span, "check", CHECK, target) if target.instance else Lens(span, "prove", PROVE, target)
         if run is not None and run.answer is not None and run.is_about(index):
-            yield Lens(span, run.answer.text, SHOW, target)
+            yield Lens(span, run.answer.text, REPAIR if run.answer.repair else SHOW, target)
+            if run.answer.unproved and not run.answer.repair:
+                yield Lens(span, "repair", REPAIR, target)
     for target, run in runs.items():  # also those of instances that have been deleted
         if target.file == index.source.name and run.answer is None:
-            title = f"stop checking {target.instance}" if target.instance else "stop proving"
+            proof = "stop repairing" if run.repairs else "stop proving"
+            title = f"stop checking {target.instance}" if target.instance else proof
             yield Lens(declared.get(target, Span(index.source, 1, 1, 1, 1)), title, STOP, target)
+
+
+def proof_answer(index: Index, runs: Mapping[Target, CommandRun]) -> CommandResult | None:
+    """The answer of the latest proof or repair of a spec, if it is about the current texts."""
+    run = runs.get(Target(index.source.name, ""))
+    return run.answer if run is not None and run.is_about(index) else None

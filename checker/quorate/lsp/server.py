@@ -16,6 +16,7 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Any, TypeVar
+from uuid import uuid4
 
 from lsprotocol import types as lsp
 from pygls.exceptions import JsonRpcException, JsonRpcInvalidRequest
@@ -26,7 +27,7 @@ from quorate.lsp.edited_syntax import errors_near_edit
 from quorate.lsp.protocol import Converter, name_of
 from quorate.lsp.rename import Refused
 from quorate.lsp.requests import OPTIONS, REQUESTS, Document
-from quorate.lsp.runs import CHECK, GRACE, PROVE, SHOW, STOP, CommandRun, Target, targets
+from quorate.lsp.runs import CHECK, GRACE, PROVE, REPAIR, SHOW, STOP, CommandRun, Target, proof_answer, targets
 from quorate.lsp.workspace import Workspace
 from quorate.source import Diagnostic, Source, SpecError
 
@@ -103,7 +104,8 @@ class Server(LanguageServer):
             self.feature(method)(partial(handler))  # pygls sets attributes, which a bound method cannot have
         for method, answer in REQUESTS.items():
             self._register_request(method, answer)
-        for name, action in {CHECK: self._start, PROVE: self._start, STOP: self._stop, SHOW: self._show}.items():
+        commands = {CHECK: self._start, PROVE: self._start, REPAIR: self._repair, STOP: self._stop, SHOW: self._show}
+        for name, action in commands.items():
             self._register_command(name, action)
 
     def _register_request(self, method: str, answer: Callable[[Document, Any], object]) -> None:
@@ -198,19 +200,21 @@ class Server(LanguageServer):
     async def _publish_all(self, names: Iterable[str]) -> None:
         for name in names:
             index = await self._work(self._specs.index, name)
-            self._publish(index.source, index.diagnostics)
+            answer = proof_answer(index, self._runs)
+            marks = [self._converter().unproved(each, index) for each in answer.unproved] if answer else []
+            self._publish(index.source, index.diagnostics, marks)
         if self._runs:
             self._refresh_lenses()
 
-    def _publish(self, source: Source, diagnostics: Iterable[Diagnostic]) -> None:
+    def _publish(self, source: Source, diagnostics: Iterable[Diagnostic], marks: Iterable[lsp.Diagnostic] = ()) -> None:
         convert, uri = self._converter(), self._uris[source.name]
-        found = [convert.diagnostic(diagnostic, source) for diagnostic in diagnostics]
+        found = [*(convert.diagnostic(diagnostic, source) for diagnostic in diagnostics), *marks]
         version = self.workspace.get_text_document(uri).version
         self.text_document_publish_diagnostics(lsp.PublishDiagnosticsParams(uri, found, version))
 
     # --- checks and proofs --------------------------------------------------------------------------
 
-    async def _start(self, target: Target) -> None:
+    async def _start(self, target: Target, repairs: bool = False) -> None:
         """Start a run without waiting for it, because some editors block until a command returns."""
         index = await self._work(self._specs.index, target.file)
         if index.spec is None:
@@ -221,23 +225,80 @@ class Server(LanguageServer):
             if last.answer is None:
                 return
             self._runs.pop(target).close()
-        self._runs[target] = run = CommandRun(target, index)
+        self._runs[target] = run = CommandRun(target, index, repairs)
         self._refresh_lenses()
         self._in_background(self._finish(target, run))
 
     async def _finish(self, target: Target, run: CommandRun) -> None:
-        while run.is_running:
-            await asyncio.sleep(_POLL)
+        bar = self._in_background(self._show_progress(target, run)) if run.repairs else None
+        try:
+            while run.is_running:
+                await asyncio.sleep(_POLL)
+        finally:
+            if bar is not None:
+                bar.cancel()
         answer = await self._work(run.read_answer)
         title = await self._title(target, run)
         if self._runs.get(target) is not run:
             return
         run.answer = answer
         self._refresh_lenses()
+        if not target.instance:
+            self._diagnose(target.file)
+        if answer.repair is not None and await self._apply_repair(target):
+            return
         self._say(f"{title}: {answer.text}", lsp.MessageType.Info if answer.passed else lsp.MessageType.Warning)
         # A report beside the text is also replaced after a success, because it may show an older violation.
         if answer.page is not None and not run.stopped and (self._shows_reports or not answer.passed):
             self._open(title, answer.page)
+
+    async def _repair(self, target: Target) -> None:
+        """Apply the repair that was found for the current text, or else search for one."""
+        index = await self._work(self._specs.index, target.file)
+        answer = proof_answer(index, self._runs)
+        if answer is None or answer.repair is None:
+            await self._start(Target(target.file, ""), repairs=True)
+        elif not await self._apply_repair(target):
+            raise Refused("the editor has not applied the repair: choose it among the quick fixes")
+
+    async def _apply_repair(self, target: Target) -> bool:
+        """Ask the editor to apply the repair, unless the text has changed. Returns whether it has done so."""
+        specs = self._specs
+        index = await self._work(specs.index, target.file)
+        answer, workspace = proof_answer(index, self._runs), self.client_capabilities.workspace
+        if (
+            answer is None
+            or answer.repair is None
+            or specs is not self._specs
+            or not (workspace and workspace.apply_edit)
+        ):
+            return False
+        edit = self._converter().workspace_edit(answer.repair.edits(index))
+        done = await self.workspace_apply_edit_async(lsp.ApplyWorkspaceEditParams(edit, "Repair the proof"))
+        if done.applied:
+            result = "repaired, and proved for every size" if answer.repair.data["proved"] else "partly repaired"
+            self._say(f"{target.title}: {result}", lsp.MessageType.Info)
+        return bool(done.applied)
+
+    async def _show_progress(self, target: Target, run: CommandRun) -> None:
+        """Show the progress of a run until this task is cancelled. The user can stop the run there."""
+        window, bars, token = self.client_capabilities.window, self.work_done_progress, uuid4().hex
+        if window is None or not window.work_done_progress:
+            return
+        try:
+            await bars.create_async(token)
+        except JsonRpcException:
+            return
+        bars.begin(token, lsp.WorkDoneProgressBegin(f"Repairing {target.title}", cancellable=True))
+        try:
+            shown = ""
+            while not bars.tokens[token].cancelled():
+                if (text := run.progress) != shown:
+                    bars.report(token, lsp.WorkDoneProgressReport(message=(shown := text)))
+                await asyncio.sleep(_POLL)
+            await self._stop(target)
+        finally:
+            bars.end(token, lsp.WorkDoneProgressEnd())
 
     async def _stop(self, target: Target) -> None:
         if (run := self._runs.get(target)) is not None:
