@@ -16,10 +16,10 @@ import z3
 from processes import ends, runs
 from proving import SPECS, failed, spec, verdict, without_lemma
 from quorate.explain import page
+from quorate.infer.suggest import prove_with_suggestions
 from quorate.language.load import load
 from quorate.prove.obligations import plan
 from quorate.prove.prove import growing, prove
-from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import Hint, HintCache
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.process.worker_pool import CannotStart, Child, end_idle_solvers
@@ -429,12 +429,11 @@ def test_missing_reachable_is_noted() -> None:
 def test_suggested_lemma_is_true_and_completes_the_proof() -> None:
     text = (SPECS / "paxos.spec").read_text(encoding="utf-8")
     lost = "SilentPromiseMeansNoVote"
-    found = verdict(without_lemma(text, lost), budget=Budget(suggest=20.0))
+    found = prove_with_suggestions(spec(without_lemma(text, lost)), ProofOptions(cache=False))
     proposed = [s for o in found.obligations if o.failure is not None for s in o.failure.suggestions]
-    assert len(proposed) == 1
-    strengthened = without_lemma(text, lost).replace(
-        "proof Agreement", f"lemma {lost}\n    {proposed[0]}\n\nproof Agreement"
-    )
+    assert proposed
+    clauses = "".join(f"    {line}\n" for line in proposed)
+    strengthened = without_lemma(text, lost).replace("proof Agreement", f"lemma {lost}\n{clauses}\nproof Agreement")
     assert verdict(strengthened).assurance is Assurance.PROVED
 
 

@@ -117,7 +117,11 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
             line.note(now.latest)
             line(now.decided, now.obligations)
 
-        if request.instance is None:
+        if request.instance is None and request.solver["suggest"]:
+            from quorate.infer.suggest import prove_with_suggestions
+
+            verdict = prove_with_suggestions(loaded.spec, options, progress)
+        elif request.instance is None:
             verdict = prove(loaded.spec, options, progress)
         else:
             from quorate.interpret.instance import find_instance

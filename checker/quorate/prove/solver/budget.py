@@ -2,19 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from dataclasses import field
-from typing import TYPE_CHECKING, TypeAlias
-
 from quorate.support.frozen import frozen
-
-if TYPE_CHECKING:
-    from quorate.interpret.instance import Instance
-    from quorate.interpret.interpreter import State
-    from quorate.language import ir
-
-Suggester: TypeAlias = Callable[["ir.Spec", "Instance", "State"], tuple[str, ...]]
-"""Proposes lemmas that exclude a state of an instance of a spec."""
 
 PER_SECOND = 5_000_000
 """The steps that count as one second of work. Z3 takes five to eight million a second on an idle core."""
@@ -27,12 +15,11 @@ _MOST = 4_000_000_000  # what fits into the solver's counter
 
 @frozen
 class Budget:
-    """Seconds of work for shrinking one counterexample, exploring its instance, and for the `suggester`."""
+    """Seconds of work for shrinking one counterexample, exploring its instance, and suggesting lemmas or rankings."""
 
     shrink: float = 2.0
     explore: float = 3.0
     suggest: float = 0.0
-    suggester: Suggester | None = field(default=None, repr=False, compare=False)
 
 
 def steps(seconds: float) -> int:
