@@ -7,36 +7,36 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Callable, Iterable, Sequence
-from contextlib import closing
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import closing, suppress
 from dataclasses import replace
-from functools import cache
+from enum import Enum, auto
+from functools import cache, partial
 
 from quorate.explore.engine import Unavailable
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.results import Repair, RepairOptions, RepairProgress, Stage
 from quorate.infer.search.goals import Goals, InductionGoal
+from quorate.infer.search.remedies import Additions, Remedies, first_scopes
 from quorate.infer.search.strengthening import Attempt, Strengthening
 from quorate.infer.text.amendment import Amendment, Premises, amended
 from quorate.infer.text.formulas import clause_text
 from quorate.infer.violations import RunFinder
 from quorate.language import ir
-from quorate.prove.logic.symbols import instance_sorts
-from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.prove import growing, planned, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.finite_scope import scope
-from quorate.prove.solver.grounding import FiniteScope
+from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Diagnostic, SpecError
 from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, Cut, ObligationResult, PropertyResult, Status, Verdict
 
 _ATTEMPTS = (Attempt(0, 60, 4), Attempt(1, 150, 8), Attempt(1, 400, 16), Attempt(2, 600, 32))
 _STATES = (20_000, 1_000_000)  # searched for a run: before the search for lemmas, and after its first failed attempt
-_ROUNDS = 12  # of the prover
-_BRIEF = 3.0  # seconds of work for an obligation, while a better lemma may still make it easy
+_ROUNDS = 30  # of the prover
+_DETOURS = 5  # the rounds in which an undecided obligation makes the search look for other lemmas
+_BRIEF = 1.5  # seconds of work for an obligation, while a better lemma may still make it easy
 _KNOWN = 1.0  # the price of a clause that an earlier search needed, or that a false lemma has beside the false one
 
 
@@ -69,6 +69,18 @@ class _Wrong(Exception):
 
     def __init__(self, verdict: Verdict) -> None:
         self.verdict = verdict
+
+
+class _Stuck(Exception):
+    """All attempts have failed."""
+
+
+class _Effort(Enum):
+    """Of the prover: without its portfolio, with `_BRIEF` for each obligation, or as the options say."""
+
+    QUICK = auto()
+    BRIEF = auto()
+    FULL = auto()
 
 
 class _Restart(Exception):
@@ -124,31 +136,42 @@ class _Session:
 
     # --- the prover and the explorer
 
-    def proof(self, spec: ir.Spec, timeout: float, portfolio: bool = True, explained: bool = False) -> Verdict:
-        """The verdict of the prover. Its counterexamples are only shrunk and classified if they are `explained`."""
-        options = self.options.proof
-        options = options if explained else replace(options, explore=0.0, budget=Budget(shrink=0.0, explore=0.0))
+    def proof(self, spec: ir.Spec, options: ProofOptions) -> Verdict:
         left = None if self.options.total is None else max(0.0, self.end - time.monotonic())
-        options = replace(
-            options, timeout=min(timeout, options.timeout), portfolio=portfolio, total=left, failures=None
-        )
-        found = prove(spec, options, lambda _: self.progress(self.now), self.hints)
+        found = prove(spec, replace(options, total=left), lambda _: self.progress(self.now), self.hints)
         if found.cut:
             raise KeyboardInterrupt if found.cut == "interrupted" else _OutOfTime
         return found
 
+    def failing(self, amendment: Amendment | None, effort: _Effort) -> list[ObligationResult]:
+        """The obligations to work on next: those of safety first. A verdict without such becomes the result."""
+        options = replace(self.options.proof, explore=0.0, budget=Budget(shrink=0.0, explore=0.0), failures=None)
+        timeout = options.timeout if effort is _Effort.FULL else min(options.timeout, _BRIEF)
+        options = replace(options, timeout=timeout, portfolio=effort is not _Effort.QUICK)
+        verdict = self.proof(amendment.spec if amendment else self.spec, options)
+        self.give_up_false(verdict)
+        failing = [o for o in verdict.obligations if o.status is not Status.HOLDS and o.kind != "refused"]
+        safety = [o for o in failing if all(p.name != o.property for p in self.spec.liveness)]
+        if not safety and verdict.assurance is not Assurance.PROVED and not options.portfolio:
+            return self.failing(amendment, _Effort.BRIEF)  # its properties are not tested yet
+        holding = {p.name for p in verdict.properties if p.status is Status.HOLDS}
+        if amendment is None or (not safety and holding.issuperset(amendment.names)):
+            self.result = Repair(verdict, amendment)
+        return safety or failing
+
     def give_up_false(self, verdict: Verdict | None) -> None:
         """Raises _Wrong if the verdict shows that the protocol is wrong, and _Restart if only lemmas are false."""
-        lemmas = {p.name for p in self.spec.properties if p.kind == "lemma"}
-        violations = [p for p in verdict.violations if p.kind != "lemma" or p.name in lemmas] if verdict else []
-        if verdict is None or not violations:
+        if verdict is None:
             return
-        self.false |= {p.name: p for p in violations if p.kind == "lemma"}
-        if any(p.kind != "lemma" for p in violations):
+        lemmas = {p.name for p in self.spec.properties if p.kind == "lemma"} - self.false.keys()
+        false = {p.name: p for p in verdict.violations if p.name in lemmas}
+        self.false |= false
+        if any(p.kind != "lemma" for p in verdict.violations):
             raise _Wrong(verdict)
-        raise _Restart
+        if false:
+            raise _Restart
 
-    def explore(self, failing: Iterable[ObligationResult], states: int) -> None:
+    def explore(self, failing: Sequence[ObligationResult], states: int) -> None:
         self.enter("exploring")
         self.give_up_false(self.runs.violation({o.property for o in failing}, self.false, states))
 
@@ -156,131 +179,94 @@ class _Session:
 
     def run(self) -> None:
         while True:
-            try:
-                return self.strengthen()
-            except _Restart:
-                continue
+            with suppress(_Restart):
+                self.strengthen()
+                if not self.result.proved and self.result.amendment is None:
+                    self.enter("proving")  # for counterexamples that are small and classified
+                    timeout = min(self.options.proof.timeout, _BRIEF)
+                    self.result = Repair(self.proof(self.spec, replace(self.options.proof, timeout=timeout)))
+                    self.give_up_false(self.result.verdict)
+                return
 
-    def amendment(self, clauses: Sequence[Conjecture] = (), proofs: Sequence[Premises] = ()) -> Amendment | None:
-        if not (clauses or proofs or self.dropped or self.false):
+    def amendment(self, additions: Additions) -> Amendment | None:
+        if additions == Additions() and not self.dropped and not self.false:
             return None
-        return amended(self.spec, [clause.formula for clause in clauses], [*self.dropped, *proofs], list(self.false))
-
-    def attempt_proof(self, amendment: Amendment | None, timeout: float, portfolio: bool = True) -> Verdict:
-        """The verdict about the spec with an amendment. It becomes the result if it has nothing unproved to offer."""
-        verdict = self.proof(amendment.spec if amendment else self.spec, timeout, portfolio)
-        holding = {p.name for p in verdict.properties if p.status is Status.HOLDS}
-        is_safe = not [o for o in _failing(verdict) if not _is_liveness(self.spec, o)]
-        if amendment is None or (portfolio and is_safe and holding.issuperset(amendment.names)):
-            self.result = Repair(verdict, amendment)
-        self.give_up_false(verdict)
-        return verdict
+        clauses = [clause.formula for clause in additions.clauses]
+        return amended(self.spec, clauses, [*self.dropped, *additions.proofs], list(self.false))
 
     def strengthen(self) -> None:
-        """Search until the result is proved, or nothing is left to try."""
+        """Search until the prover has nothing to object, or nothing is left to try."""
         self.enter("checking")
-        base = self.amendment()
-        verdict = self.attempt_proof(base, _BRIEF, portfolio=False)
-        if not _refuted(verdict):
-            verdict = self.attempt_proof(base, _BRIEF)
-        if _refuted(verdict):
-            self.explore(_failing(verdict), _STATES[0])
-            plan = planned(base.spec if base else self.spec)
-            with closing(Strengthening(Goals(plan), self.source, self.options.proof.profile, lambda _: None)) as search:
-                search.working = lambda goal: self.working(search, goal)
-                for each in (2, 3):
-                    search.add_scope(scope(plan, each))
-                self.rounds(search, verdict)
-        elif _failing(verdict) and base is not None:
-            self.attempt_proof(base, math.inf)
-        if not self.result.proved and self.result.amendment is None:
-            self.enter("proving")
-            self.result = Repair(self.proof(self.spec, math.inf, explained=True))
-            new = [p for p in self.result.verdict.violations if p.name not in self.false]
-            self.give_up_false(self.result.verdict if new else None)
+        base = self.amendment(Additions())
+        if not (failing := self.failing(base, _Effort.QUICK)):
+            return
+        self.explore(failing, _STATES[0])
+        plan = planned(base.spec if base else self.spec)
+        profile = self.options.proof.profile
+        search: Strengthening = Strengthening(
+            Goals(plan), self.source, profile, lambda goal: self.working(search, goal)
+        )
+        with closing(search):
+            for each in first_scopes(plan):
+                search.add_scope(each)
+            search.offer(clause for clause in (*self.known, *self.rest_of_false()) if self.source().survives(clause))
+            self.rounds(Remedies(search), base, failing)
+
+    def rest_of_false(self) -> Iterator[Conjecture]:
+        """The clauses of false lemmas, some of which may be true."""
+        for p in growing(self.spec).properties if self.false else ():
+            if p.name in self.false and len(p.clauses) > 1:
+                yield from (Conjecture(f"{p.name}.{i}", clause, _KNOWN) for i, clause in enumerate(p.clauses))
 
     def working(self, search: Strengthening, goal: InductionGoal) -> None:
         self.known = search.needed() or self.known
-        self.now = RepairProgress("searching", search.counterexamples, len(self.known), goal.name)
+        stage: Stage = "reducing" if self.now.stage == "reducing" else "searching"
+        self.now = RepairProgress(stage, search.counterexamples, len(self.known), goal.name)
         self.tick()
 
-    def rounds(self, search: Strengthening, verdict: Verdict) -> None:
-        plan = search.goals.plan
-        false = (
-            [p for p in growing(self.spec).properties if p.name in self.false and len(p.clauses) > 1]
-            if self.false
-            else []
-        )
-        rest = [Conjecture(f"{p.name}.{i}", clause, _KNOWN) for p in false for i, clause in enumerate(p.clauses)]
-        search.offer(clause for clause in (*self.known, *rest) if self.source().survives(clause))
-        previous = None
-        for _ in range(_ROUNDS):
-            refuted = _refuted(verdict)
-            safety = [o for o in refuted if not _is_liveness(self.spec, o)]
-            labels = {(o.kind, o.property, o.action) for o in safety or refuted}
-            search.require(o for o in plan.obligations if (o.kind, o.about, o.action) in labels and not o.decided)
-            if not self.closed(search, verdict):
-                return
-            clauses, proofs = _additions(search)
-            if (clauses, proofs) == previous:  # the counterexamples need other sizes
-                for o in refuted:
-                    search.add_scope(_scope_of(plan, o))
-                if not self.closed(search, verdict):
+    def rounds(self, remedies: Remedies, amendment: Amendment | None, failing: list[ObligationResult]) -> None:
+        """The first remedy that changes the amendment is taken. If none is left, the prover gets its full time."""
+        effort = _Effort.QUICK
+        undecided: list[tuple[int, Amendment | None]] = []
+        with suppress(_Stuck):
+            for _ in range(_ROUNDS):
+                self.stuck, before = failing[0].name, remedies.additions()
+                steps: list[Callable[[Sequence[ObligationResult]], None]] = [remedies.require, remedies.enlarge]
+                if effort is _Effort.BRIEF and all(o.status is Status.UNKNOWN for o in failing):
+                    undecided.append((len(failing), amendment))
+                    steps.append(remedies.narrow)
+                    if amendment is not None and len(undecided) <= _DETOURS:
+                        steps.append(partial(remedies.avoid, names=amendment.names))
+                for remedy in steps:
+                    remedy(failing)
+                    self.close(remedies.search, failing, _ATTEMPTS[:1] if undecided else _ATTEMPTS)
+                    if (after := remedies.additions()) != before:
+                        amendment = self.amendment(after)
+                        break
+                else:
+                    if effort is _Effort.BRIEF:
+                        break
+                self.enter("proving")
+                effort = _Effort.BRIEF
+                if not (failing := self.failing(amendment, effort)):
                     return
-                clauses, proofs = _additions(search)
-                if (clauses, proofs) == previous:
-                    self.stuck = _failing(verdict)[0].name
-                    return
-            previous = clauses, proofs
+        if undecided:
             self.enter("proving")
-            amendment = self.amendment(clauses, proofs)
-            verdict = self.attempt_proof(amendment, _BRIEF)
-            if _failing(verdict) and not _refuted(verdict):
-                verdict = self.attempt_proof(amendment, math.inf)
-            if not _failing(verdict):
-                return
+            self.failing(min(reversed(undecided), key=lambda each: each[0])[1], _Effort.FULL)
 
-    def closed(self, search: Strengthening, verdict: Verdict) -> bool:
-        """Whether the search makes its obligations true in its scopes."""
-        for limits in _ATTEMPTS:
-            if (goal := search.attempt(limits)) is None:
+    def close(self, search: Strengthening, failing: Sequence[ObligationResult], attempts: Sequence[Attempt]) -> None:
+        """Make the obligations of the search true in its scopes. Raises _Stuck."""
+        if search.is_closed:
+            return
+        for number, limits in enumerate(attempts):
+            if (o := search.attempt(limits)) is None:
+                self.enter("reducing")
                 search.reduce()
-                return True
-            self.stuck = goal.name
-            if limits is _ATTEMPTS[0]:
-                self.explore(_failing(verdict), _STATES[1])
-            if goal.initial:
-                break
-        return False
-
-
-def _failing(verdict: Verdict) -> list[ObligationResult]:
-    return [o for o in verdict.obligations if o.status is not Status.HOLDS and o.kind != "refused"]
-
-
-def _refuted(verdict: Verdict) -> list[ObligationResult]:
-    return [o for o in verdict.obligations if o.status is Status.VIOLATED]
-
-
-def _is_liveness(spec: ir.Spec, o: ObligationResult) -> bool:
-    return any(p.name == o.property for p in spec.liveness)
-
-
-def _additions(search: Strengthening) -> tuple[list[Conjecture], list[Premises]]:
-    """The needed clauses, and the premises to add to each `proof`."""
-    clauses = search.needed()
-    lines: dict[tuple[str, str], set[str | int]] = {}
-    for goal in search.roots:
-        if isinstance(o := goal.origin, Obligation) and o.named:
-            names = (p if isinstance(p, str) else clauses.index(p) for p in search.support(goal))
-            lines.setdefault((o.about, o.action), set()).update(names)
-    return clauses, [Premises(name, tuple(sorted(names, key=str)), by) for (name, by), names in lines.items() if names]
-
-
-def _scope_of(plan: ProofPlan, o: ObligationResult) -> FiniteScope:
-    """The scope in which the prover has refuted an obligation."""
-    sizes = dict(o.failure.sizes if o.failure else ())
-    own = {sort: int(sizes[sort.name]) for sort in instance_sorts(plan.spec) if sort.name in sizes}
-    two = scope(plan, 2)
-    found = scope(plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
-    return replace(found, sizes={**found.sizes, **own})
+                return self.enter("searching")
+            self.stuck = o.name
+            if number == 0:
+                self.explore(failing, _STATES[1])
+            elif o.kind == "derived" and o.place.source.name == self.spec.source.name:
+                self.dropped.append(Premises(o.about, ()))  # it may be inductive
+                raise _Restart
+        raise _Stuck

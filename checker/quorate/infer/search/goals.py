@@ -26,7 +26,7 @@ SymbolicState: TypeAlias = Callable[[str], SymbolicValue]
 class InductionGoal:
     """`formula` must follow from the `facts` and some premises. `origin` is what it belongs to.
 
-    `after` is the state after its step, if it is about one. A goal about the `initial` states has no premises.
+    `about` has its formula and its action as the spec has them. A goal about the `initial` states has no premises.
     """
 
     name: str
@@ -34,8 +34,8 @@ class InductionGoal:
     formula: Term = field(repr=False)
     facts: tuple[Term, ...] = field(repr=False)
     about: tuple[ir.Expr | ir.ActionDecl, ...] = field(default=(), repr=False)
-    after: SymbolicState | None = field(default=None, repr=False)
     initial: bool = False
+    action: str = ""
 
 
 class Goals:
@@ -61,7 +61,9 @@ class Goals:
         clauses = [p.clauses[o.clause] for p in self.plan.spec.properties if p.name == o.about]
         about = (*clauses, *([self.actions[o.action]] if o.action in self.actions else ()))
         initial = o.kind == "initially" or (o.kind == "range" and o.path is None)
-        return InductionGoal(o.name, o, o.goal, tuple(fact.formula for fact in o.facts), about, initial=initial)
+        return InductionGoal(
+            o.name, o, o.goal, tuple(fact.formula for fact in o.facts), about, initial=initial, action=o.action
+        )
 
     def _of_clause(self, clause: Conjecture) -> Iterator[InductionGoal]:
         """A clause must be true initially, and kept by each step that writes what it reads."""
@@ -75,7 +77,9 @@ class Goals:
                 known = (*plan.axioms, *plan.ranges, *step.guards, *step.checks, *plan.invariants)
                 facts = (*(fact.formula for fact in known), self.formula(clause))
                 name, about = f"a new lemma by {step.path.action}", (clause.formula, self.actions[step.path.action])
-                yield InductionGoal(name, clause, self._truth(clause, step.after.state), facts, about, step.after.state)
+                yield InductionGoal(
+                    name, clause, self._truth(clause, step.after.state), facts, about, action=step.path.action
+                )
 
     def unnamed(self, o: Obligation, added: Mapping[str, frozenset[str]]) -> list[str]:
         """The properties that the `proof` of an obligation could name too, without becoming circular.

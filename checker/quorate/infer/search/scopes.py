@@ -15,11 +15,11 @@ from quorate.prove.solver.profile import Profile
 from quorate.prove.structure import Decoder, Structure
 from quorate.source import SpecError
 
-_SECONDS = 3.0  # of work for one query
+_SECONDS = 2.0  # of work for one query
 
 
 class ScopeSolver:
-    """A goal that the solver cannot decide counts as true, and is thus left to the prover."""
+    """A SAT solver for the goals of one plan. It learns from each query."""
 
     def __init__(self, goals: Goals, scope: FiniteScope, profile: Profile) -> None:
         self.goals, self.scope = goals, scope
@@ -30,10 +30,10 @@ class ScopeSolver:
 
     def decide(
         self, goal: InductionGoal, premises: Sequence[Premise], free: int = 0
-    ) -> FiniteModel | frozenset[Premise]:
+    ) -> FiniteModel | frozenset[Premise] | None:
         """A counterexample in which all premises hold, or some that suffice. Earlier premises are preferred.
 
-        The first `free` ones are equally good.
+        The first `free` ones are equally good. The result is None if the solver cannot decide the goal.
         """
         fixed, optional = self._fixed(goal), self._literals(premises)
         answer = self.check.solve([*fixed, *optional[:free]], model=free == len(premises))
@@ -43,13 +43,13 @@ class ScopeSolver:
         if answer["answer"] == "sat":
             return FiniteModel(self.scope, frozenset(answer.get("model", ())))
         if answer["answer"] != "unsat":
-            return frozenset(premises[:free])
+            return None
         core = set(answer["core"])
         while low < (high := max((i + 1 for i in range(high) if optional[i] in core), default=0)):
             middle = (low + high) // 2  # bisect for the shortest prefix that suffices
             answer = self.check.solve([*fixed, *optional[:middle]], model=False)
             if answer["answer"] == "unsat":
-                core = set(answer["core"])
+                core, high = set(answer["core"]), middle
             else:
                 low = middle + 1
         used = [x for x in dict.fromkeys(optional) if x in core and x not in fixed]
@@ -57,9 +57,10 @@ class ScopeSolver:
             used = self.check.solve([*fixed, *used], smallest=True, kept=fixed, model=False).get("smallest", used)
         return frozenset(premises[optional.index(x)] for x in used if x not in fixed)
 
-    def follows(self, goal: InductionGoal, premises: Sequence[Premise]) -> bool:
-        """Whether the goal is known to follow."""
-        return self.check.solve([*self._fixed(goal), *self._literals(premises)], model=False)["answer"] == "unsat"
+    def follows(self, goal: InductionGoal, premises: Sequence[Premise]) -> bool | None:
+        """Whether the goal follows; None if the solver cannot decide it."""
+        answer = self.check.solve([*self._fixed(goal), *self._literals(premises)], model=False)["answer"]
+        return {"unsat": True, "sat": False}.get(answer)
 
     def state(self, model: FiniteModel, values: SymbolicState) -> tuple[Instance, State] | None:
         """The state with these values in a counterexample; None if they are not values of their types."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import closing
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource, ObservedState
@@ -22,6 +23,7 @@ from quorate.support.frozen import frozen
 _BATCH = 12  # the clauses that one counterexample adds to the pool
 _REMEMBERED = 24  # the earlier counterexamples that a clause should exclude too
 _TROUBLE = 0.5  # what each counterexample to a clause adds to its price
+_RANK = 0.1  # what each clause that the source prefers adds to the price
 _MERIT = 1.5  # what a clause is worth if it excludes all earlier counterexamples
 
 
@@ -64,7 +66,23 @@ class Strengthening:
         for solver in self.pools:
             solver.close()
 
-    def require(self, obligations: Iterable[Obligation]) -> None:
+    def fail(self, obligations: Iterable[Obligation]) -> list[Obligation]:
+        """The obligations that fail in a scope, although the needed clauses hold.
+
+        New solvers answer this, so that later counterexamples do not depend on which others the cache has proved.
+        """
+        left, found = list(obligations), []
+        for scope in (solver.scope for solver in self.pools):
+            with closing(ScopeSolver(self.goals, scope, self.profile)) as solver:
+                for o in left:
+                    goal = self.goals.of_obligation(o)
+                    self.working(goal)
+                    if o not in found and solver.follows(goal, [] if o.named else self.needed()) is False:
+                        found.append(o)
+        return found
+
+    def require(self, obligations: Iterable[Obligation], instead_of: Obligation | None = None) -> None:
+        self.roots = {goal: None for goal in self.roots if goal.origin is not instead_of}
         self.roots |= dict.fromkeys(map(self.goals.of_obligation, obligations))
 
     def add_scope(self, scope: FiniteScope) -> None:
@@ -89,7 +107,7 @@ class Strengthening:
         found: dict[Conjecture, None] = {}
         todo = list(self.roots)
         for goal in todo:
-            for clause in self._by_price(p for p in self.support(goal) if isinstance(p, Conjecture) and p not in found):
+            for clause in self.by_price(p for p in self.support(goal) if isinstance(p, Conjecture) and p not in found):
                 found[clause] = None
                 todo += self.goals.of_clause(clause)
         return list(found)
@@ -97,12 +115,12 @@ class Strengthening:
     def support(self, goal: InductionGoal) -> frozenset[Premise]:
         return frozenset().union(*(self.supports.get((goal, solver), ()) for solver in self.pools))
 
-    def _goals(self, clauses: Iterable[Conjecture]) -> Iterator[InductionGoal]:
+    def goals_of(self, clauses: Iterable[Conjecture]) -> Iterator[InductionGoal]:
         yield from self.roots
         for clause in clauses:
             yield from self.goals.of_clause(clause)
 
-    def _by_price(self, clauses: Iterable[Conjecture]) -> list[Conjecture]:
+    def by_price(self, clauses: Iterable[Conjecture]) -> list[Conjecture]:
         return sorted(clauses, key=lambda clause: (self.prices[clause] + _TROUBLE * self.trouble[clause], clause.key))
 
     def _unnamed(self, goal: InductionGoal) -> list[str]:
@@ -116,15 +134,23 @@ class Strengthening:
 
     # --- the search
 
-    def attempt(self, limits: Attempt) -> InductionGoal | None:
+    @property
+    def is_closed(self) -> bool:
+        return not any(self._open(self.needed()))
+
+    def _open(self, needed: Sequence[Conjecture]) -> Iterator[tuple[InductionGoal, ScopeSolver]]:
+        """The goals without a support, those of the smallest scope first."""
+        pairs = ((goal, solver) for solver in self.pools for goal in self.goals_of(needed))
+        return (pair for pair in pairs if pair not in self.supports)
+
+    def attempt(self, limits: Attempt) -> Obligation | None:
         """Find a support for each goal in each scope. If this fails, the result is an obligation that lacks one."""
         self.aside.clear()
         last = self.counterexamples + limits.counterexamples
-        blamed = None
+        blamed = next(goal.origin for goal in self.roots if isinstance(goal.origin, Obligation))
         while True:
             needed = self.needed()
-            pairs = ((goal, solver) for solver in self.pools for goal in self._goals(needed))
-            goal, solver = next((pair for pair in pairs if pair not in self.supports), (None, None))
+            goal, solver = next(self._open(needed), (None, None))
             if goal is None or solver is None:
                 return None
             self.working(goal)
@@ -138,22 +164,19 @@ class Strengthening:
                     self.aside.add(goal.origin)
                     self._withdraw({goal.origin})
             else:
-                blamed = goal
+                blamed = goal.origin
                 if not is_excluded:
-                    return goal
+                    return blamed
             if self.counterexamples >= last:
-                return blamed or next(iter(self.roots))
+                return blamed
 
     def _supported(self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture]) -> FiniteModel | None:
         """Give the goal a support, or return a counterexample."""
-        free: list[Premise] = []
-        others: list[Premise] = []
-        if not goal.initial:
-            free = list(dict.fromkeys([*self._own(goal), *self._unnamed(goal), *self._by_price(needed)]))
-            others += self._by_price(self.pools[solver].keys() - self.aside - self.rejected - set(needed))
-        found = solver.decide(goal, [*free, *others], len(free))
+        others = self.by_price(self.pools[solver].keys() - self.aside - self.rejected - set(needed))
+        found = solver.decide(goal, []) if goal.initial else self._cheapest(goal, solver, self.by_price(needed), others)
         if isinstance(found, FiniteModel):
             return found
+        found = self.support(goal) if found is None else found  # the prover may decide it
         for smaller in self.pools:  # what a smaller scope has chosen may only be enough for its size
             if smaller is solver:
                 break
@@ -162,10 +185,25 @@ class Strengthening:
         self.supports[goal, solver] = found
         return None
 
+    def _cheapest(
+        self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture], others: Sequence[Conjecture] = ()
+    ) -> FiniteModel | frozenset[Premise] | None:
+        """Needed clauses cost nothing. A `proof` should name few properties, so these are tried in two orders."""
+        own = [p for p in self._own(goal) if isinstance(p, str) or p in needed]
+        rest = [*(clause for clause in needed if clause not in own), *others]
+        if not (unnamed := [name for name in self._unnamed(goal) if name not in own]):
+            return solver.decide(goal, [*own, *rest], len(own) + len(rest) - len(others))
+        found = solver.decide(goal, [*own, *reversed(unnamed), *rest], len(own))
+        if isinstance(found, frozenset) and len(found.difference(own)) > 1:
+            other = solver.decide(goal, [*own, *unnamed, *rest], len(own))
+            if isinstance(other, frozenset) and len(other) < len(found):
+                return other
+        return found
+
     def _own(self, goal: InductionGoal) -> list[Premise]:
         """The support of a goal so far, in a fixed order."""
         support = self.support(goal)
-        clauses = self._by_price(p for p in support if isinstance(p, Conjecture))
+        clauses = self.by_price(p for p in support if isinstance(p, Conjecture))
         return [*sorted(p for p in support if isinstance(p, str)), *clauses]
 
     def _withdraw(self, clauses: set[Conjecture]) -> None:
@@ -185,12 +223,15 @@ class Strengthening:
         observed, earlier = source.observe(*state), self.earlier[clause][-_REMEMBERED:]
         self.earlier[clause].append(observed)
         barred = self.aside | self.rejected | pool.keys()
+        if known := [other for other in self.prices if other not in barred and not source.holds(other, observed)]:
+            pool |= dict.fromkeys(self.by_price(known)[:_BATCH])
+            return True
         for level in range(effort, effort + 2):
             answer = source.excluding(observed, earlier, _BATCH, level, goal.about, barred)
             if answer.found or answer.exhausted:
                 break
-        for each in answer.found:
-            price = each.conjecture.price - _MERIT * len(each.also) / (1 + len(earlier))
+        for rank, each in enumerate(answer.found):
+            price = each.conjecture.price + _RANK * rank - _MERIT * len(each.also) / (1 + len(earlier))
             self.prices[each.conjecture] = min(price, self.prices.get(each.conjecture, price))
             pool[each.conjecture] = None
         return bool(answer.found)
@@ -207,16 +248,16 @@ class Strengthening:
 
     def reduce(self) -> None:
         """After a successful attempt, do without each clause that the others can replace, the dearest first."""
-        for clause in reversed(self._by_price(self.needed())):
+        for clause in reversed(self.by_price(self.needed())):
             needed = self.needed()
             if clause in needed:
-                self._replace(clause, self._by_price(other for other in needed if other != clause))
+                self._replace(clause, self.by_price(other for other in needed if other != clause))
 
     def _replace(self, clause: Conjecture, rest: Sequence[Conjecture]) -> None:
         users = [
             (goal, solver, [*self._unnamed(goal), *rest])
             for solver in self.pools
-            for goal in self._goals(rest)
+            for goal in self.goals_of(rest)
             if clause in self.supports[goal, solver]
         ]
         for goal, solver, premises in users:
@@ -224,7 +265,5 @@ class Strengthening:
             if not solver.follows(goal, premises):
                 return
         for goal, solver, _ in users:
-            premises = [*self._unnamed(goal), *rest]  # the previous user may have changed what is circular
-            found = solver.decide(goal, premises, len(premises))
-            if not isinstance(found, FiniteModel):
+            if isinstance(found := self._cheapest(goal, solver, rest), frozenset):
                 self.supports[goal, solver] = found

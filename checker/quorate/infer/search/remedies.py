@@ -1,0 +1,100 @@
+"""What a search does about the obligations that the prover leaves open."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+
+from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.search.strengthening import Strengthening
+from quorate.infer.text.amendment import Premises
+from quorate.language import types as ty
+from quorate.prove.logic.symbols import instance_sorts
+from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.solver.finite_scope import scope
+from quorate.prove.solver.grounding import FiniteScope
+from quorate.support.frozen import frozen
+from quorate.verdict import ObligationResult, Status
+
+_FEW = 8  # so many hypotheses are no burden for the prover
+
+
+@frozen
+class Additions:
+    """The needed clauses, and the premises to add to each `proof`."""
+
+    clauses: tuple[Conjecture, ...] = ()
+    proofs: tuple[Premises, ...] = ()
+
+
+def first_scopes(plan: ProofPlan) -> Iterator[FiniteScope]:
+    """Two elements of each sort; then longer orders; then larger sorts. Both together are often too hard to solve."""
+    two, three = scope(plan, 2), scope(plan, 3)
+    yield two
+    orders = {sort: size for sort, size in three.sizes.items() if isinstance(sort, ty.Order)}
+    yield replace(two, sizes={**two.sizes, **orders}, integers=three.integers if orders else two.integers)
+    yield replace(three, sizes={**three.sizes, **{sort: two.sizes[sort] for sort in orders}})
+
+
+class Remedies:
+    """Each remedy gives the search more to do. Results of the prover are about the spec with the `additions`."""
+
+    def __init__(self, search: Strengthening) -> None:
+        self.search, self.plan = search, search.goals.plan
+        self.narrowed: set[tuple[str, str]] = set()
+
+    def additions(self) -> Additions:
+        clauses = self.search.needed()
+        lines: dict[tuple[str, str], set[str | int]] = {line: {line[0]} for line in sorted(self.narrowed)}
+        for goal in self.search.roots:
+            if isinstance(o := goal.origin, Obligation) and o.named:
+                names = (p if isinstance(p, str) else clauses.index(p) for p in self.search.support(goal))
+                lines.setdefault((o.about, o.action), set()).update(names)
+        proofs = (Premises(name, tuple(sorted(names, key=str)), by) for (name, by), names in lines.items() if names)
+        return Additions(tuple(clauses), tuple(proofs))
+
+    def require(self, failing: Sequence[ObligationResult]) -> None:
+        """Search for what the obligations lack, if they fail in a scope."""
+        required = {goal.origin for goal in self.search.roots}
+        refuted = self._obligations([o for o in failing if o.status is Status.VIOLATED])
+        others = [o for o in self._obligations(failing) if o not in refuted and o not in required]
+        found = {*refuted, *self.search.fail(others)}
+        self.search.require(o for o in self.plan.obligations if o in found)
+
+    def enlarge(self, failing: Sequence[ObligationResult]) -> None:
+        """Add the scopes in which the prover has found its counterexamples."""
+        two = scope(self.plan, 2)
+        for sizes in (dict(o.failure.sizes) for o in failing if o.failure is not None):
+            own = {sort: int(sizes[sort.name]) for sort in instance_sorts(self.plan.spec)}
+            found = scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
+            self.search.add_scope(replace(found, sizes={**found.sizes, **own}))
+
+    def narrow(self, failing: Sequence[ObligationResult]) -> None:
+        """Give undecided obligations a `proof` that names the few properties that they need in the scopes."""
+        for o in self._obligations([o for o in failing if o.status is Status.UNKNOWN and o.kind in ("kept", "step")]):
+            if not o.named and not o.rests_on and len(o.hypotheses) > _FEW:
+                self.narrowed.add((o.about, o.action))
+                own = tuple(fact for fact in o.hypotheses if fact.source == o.about)
+                self.search.require([replace(o, hypotheses=own, named=True)], instead_of=o)
+
+    def avoid(self, failing: Sequence[ObligationResult], names: Sequence[str]) -> None:
+        """Reject the dearest clause on which an undecided obligation rests. `names` has the lemma of each clause.
+
+        Such an obligation may be true in all finite scopes, but only by an induction over the elements.
+        """
+        search, labels = self.search, {(o.property, o.action) for o in failing}
+        lemmas = dict(zip(search.needed(), names, strict=True))
+        hard = [
+            goal
+            for goal in search.goals_of(lemmas)
+            if (goal.origin.about if isinstance(goal.origin, Obligation) else lemmas[goal.origin], goal.action)
+            in labels
+        ]
+        used = {p for goal in hard for p in search.support(goal) if isinstance(p, Conjecture)}
+        suspects = used or {goal.origin for goal in hard if isinstance(goal.origin, Conjecture)}
+        search.reject(search.by_price(suspects)[-1:])
+
+    def _obligations(self, results: Collection[ObligationResult]) -> list[Obligation]:
+        """The obligations of the same properties and actions, unless they are narrowed. Names change with the text."""
+        labels = {(o.kind, o.property, o.action) for o in results if (o.property, o.action) not in self.narrowed}
+        return [o for o in self.plan.obligations if (o.kind, o.about, o.action) in labels and not o.decided]
