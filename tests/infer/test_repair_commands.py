@@ -138,6 +138,15 @@ def test_options_without_an_effect_are_refused(shell: Shell, options: list[str],
     assert message in shell.err
 
 
+def test_a_suggestion_excludes_the_counterexample_and_is_true(shell: Shell) -> None:
+    assert shell("prove", "--suggest", "--json") == 4
+    failures = [o["failure"] for o in shell.document["verdicts"][0]["obligations"] if o["failure"]]
+    lines = [line for failure in failures for line in failure["suggestions"]]
+    spec = quorate.loads(LIGHTS + "lemma Suggested\n" + "".join(f"    {line}\n" for line in lines))
+    assert spec.check().outcome is quorate.Outcome.PASSED
+    assert all(o.failure is None for o in spec.prove(jobs=1).obligations if o.property == "Safe")
+
+
 @pytest.mark.slow
 def test_the_api_gives_the_same_lemmas_for_the_same_seed() -> None:
     spec = quorate.loads(LIGHTS)

@@ -15,13 +15,13 @@ from quorate.explore.engine import Unavailable
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.search.goals import Goals, InductionGoal
+from quorate.infer.search.remedies import first_scopes
 from quorate.infer.search.strengthening import Attempt, Strengthening
 from quorate.infer.text.formulas import clause_texts
 from quorate.language import ir
 from quorate.prove.obligations import Obligation
 from quorate.prove.prove import ProofProgress, planned, prove
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.prove.solver.finite_scope import scope
 from quorate.verdict import ObligationResult, Verdict
 
 _SECONDS = 10.0  # for one obligation, unless the budget has another limit
@@ -78,8 +78,8 @@ def _support(
 
     with closing(Strengthening(goals, source, options.profile, working)) as search:
         search.require([o])
-        for size in (2, 3):
-            search.add_scope(scope(goals.plan, size))
+        for scope in first_scopes(goals.plan):
+            search.add_scope(scope)
         with suppress(_Enough):
             search.attempt(_LIMITS)
         return search.needed()

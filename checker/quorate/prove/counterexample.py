@@ -19,7 +19,6 @@ from quorate.interpret.replay import NotARun, place, trace_from_states
 from quorate.interpret.witness import why_false
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.prove.lemma_suggestions import suggestions
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.counterexample import RankingInState
 from quorate.prove.logic import terms as t
@@ -39,14 +38,6 @@ Sizes = tuple[tuple[str, str], ...]
 
 _MORE_ELEMENTS = 3  # the most that are added to each sort in the search for a run
 _MOST_STATES = 3_000  # of each such instance; a count, so that the report is the same on each machine
-
-
-@frozen
-class StateFact:
-    """A fact about a state, as text. `general` has variables in place of elements."""
-
-    text: str
-    general: str
 
 
 @frozen
@@ -159,7 +150,7 @@ def failure(
     if found is None:
         return None
     spent = 0.0
-    relevant: tuple[StateFact, ...] = ()
+    relevant: tuple[str, ...] = ()
     scope, names = model.scope, list(model.scope.sizes)
     while names and spent < budget.shrink:
         reduced, seconds = _fewest(plan, o, _reduced(scope, names[0]), budget.shrink)
@@ -181,20 +172,15 @@ def failure(
         run, larger = _at_larger_sizes(plan, o, found.instance, budget.explore)
         reachable = run is not None
     sizes = tuple((sort.name, str(scope.sizes[sort])) for sort in instance_sorts(plan.spec))
-    proposed: tuple[str, ...] = ()
-    if budget.suggest > 0 and reachable is not True and o.kind in ("kept", "step", "derived"):
-        proposed = suggestions(plan.spec, scope, [fact.general for fact in relevant], budget.suggest)
-    facts = tuple(fact.text for fact in relevant)
     restricted = o.named or o.hypotheses is plan.offered  # the latter lack the explicit lemmas
     excluded = min(_unnamed(plan, o, found), key=o.about.__ne__, default="") if restricted else ""
     return InductionFailure(
         trace=trace,
         sizes=sizes,
-        relevant=facts,
+        relevant=relevant,
         clause=found.clause,
         reachable=reachable,
         run=run,
-        suggestions=proposed,
         excluded_by=excluded,
         larger=larger,
     )
@@ -222,7 +208,7 @@ def _reduced(scope: FiniteScope, sort: Sort) -> FiniteScope:
 
 def _fewest(
     plan: ProofPlan, o: Obligation, scope: FiniteScope, seconds: float
-) -> tuple[tuple[Counterexample, tuple[StateFact, ...]] | None, float]:
+) -> tuple[tuple[Counterexample, tuple[str, ...]] | None, float]:
     """A confirmed counterexample in the scope with few true facts, and its relevant facts; None if none was found.
 
     The second result is the seconds of work that this took.
@@ -312,32 +298,29 @@ def _objects(plan: ProofPlan, model: FiniteModel, check: FiniteCheck) -> dict[tu
     return found
 
 
-def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> tuple[StateFact, ...]:
+def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> tuple[str, ...]:
     """The facts about the state that enable the step and make the goal false."""
     words = FactWriter(plan.spec, objects=_objects(plan, model, check))
-    general = FactWriter(plan.spec, general=True)
     grounder = check.grounder
-    names: dict[int, StateFact] = {}
+    names: dict[int, str] = {}
     fixed: list[int] = []
     for (name, values), literal in grounder.truths.items():
         held = literal if literal in model.literals else -literal
         sorts = grounder.sorts.get(name, ())
-        shown, bound = (w.fact(name, sorts, values, t.BOOL, held > 0) for w in (words, general))
         fixed.append(held)
-        names[held] = StateFact(shown, bound)
+        names[held] = words.fact(name, sorts, values, t.BOOL, held > 0)
     for (name, values, sort), cases in grounder.scalars.items():
         sorts = grounder.sorts.get(name, ())
         for value, literal in cases.items():
             held = literal in model.literals if literal > 0 else -literal not in model.literals
             if held and len(cases) > 1:
-                shown, bound = (w.fact(name, sorts, values, sort, value) for w in (words, general))
                 fixed.append(literal)
-                names[literal] = StateFact(shown, bound)
-    fixed.sort(key=lambda x: bool(names[x].text))  # facts without text are not shown, so they are dropped last
+                names[literal] = words.fact(name, sorts, values, sort, value)
+    fixed.sort(key=lambda x: bool(names[x]))  # facts without text are not shown, so they are dropped last
     always = {*plan.axioms, *plan.ranges}
     # The domain of a message that contains a set has a source (definedness), but it is a guard too.
     guards = [f for f in o.givens if (not f.source or f.name.startswith("domain of ")) and f not in always]
     reached = check.grounder.literal(t.and_(*(f.formula for f in guards), t.not_(o.goal)))
     answer = check.solve([*fixed, -reached], smallest=True)
-    core = {names[x] for x in answer.get("smallest", ()) if x in names and names[x].text}
-    return tuple(sorted(core, key=lambda fact: fact.text))
+    core = {names[x] for x in answer.get("smallest", ()) if names.get(x)}
+    return tuple(sorted(core))

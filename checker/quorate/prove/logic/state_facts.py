@@ -19,13 +19,12 @@ from quorate.support.frozen import frozen
 
 @frozen
 class FactWriter:
-    """Writes facts as text. `general`: with variables (`acceptor_0`) in place of element names.
+    """Writes facts as text.
 
     `objects`: the text of sets, maps and sequences inside messages, by sort and element.
     """
 
     spec: ir.Spec
-    general: bool = False
     objects: Mapping[tuple[Sort, int], str] = field(default_factory=dict)
 
     def fact(self, name: Name, sorts: Sequence[Sort], values: Sequence[int], sort: Sort, value: int) -> str:
@@ -51,19 +50,13 @@ class FactWriter:
             case ty.Enum(name):
                 return next(e.values[value] for e in self.spec.enums if e.name == name)
             case ty.Sort():
-                return self.variable(sort, value) if self.general else element(self.spec, sort, value)
+                return element(self.spec, sort, value)
             case ty.Order():
-                return self.variable(sort, value) if self.general else str(value)
+                return str(value)
             case ty.Int() | ty.Quorum() | Objects():
                 return self.objects.get((sort, value), str(value))
             case _:
                 assert_never(sort)
-
-    def variable(self, sort: ty.Sort | ty.Order, value: int) -> str:
-        """The variable for an element of a sort or order. The least element of an order from zero is `zero`."""
-        if value == 0 and any(d.name == sort.name and d.from_zero for d in self.spec.orders):
-            return "zero"
-        return f"{sort.name[0].lower()}{sort.name[1:]}_{value}"
 
 
 def _literal(text: str, holds: bool) -> str:
