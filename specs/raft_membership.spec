@@ -139,7 +139,7 @@ define in_time(t in Term, d in Index, k in Index) = term_in(t, d) == term_in(t, 
 
 # The log of a server.
 
-define last_term(n in Server) = n.term_at(n.last)
+define last_term(n in Server) = if entry(n, n.last) == none then zero else entry(n, n.last).term
 define in_force(n in Server) = max k in Index where k == zero or is_config(entry(n, k))
 define config(n in Server) = leader_log[last_term(n)][in_force(n)]
 
@@ -200,6 +200,8 @@ after Server.advance_commit(n, i)
 lemma AckedIsKept
     forall t in Term, i in Index, n in Server:
         leader_has(t, i, t) and i <= acked[t][n] => log_has(n, i, t) or overruled(t, i, n.term)
+proof AckedIsKept by every step
+    from AckedIsKept(t, i, n), AckIsOfTheTerm, LeaderHasItsLog, LogEnds
 proof AckedIsKept by Server.on AppendEntries(s, m)
     from AckedIsKept(t, i, n), SenderHasIt(m, s, t, i, _), AppendIsOfTheLeader(m),
         AppendIsOfTheLeader(m, _), LogAgreesWithLeader(s, m.term, m.prev_term, m.prev_index, i),
@@ -210,8 +212,9 @@ lemma VoterAsksForIt
         leader_has(t, i, t) and i <= acked[t][n] and
         t < u and voted[u][n] == c and c.term == u and c.mode == candidate =>
             log_has(c, i, t) or overruled(t, i, u)
-proof VoterAsksForIt by Server.start_election
-    from VoterAsksForIt, AckedIsKept, VoteIsOfTheTerm
+proof VoterAsksForIt by every step
+    from VoterAsksForIt(t, u, i, n, c), AckedIsKept(t, i, n), AckIsOfTheTerm, VoteIsOfTheTerm,
+        LeaderHasItsLog, LogEnds
 proof VoterAsksForIt by Server.on RequestVote
     from VoterAsksForIt, PresentVote, RequestTellsTheLog, AckedIsKept, UpToDateHasIt
 
@@ -226,7 +229,8 @@ proof WinnerWasAsked by every step
 lemma UpToDateHasIt
     forall n, c in Server, i in Index, t in Term:
         log_has(n, i, t) and
-        (last_term(c) > last_term(n) or last_term(c) == last_term(n) and c.last >= n.last) =>
+        (c.term_at(c.last) > n.term_at(n.last) or
+            c.term_at(c.last) == n.term_at(n.last) and c.last >= n.last) =>
             log_has(c, i, t) or overruled(t, i, c.term)
 proof UpToDateHasIt
     from PrefixIsOfALeader, EntryIsOfALeader, LogEnds, TermsGrow
@@ -533,6 +537,8 @@ proof PrefixIsOfALeader by Server.on AppendEntries(s, m)
 proof LeadersPrefixIsOfALeader by every step
     from LeadersPrefixIsOfALeader, LeadersEntryIsOfALeader, PrefixIsOfALeader, EntryIsOfALeader,
         LeaderHasItsLog, LogEnds
+proof LaterLeadersHaveIt by Server.advance_commit
+    from LaterLeadersHaveIt(u, j, k), CommittedInOrder(k, j), LogEnds
 proof CommitIsCommitted by Server.on AppendEntries(s, m)
     from CommitIsCommitted(n, i), CommitIsInLaterLeaders(s, _, m.term),
         CommitIsInLaterLeaders(m, i), AppendIsOfTheLeader(m), AppendIsOfTheLeader(m, _),

@@ -35,6 +35,11 @@ BROKEN_AT = {
     "raft_joint_consensus_leaves_without_entering": "ChangeIsOneStep by Server.leave_joint_consensus",
     "raft_joint_consensus_new_members_decide_alone": "HasWon by Server.become_leader",
     "raft_joint_consensus_old_members_decide_alone": "HasWon by Server.become_leader",
+    "raft_complete_followers_send_snapshots": "SentSnapshotIsOfTheLeader by Server.send_snapshot",
+    "raft_complete_installs_older_snapshot": "SnapshotsGrow by Server.on InstallSnapshot",
+    "raft_complete_skips_members_in_snapshot": "SavedMembersAreCommitted by Server.on InstallSnapshot",
+    "raft_complete_snapshot_keeps_old_members": "SavedMembersAreCommitted by Server.take_snapshot",
+    "raft_complete_snapshots_uncommitted_entries": "SnapshotIsCommitted by Server.take_snapshot",
 }
 """For mutants of the longest proofs: a property, and the step that breaks it. The first is the bug of 2015."""
 
@@ -50,7 +55,7 @@ def test_mutant_is_not_proved(path: Path) -> None:
     assert next(results, None) is not None, "it should have a counterexample to induction"
 
 
-@pytest.mark.parametrize("path", sample(9, by_spec(next(p for p in MUTANTS if p.stem == n) for n in BROKEN_AT)))
+@pytest.mark.parametrize("path", sample(11, by_spec(next(p for p in MUTANTS if p.stem == n) for n in BROKEN_AT)))
 def test_proof_of_a_mutant_fails_at_the_mutated_step(path: Path) -> None:
     only = (BROKEN_AT[path.stem],)
     obligations = selected(planned(load_source(load_mutant(path).source).spec, only=only), only)
