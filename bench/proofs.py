@@ -38,6 +38,9 @@ RAFT_EDITS = {
 }
 """Replacements in `raft.spec`. It is proved again after each, with the cache of the earlier proofs."""
 
+LARGEST = ("raft_membership", "raft_joint_consensus", "raft_complete", "zab_sync")
+"""The proofs that `--relative` measures by default."""
+
 
 def proof(checkout: Path, spec: Path, cache: str, *options: str) -> float:
     """The CPU seconds in which the Quorate of a checkout proves a spec. Raises Failed if it does not."""
@@ -83,6 +86,15 @@ def compare_with_baseline(names: Sequence[str], baseline: Path | None, runs: int
             row(f"{name}, {edit}", seconds, before)
         totals.append((first, before))
     row("all first proofs", sum(first for first, _ in totals), sum(before for _, before in totals))
+
+
+def compare_with_raft(names: Sequence[str], runs: int) -> None:
+    """Ratios to the proof of `raft.spec` depend less on the machine and its load than seconds do."""
+    head("raft")
+    samples = [[from_empty_cache(ROOT, name)[0] for name in ("raft", *names)] for _ in range(runs)]
+    raft, *others = map(median, zip(*samples, strict=True))
+    for name, seconds in zip(names, others, strict=True):
+        row(name, seconds, raft)
 
 
 def try_seeds(names: Sequence[str], seeds: int) -> None:
@@ -138,12 +150,19 @@ def _with_proofs(checkout: Path) -> Iterator[str]:
 )
 @click.option("--runs", type=click.IntRange(1), default=3, help="Print the medians of this many runs.")
 @click.option("--seeds", type=click.IntRange(1), help="Compare this many seeds of the solver instead.")
-def main(names: Sequence[str], everything: bool, baseline: Path | None, runs: int, seeds: int | None) -> None:
+@click.option("--relative", is_flag=True, help="Compare with the proof of raft instead (default: the largest proofs).")
+def main(
+    names: Sequence[str], everything: bool, baseline: Path | None, runs: int, seeds: int | None, relative: bool
+) -> None:
     """Measure the proofs of the specs NAMES (default: paxos, raft, zab). Set MYPYVY to a checkout of mypyvy."""
-    chosen = list(_with_proofs(baseline or ROOT)) if everything else names or ("paxos", "raft", "zab")
+    usual = LARGEST if relative else ("paxos", "raft", "zab")
+    chosen = list(_with_proofs(baseline or ROOT)) if everything else names or usual
     try:
         if seeds:
             try_seeds(chosen, seeds)
+            return
+        if relative:
+            compare_with_raft(chosen, runs)
             return
         compare_with_baseline(chosen, baseline, runs)
         if mypyvy := os.environ.get("MYPYVY"):
