@@ -125,6 +125,20 @@ def test_an_interrupted_search_keeps_candidates_and_continues(shell: Shell, monk
     assert known[0] == 0 < known[1]
 
 
+def test_a_search_without_time_is_inconclusive(shell: Shell) -> None:
+    shell.path.write_text(LIGHTS + "# No time.\n")
+    assert shell("infer", "--total=0.000001", "--json") == 4
+    (verdict,) = shell.document["verdicts"]
+    assert (verdict["cut"], [p["status"] for p in verdict["properties"]]) == ("time", ["unknown"])
+
+
+def test_a_file_without_properties_does_not_stop_the_others(shell: Shell) -> None:
+    shell.path.write_text("spec Empty\n")
+    Path("wrong.spec").write_text(WRONG)
+    assert shell("infer", "wrong.spec", "--json") == 2
+    assert [result["outcome"] for result in shell.document["results"]] == ["invalid", "violated"]
+
+
 @pytest.mark.parametrize(
     ("options", "message"),
     [

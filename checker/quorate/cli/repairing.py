@@ -71,6 +71,10 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
             console.diagnose([exceeded(reason)])
             results.append(unknown(path, "proof", "proof", str(reason)))
             continue
+        except SpecError as error:
+            console.diagnose(error.diagnostics)
+            results.append(invalid(error.diagnostics, path))
+            continue
         except KeyboardInterrupt:
             results.append(interrupted(path, "proof", "proof"))
             console.note(f"{results[-1].title}: {results[-1].message}")

@@ -9,7 +9,6 @@ from itertools import count
 
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions, RepairProgress
-from quorate.infer.text.amendment import Amendment
 from quorate.infer.text.formulas import INDENT, clause_texts
 from quorate.interpret.replay import place
 from quorate.language import ir
@@ -22,6 +21,7 @@ from quorate.verdict import Assurance, ProofGraph, PropertyResult, Status, Verdi
 from quorate.verdict.repair import ProofRepair, TextChange
 
 _FIRST_UID = 1 << 28  # above those of any spec
+_PROVABLE = ("invariant", "lemma", "step", "liveness")
 
 
 def find_lemmas(
@@ -36,24 +36,26 @@ def find_lemmas(
     An interrupt ends the search with what it has found. Raises SpecError like `prove`.
     """
     found = repair(spec, RepairOptions(options, total, _formulas(spec, candidates)), progress)
-    if (change := found.amendment) is not None:
-        edits = (
-            TextChange(e.span.line, e.span.column, e.span.end_line, e.span.end_column, e.text) for e in change.edits
-        )
-        before = _with_false(_before(spec, change, found), found.false)
-        after = replace(found.verdict, cut=found.cut)
-        return ProofRepair(
-            before, change.text, after, tuple(edits), change.lemmas, change.proofs, change.dropped,
-            counterexamples=found.counterexamples, seconds=found.seconds,
-        )  # fmt: skip
-    verdict = found.verdict if found.proved else replace(found.verdict, cut=found.cut or found.verdict.cut)
-    return ProofRepair(
-        _with_false(verdict, found.false),
+    result = ProofRepair(
+        _with_false(_as_it_is(spec, found), found.false),
         spec.source.text,
         candidates=tuple(dict.fromkeys(clause_texts(spec, found.unproved))),
         stuck=found.stuck,
         counterexamples=found.counterexamples,
         seconds=found.seconds,
+    )
+    if (change := found.amendment) is None:
+        return result
+    return replace(
+        result,
+        text=change.text,
+        repaired=replace(found.verdict, cut=found.cut),
+        edits=tuple(
+            TextChange(e.span.line, e.span.column, e.span.end_line, e.span.end_column, e.text) for e in change.edits
+        ),
+        lemmas=change.lemmas,
+        proofs=change.proofs,
+        dropped=change.dropped,
     )
 
 
@@ -74,29 +76,24 @@ def _formulas(spec: ir.Spec, texts: Sequence[str]) -> tuple[ir.Expr, ...]:
     return ()
 
 
-def _before(spec: ir.Spec, change: Amendment, found: Repair) -> Verdict:
-    """The verdict about a spec before a change that its proof needs."""
-    decided = {p.name for p in found.verdict.properties} | set(change.removed)
-    properties = tuple(
-        PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span), message="the repair is not in the file")
-        for p in spec.claims
-        if p.name in decided
-    )
-    notes = tuple(
-        f"the proof needs `{' '.join(text.split())}`" for text in (*(x.text for x in change.lemmas), *change.proofs)
-    )
-    return Verdict(
-        spec.name,
-        found.verdict.instance,
-        found.verdict.engine,
-        Assurance.INCONCLUSIVE,
-        properties,
-        reason="a repair was found, but it is not in the file",
-        cut=found.cut,
+def _as_it_is(spec: ir.Spec, found: Repair) -> Verdict:
+    """The verdict about the spec without the change. The search has one only if it failed after a first proof."""
+    verdict, change = replace(found.verdict, cut=found.cut or found.verdict.cut), found.amendment
+    if change is None and verdict.properties:
+        return verdict
+    cut = "interrupted" if found.cut == "interrupted" else "out of time"
+    texts = () if change is None else (*(lemma.text for lemma in change.lemmas), *change.proofs)
+    return replace(
+        verdict,
+        assurance=Assurance.INCONCLUSIVE,
+        properties=tuple(
+            PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span)) for p in spec.claims if p.kind in _PROVABLE
+        ),
+        reason=cut if change is None else "a repair was found, but it is not in the file",
         seconds=found.seconds,
-        seed=found.verdict.seed,
+        obligations=(),
         graph=ProofGraph(),
-        notes=notes,
+        notes=tuple(f"the proof needs `{' '.join(text.split())}`" for text in texts),
     )
 
 

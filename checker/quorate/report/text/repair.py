@@ -99,7 +99,7 @@ def _failed_search(found: ProofRepair, look: Look, view: View) -> Iterator[str]:
     if found.proved or any(p.kind != "lemma" for p in verdict.violations):
         return
     if verdict.obligations:  # otherwise the report of the proof has shown them
-        yield from (render_result(p, verdict, look, view) for p in found.false_lemmas if p.status is Status.VIOLATED)
+        yield from (render_result(lemma, verdict, look, view) for lemma in found.false_lemmas)
     shown = found.candidates if view.full else found.candidates[:_MOST_CANDIDATES]
     if shown:
         lines = ["  Candidates that are true in all explored states, but NOT proved:"]
