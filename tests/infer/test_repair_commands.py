@@ -92,7 +92,10 @@ def test_lemmas_are_printed_and_then_written_without_a_second_search(shell: Shel
 def test_a_false_lemma_is_named_with_its_run_and_commented_out(shell: Shell) -> None:
     shell.path.write_text(FALSE_LEMMA)
     assert shell("prove", "--repair") == 1
-    assert shell.out.startswith("NobodyAsks is violated after 1 step") and "NobodyAsks commented out" in shell.out
+    assert (
+        shell.out.startswith("The lemma NobodyAsks is violated after 1 step\n")
+        and "NobodyAsks commented out" in shell.out
+    )
     assert shell("prove", "--repair", "--write") == 0
     assert "# lemma NobodyAsks\n#     forall" in shell.path.read_text() and shell("prove", "--no-cache") == 0
 
@@ -123,6 +126,14 @@ def test_an_interrupted_search_keeps_candidates_and_continues(shell: Shell, monk
     assert shell.path.read_text() == text
     assert shell("infer", "--write", "--continue") == 0
     assert known[0] == 0 < known[1]
+
+
+def test_a_missing_ranking_is_not_blamed_on_lemmas(shell: Shell) -> None:
+    shell.path.write_text(
+        "spec Once\nstate x: Bool = false\naction set\n    fair\n    x := true\nliveness Set_\n    eventually x\n"
+    )
+    assert shell("infer") == 4
+    assert "a liveness property needs a ranking" in shell.out and "--suggest" in shell.err
 
 
 def test_a_search_without_time_is_inconclusive(shell: Shell) -> None:

@@ -22,7 +22,7 @@ from quorate.language.load import Loaded
 from quorate.report.formats.json import decode, document, encode
 from quorate.report.formats.repair import repair_to_json
 from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
-from quorate.report.text.repair import answer, report
+from quorate.report.text.repair import answer, lacks_only_rankings, report
 from quorate.report.text.style import count, seconds, sentence
 from quorate.report.text.trace import View
 from quorate.source import SpecError
@@ -30,7 +30,6 @@ from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, program_digest
 from quorate.support.frozen import frozen
 from quorate.support.store import Store
-from quorate.verdict import Outcome
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
@@ -98,7 +97,8 @@ class _FileSearch:
         self.path, self.loaded, self.request, self.console = path, loaded, request, console
         self.store = Store(directory("repairs"))
         self.candidates_key = digest("candidates", os.path.realpath(path))
-        self.repair_key = digest(program_digest(), repr(digests(loaded.sources)), str(request.solver["seed"]))
+        inputs = digests(loaded.sources), request.solver["seed"], request.solver["timeout"]
+        self.repair_key = digest(program_digest(), repr(inputs))
 
     def result(self) -> ProofRepair:
         cached = self.request.solver["cache"]
@@ -154,8 +154,11 @@ class _FileSearch:
             return "add `--continue` to go on from these candidates"
         if found.verdict.cut == "time":
             return "`--total` sets the time limit"
-        wrong = found.verdict.outcome is Outcome.VIOLATED and len(found.false_lemmas) < len(found.verdict.violations)
-        return "" if found.proved or wrong or found.verdict.cut else "what to try next: `quorate explain inference`"
+        if found.proved or found.verdict.cut or len(found.false_lemmas) < len(found.verdict.violations):
+            return ""
+        if lacks_only_rankings(found):
+            return "`quorate prove --suggest` searches for one"
+        return "what to try next: `quorate explain inference`"
 
 
 class _SearchLine(ProgressLine):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.report.text import proof
-from quorate.report.text.exploration import render_result
+from quorate.report.text.exploration import headline, render_result
 from quorate.report.text.style import Cell, Look, count, printable, seconds, sentence, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.verdict import Status
@@ -19,7 +19,7 @@ def report(found: ProofRepair, look: Look, view: View = DEFAULT_VIEW, written: s
     if found.repaired is None:
         blocks = [proof.report(found.verdict, look, view), *_failed_search(found, look, view)]
     else:
-        blocks = [render_result(lemma, found.verdict, look, view) for lemma in found.false_lemmas]
+        blocks = list(_false_lemmas(found, look, view))
         blocks += _declarations(found, look)
         blocks.append(proof.report(found.repaired, look, view) if view.full or not found.proved else "")
     blocks.append(sentence(answer(found, written), look))
@@ -61,16 +61,32 @@ def changes(found: ProofRepair) -> str:
     return f"{', '.join(others)} and {last}" if others else last
 
 
+def lacks_only_rankings(found: ProofRepair) -> bool:
+    """Whether all that is not proved are liveness properties without a `proof`."""
+    kinds = {p.kind for p in found.verdict.properties if p.status is not Status.HOLDS}
+    return kinds == {"liveness"} and all(o.status is Status.HOLDS for o in found.verdict.obligations)
+
+
 def _obstacle(found: ProofRepair) -> str:
     match found.verdict.cut:
         case "interrupted":
             return "the search was interrupted"
         case "time" | "memory":
             return f"the search ran out of {found.verdict.cut}"
+        case _ if lacks_only_rankings(found):
+            return "no lemma is missing, but a liveness property needs a ranking"
         case _ if found.stuck:
             return f"no candidate excludes a counterexample to `{found.stuck}`"
         case _:
             return "the search found no lemmas that complete the proof"
+
+
+def _false_lemmas(found: ProofRepair, look: Look, view: View) -> Iterator[str]:
+    """Each false lemma with its run. The usual headline would name the instance of the proof, not that of the run."""
+    for lemma in found.false_lemmas:
+        opening = printable(f"The lemma {headline(lemma, found.verdict)}")
+        yield "\n".join(look.paint(line, "bad") for line in wrap(opening, look.width, indent=2))
+        yield render_result(lemma, found.verdict, look, view).partition("\n\n")[2]
 
 
 def _declarations(found: ProofRepair, look: Look) -> Iterator[str]:
@@ -99,7 +115,7 @@ def _failed_search(found: ProofRepair, look: Look, view: View) -> Iterator[str]:
     if found.proved or any(p.kind != "lemma" for p in verdict.violations):
         return
     if verdict.obligations:  # otherwise the report of the proof has shown them
-        yield from (render_result(lemma, verdict, look, view) for lemma in found.false_lemmas)
+        yield from _false_lemmas(found, look, view)
     shown = found.candidates if view.full else found.candidates[:_MOST_CANDIDATES]
     if shown:
         lines = ["  Candidates that are true in all explored states, but NOT proved:"]
