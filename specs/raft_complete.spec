@@ -83,10 +83,10 @@ reachable MembersAreInstalled
 # relate these to what the servers store. It remains to show that a server finds the same members
 # in its snapshot and log as in its whole log.
 
-private proof
-
 after Server.change_membership(n, s)
     whole[n][n.last] := n.log[n.last]
+
+private proof
 
 # As in raft_snapshots.spec, but a configuration entry has no value.
 replace lemma SentSnapshotIsCommitted
