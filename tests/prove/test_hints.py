@@ -247,3 +247,9 @@ def test_a_refinement_needs_no_image_for_the_assertions_of_its_abstract_spec(map
     text = CHAIN.replace("lemma Step", "invariant Own") + "refinement R of chain\n    flag = flag\n" + mapping
     names = {p.name for p in spec(text, str(tmp_path / "concrete.spec")).properties}
     assert names == {"Own", "R", "R.initially", "R.Step"}
+
+
+def test_an_assertion_in_an_unsupported_step_prevents_only_its_own_proof() -> None:
+    text = CHAIN + "state k: 0..1 = 0\naction add(j in 0..1)\n    k := (sum i in 0..j: i)\n"
+    found = verdict(text + "after add(j)\n    assert Small: j <= 1\n")
+    assert "Small" in failed(found) and holding(found) == {"Step"}

@@ -49,13 +49,16 @@ class Guided:
 
 
 class Guide:
-    """Applies the hints of one spec. `state` is the state before a step, in which the premises are true."""
+    """Applies the hints of one spec. `state` is the state before a step, in which the premises are true.
 
-    def __init__(self, e: SymbolicEvaluator, state: Mapping[str, SymbolicValue]) -> None:
+    It ignores the assertions among the `refused` properties.
+    """
+
+    def __init__(self, e: SymbolicEvaluator, state: Mapping[str, SymbolicValue], refused: AbstractSet[str]) -> None:
         self.e, self.state = e, state
         self.here = Environment({}, state.__getitem__)
         self.properties = {p.name: p for p in e.spec.properties}
-        self.assertions = {p.asserted: p for p in e.spec.properties if p.asserted}
+        self.assertions = {p.asserted: p for p in e.spec.properties if p.asserted and p.name not in refused}
         self.clauses = {clause_name(p, i): c for p in e.spec.properties for i, c in enumerate(p.clauses)}
         self.premise = cache(self._premise)
         self.called_by = cache(self._called_by)

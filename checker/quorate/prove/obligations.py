@@ -169,7 +169,7 @@ class _Planner:
                 self.state[v.name] = self.e.signature.symbol(v.type, Stored(v.name))
         self.state |= {p.asserted: t.TRUE for p in spec.properties if p.asserted}  # only their own lemmas read them
         self.explicit = {p.name for p in spec.properties if p.explicit}
-        self.guide = Guide(self.e, self.state)
+        self.guide = Guide(self.e, self.state, self.refused.keys())
         for kind in whole_kinds(spec):
             self.e.signature.sort(kind)
         self.here = Environment({}, self.state.__getitem__)
