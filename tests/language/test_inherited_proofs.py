@@ -41,12 +41,28 @@ proof Small by Node.up from Small
 proof Bounded from Small
 """
 
+ALIKE = """
+sort Client
+record Mark(moved: Bool)
+role Client
+    ghost moved: Bool = false
+role Node
+    ghost moved: Bool = false
+ghost mark: Mark = Mark(false)
+
+after Node.up(n)
+    n.moved := true
+    mark.moved := true
+"""
+
 FILES = {
     "plain": "spec Plain\nsort Node\n" + PROTOCOL,
     "open": "spec Open extends plain\n" + PROOF,
     "closed": "spec Closed extends plain\nprivate proof\n" + PROOF,
     "other": "spec Other extends plain\nlemma Trivial\n    true\n",
     "reopened": "spec Reopened extends closed with proof\nlemma Again\n    forall n in Node: is_seen(n) => n.moved\n",
+    "alike": "spec Alike extends plain\n" + ALIKE,
+    "hidden": "spec Hidden extends alike\nprivate proof\nrole Client\n    ghost mark: Bool = true\n",
     "closed_too": "spec Too extends closed with proof\nprivate proof\nlemma Again\n    seen == seen\n",
 }
 WHOLE = "Bounded Positive Seen Small Node.moved seen is_seen proof-Bounded proof-Small"
@@ -96,6 +112,37 @@ def test_a_private_proof_leaves_its_names_to_extensions() -> None:
 def test_a_ghost_variable_takes_its_assignments_and_their_branches_along() -> None:
     (up,) = loaded("spec New extends open without Seen, seen, is_seen\n").actions
     assert [getattr(each, "variable", None) for each in statements(up.history)] == ["Node.moved", "Positive.holds"]
+
+
+@pytest.mark.parametrize(
+    ("head", "assigned"),
+    [
+        ("alike without Client.moved", "Node.moved mark"),
+        ("alike without Client.moved, Node.moved, mark", ""),
+        ("hidden", "Node.moved mark"),
+    ],
+)
+def test_a_ghost_variable_leaves_the_assignments_to_its_namesakes(head: str, assigned: str) -> None:
+    (up,) = loaded(f"spec New extends {head}\n").actions
+    assert [getattr(each, "variable", None) for each in statements(up.history)] == assigned.split()
+
+
+@pytest.mark.parametrize(
+    ("private", "changed"),
+    [
+        ("after Node.up(n)\n    if true\n        seen := {}", "seen"),
+        ("after Node.up\n    forall n in Node: n.moved := false", "Node.moved"),
+        ("replace after Node.up\n    skip", "after Node.up"),
+        ("replace define is_seen(n in Node) = true", "is_seen"),
+        ("role Node\n    replace ghost moved: Bool = true", "Node.moved"),
+    ],
+)
+def test_a_private_proof_changes_only_what_lemmas_need(private: str, changed: str) -> None:
+    loaded(f"spec New extends open\nprivate proof\n{private}\n")
+    uses = "invariant Moved\n    forall n in Node: is_seen(n) => n.moved"
+    with pytest.raises(SpecError) as error:
+        loaded(f"spec New extends open\n{uses}\nprivate proof\n{private}\n")
+    assert [(d.code, f"cannot change `{changed}`" in d.message) for d in error.value.diagnostics] == [("Q0221", True)]
 
 
 def test_a_syntax_error_shows_the_forms_of_without() -> None:

@@ -5,6 +5,7 @@ The parts that it does not inherit are removed from the files before these are m
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from os.path import normpath
@@ -21,12 +22,12 @@ def as_inherited(files: Sequence[s.File], line: Line, problems: list[Diagnostic]
     """The files in the order of merging, without what a later one does not inherit."""
     found: list[s.File] = []
     for file in files:
-        problems += _misplaced(file)
         if file.head is not None and (head := file.head.extends) is not None:
             found = _Inheriting(head, file.source, line, problems).files(found)
             if head.with_proof is not None and not _is_private(file):
                 found = list(map(_opened, found))  # its own extensions inherit them, since its lemmas need them
         found.append(file)
+        problems += _misplaced(found)
     return found
 
 
@@ -43,6 +44,7 @@ class _Inheriting:
         head = self.head
         bare = self._without_their_proof(files)
         before = {name for file in files for name, _ in _declarations(file)}
+        ghosts = _ghosts(files)
         files = [_public(file) if _path(file) in bare else file for file in files]
         if head.without_proof:
             bare = frozenset(map(_path, files))
@@ -63,7 +65,8 @@ class _Inheriting:
         cut = [replace(removal, kept=kept) if _path(file) in bare else removal for file in files]
         files = [each.file(file) for each, file in zip(cut, files, strict=True)]
         gone = before - {name for file in files for name, _ in _declarations(file)}
-        return [_Removal(frozenset(), frozenset(), missing=frozenset(gone)).file(file) for file in files]
+        rest = _Removal(frozenset(), frozenset(), missing=frozenset(gone), ghosts=ghosts)
+        return [rest.file(file) for file in files]
 
     def _without_their_proof(self, files: list[s.File]) -> frozenset[str]:
         """The paths of the files whose proof is not inherited, because it is private or that of another base."""
@@ -97,13 +100,16 @@ class _Inheriting:
 class _Removal:
     """Removes the declarations with these `names`, the `proofs` of these properties, and what is about `missing` ones.
 
-    If `kept` is given, all other lemmas and all proofs of other properties are removed, too.
+    If `kept` is given, all other lemmas and all proofs of other properties are removed, too. `ghosts` are all
+    ghost variables, with the missing ones. `within` is the `after` block of the statements.
     """
 
     names: frozenset[str]
     proofs: frozenset[str]
     kept: frozenset[str] | None = None
     missing: frozenset[str] = frozenset()
+    ghosts: frozenset[str] = frozenset()
+    within: s.AfterItem | None = None
 
     def file(self, file: s.File) -> s.File:
         return replace(file, items=self.trees(file.items))
@@ -125,8 +131,9 @@ class _Removal:
                 return _qualified(role, tree.name) in self.names
             case s.ForallStatement(_, _, _, statement):
                 return self.removes(statement, role)
-            case s.AssignStatement(_, target):
-                return any(map(self._is_missing, _places(target)))
+            case s.AssignStatement(_, target) if self.within is not None:
+                assigned = _assigned(target, self.within, self.ghosts)
+                return bool(assigned) and assigned <= self.missing
             case s.FoldedItem(_, names):
                 return all(word.text in self.missing for word in names)
             case _:
@@ -140,7 +147,7 @@ class _Removal:
             case s.RoleItem(_, name, members):
                 return replace(tree, members=self.trees(members, name.text))
             case s.AfterItem():
-                return replace(tree, body=self.trees(tree.body))
+                return replace(tree, body=replace(self, within=tree).trees(tree.body))
             case s.IfStatement(_, branches, otherwise):
                 inner = tuple((condition, self.trees(body)) for condition, body in branches)
                 is_empty = not any(body for _, body in inner) and not self.trees(otherwise)
@@ -168,11 +175,29 @@ class _Removal:
                 return False
 
 
-def _places(target: s.ExprTree) -> Iterator[s.ExprTree]:
-    """The target of an assignment, and the values that it is a part of."""
-    yield target
-    if isinstance(target, s.Dot | s.Subscript):
-        yield from _places(target.operand)
+def _assigned(target: s.ExprTree, block: s.AfterItem, ghosts: frozenset[str]) -> frozenset[str]:
+    """The ghost variables that an assignment in the block may change. Several roles may have a field."""
+    match target:
+        case s.Name(_, text):
+            return ghosts & {text}
+        case s.Dot(_, s.Name(_, node), word) if (role := _role_of(node, block)) is not None:
+            return ghosts & {_qualified(role, word)}
+        case s.Dot(_, operand, word):
+            return _assigned(operand, block, ghosts) | {name for name in ghosts if name.endswith(f".{word.text}")}
+        case s.Subscript():
+            return _assigned(target.operand, block, ghosts)
+        case _:
+            return frozenset()
+
+
+def _role_of(name: str, block: s.AfterItem) -> str | None:
+    """The role of the block's step, if this is the name of its node."""
+    node = block.names[0].text if block.names else "self"
+    return block.target[0].text if name == node and len(block.target) > 1 else None
+
+
+def _ghosts(files: Iterable[s.File]) -> frozenset[str]:
+    return frozenset(name for file in files for name, tree in _declarations(file) if _is_ghost(tree))
 
 
 def _declarations(file: s.File) -> Iterator[tuple[str, s.Tree]]:
@@ -196,11 +221,13 @@ def _is_lemma(tree: s.Tree) -> bool:
     return isinstance(tree, s.AssertStatement) or (isinstance(tree, s.PropertyItem) and tree.kind == "lemma")
 
 
+def _is_ghost(tree: s.Tree) -> bool:
+    return isinstance(tree, s.VariableItem) and tree.kind == "ghost"
+
+
 def _is_optional(tree: s.Tree) -> bool:
     """Whether a spec can do without this declaration of its base."""
-    return (
-        _is_lemma(tree) or isinstance(tree, s.DefineItem) or (isinstance(tree, s.VariableItem) and tree.kind == "ghost")
-    )
+    return _is_lemma(tree) or _is_ghost(tree) or isinstance(tree, s.DefineItem)
 
 
 def _path(file: s.File) -> str:
@@ -227,16 +254,89 @@ def _opened(file: s.File) -> s.File:
     return replace(file, items=tuple(item for item in file.items if not isinstance(item, s.PrivateProofItem)))
 
 
-def _misplaced(file: s.File) -> Iterator[Diagnostic]:
-    """Errors for declarations below `private proof` that are part of the protocol, or of what it guarantees."""
-    start = _private_from(file)
-    for item in file.items[start + 1 :]:
-        for tree in item.members if isinstance(item, s.RoleItem) else (item,):
-            new = _new(tree)
-            is_local = isinstance(new, s.DefineItem | s.RecordItem | s.EnumItem | s.InstanceItem)
-            if not (is_local or _is_optional(new) or isinstance(new, s.AfterItem | s.ProofItem | s.FoldedItem)):
-                line = tree.span.source.line(tree.span.line)
-                span = replace(tree.span, end_line=tree.span.line, end_column=len(line) + 1)
-                note = ("the proof begins here", file.items[start].span)
-                hint = "move it above `private proof`"
-                yield Diagnostic("Q0221", "this declaration cannot be part of a private proof", span, hint, (note,))
+def _misplaced(files: Sequence[s.File]) -> Iterator[Diagnostic]:
+    """Errors for what the last file has below `private proof`, although its extensions would differ without it."""
+    file, start = files[-1], _private_from(files[-1])
+    if not _is_private(file):
+        return
+    ghosts, needed = _ghosts(files), _needed(list(map(_public, files)))
+
+    def error(message: str, tree: s.Tree) -> Diagnostic:
+        line = tree.span.source.line(tree.span.line)
+        span = replace(tree.span, end_line=tree.span.line, end_column=len(line) + 1)
+        note = ("the proof begins here", file.items[start].span)
+        return Diagnostic("Q0221", message, span, "move it above `private proof`", (note,))
+
+    for role, tree in _members(file.items[start + 1 :]):
+        new = _new(tree)
+        title = _title(role, new)
+        changes = [(tree, title)] if tree is not new else []
+        changes += [(each, name) for each, names in _assignments(new, ghosts) for name in sorted(names)]
+        if title is None and not _is_about_proofs(new):
+            yield error("this declaration cannot be part of a private proof", tree)
+        for place, name in changes:
+            if name in needed:
+                yield error(f"a private proof cannot change `{name}`: the protocol or a property depends on it", place)
+
+
+def _needed(files: Sequence[s.File]) -> set[str]:
+    """The titles of the declarations on which the protocol and its properties may depend, judging by their words."""
+    trees = [(role, _new(tree)) for file in files for role, tree in _members(file.items)]
+    ghosts, words, found = _ghosts(files), set[str](), set[str]()
+    uses: dict[str, set[str]] = defaultdict(set)
+    blocks: dict[str, set[str]] = defaultdict(set)
+    for role, tree in trees:
+        title = _title(role, tree)
+        if title is None:
+            words |= set() if _is_about_proofs(tree) else _words(tree)
+        elif isinstance(tree, s.AfterItem):
+            for each, names in _assignments(tree, ghosts):
+                for name in names:
+                    uses[name] |= _words(each) | _context(tree)
+                    blocks[name].add(title)
+        else:
+            uses[title] |= _words(tree)
+    while more := {title for title in uses if title.rpartition(".")[2] in words} - found:
+        found |= more
+        words = words.union(*map(uses.__getitem__, more))
+    return found.union(*map(blocks.__getitem__, found))
+
+
+def _assignments(tree: s.Tree, ghosts: frozenset[str]) -> Iterator[tuple[s.Tree, frozenset[str]]]:
+    """The assignments of an `after` block, each with the variables that it may change."""
+    if isinstance(tree, s.AfterItem):
+        statements = (each for each in s.walk(tree) if isinstance(each, s.AssignStatement))
+        yield from ((each, _assigned(each.target, tree, ghosts)) for each in statements)
+
+
+def _context(block: s.AfterItem) -> set[str]:
+    """The words of a block outside of its assignments and assertions."""
+    own = (each for each in s.walk(block) if isinstance(each, s.AssignStatement | s.AssertStatement))
+    return _words(block, {id(part) for each in own for part in s.walk(each)})
+
+
+def _words(tree: s.Tree, apart_from: Collection[int] = ()) -> set[str]:
+    parts = [each for each in s.walk(tree) if id(each) not in apart_from]
+    types = {each.name for each in parts if isinstance(each, s.NamedType)}
+    return types | {each.text for each in parts if isinstance(each, s.Word | s.Name)}
+
+
+def _members(items: Iterable[s.Declaration]) -> Iterator[tuple[str, s.Tree]]:
+    """The declarations, and in place of a role its members, each with its role."""
+    for item in items:
+        yield from ((item.name.text, each) for each in item.members) if isinstance(item, s.RoleItem) else [("", item)]
+
+
+def _is_about_proofs(tree: s.Tree) -> bool:
+    return _is_lemma(tree) or isinstance(tree, s.ProofItem | s.FoldedItem | s.InstanceItem | s.SpecHead)
+
+
+def _title(role: str, tree: s.Tree) -> str | None:
+    """The name of a declaration that can serve a proof as well as the protocol and its properties."""
+    match tree:
+        case s.AfterItem(_, target):
+            return f"after {'.'.join(word.text for word in target)}".replace(".on.", ".on ")
+        case s.DefineItem() | s.RecordItem() | s.EnumItem() | s.VariableItem(_, "ghost"):
+            return _qualified(role, tree.name)
+        case _:
+            return None
