@@ -209,6 +209,8 @@ class SizeRemover:
             return found if smaller is claim else t.not_(found)
         if not sort or not hidden:
             return _NOT_FINITE
+        if not all(x.op == "count" and finite_sort(x.bound) for y in claim.bound for x in binding_parts(y)):
+            return _NOT_COMPARED
         if not claim.sets:
             return self.walk(t.le(as_term(claim.bound.items()), t.integer(0)), place)
         if (sum(total[x] for x in sizes), claim.bound.get(ONE, 0)) > (0, opposite.bound.get(ONE, 0)):

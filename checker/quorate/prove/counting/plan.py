@@ -104,13 +104,15 @@ def _formulas(plan: ProofPlan) -> Iterator[tuple[Part | None, Term]]:
     Assumptions and initial conditions have none. They are only weaker with an unknown integer in place of a size.
     """
     claims: dict[str, Part] = {p.name: p for p in plan.spec.claims}
+    assertions = {p.name for p in plan.spec.properties if p.asserted}
     yield from ((None, fact.formula) for fact in (*plan.axioms, *plan.initial))
     yield from ((claims.get(fact.source), fact.formula) for fact in plan.invariants)
     yield from ((step.path, fact.formula) for step in plan.transitions for fact in step.guards)
     for o in plan.obligations:
         part = claims.get(o.about) or o.path
         yield part, t.not_(o.goal)
-        yield from ((part, fact.formula) for fact in (o.givens if o.hypotheses is plan.invariants else o.facts))
+        facts = o.givens if o.hypotheses is plan.offered else o.facts
+        yield from ((claims[f.source] if f.source in assertions else part, f.formula) for f in facts)
 
 
 def _is_valid(child: Child, vocabulary: Vocabulary, formula: Term) -> bool:
