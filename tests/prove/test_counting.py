@@ -96,6 +96,18 @@ def test_other_uses_are_refused(claim: str, reason: str) -> None:
     assert [(d.code, reason in d.message) for d in error.value.diagnostics] == [("Q0902", True)]
 
 
+def test_assumptions_may_need_more_than_four_elements() -> None:
+    text = claiming(f"strong(a) and strong(b) => {MEET}", "size(Node) > 5 * f and f >= 1")
+    assert verdict(text).assurance is Assurance.PROVED
+
+
+@pytest.mark.parametrize("bound", ["size(pairs)", "by_truth[faulty == {}]"])
+def test_an_initial_condition_may_have_any_bound(bound: str) -> None:
+    text = "record Pair(x: Node, y: Node)\nconstant pairs: Set[Pair]\nconstant by_truth: Map[Bool, 0..3]\n"
+    text = claiming("strong(a) => strong(a union b)") + f"{text}initially size(a) >= {bound}\n"
+    assert verdict(text).assurance is Assurance.PROVED
+
+
 def test_the_facts_that_were_used_are_reported_and_written(tmp_path: Path) -> None:
     found = verdict(claiming("strong(a) and strong(b) => (a intersect b) minus faulty != {}", BYZANTINE), smt2=tmp_path)
     fact = "size(A) + f >= size(Node) and size(B) + f >= size(Node) => size(A intersect B minus faulty) > 0"

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import closing
+from itertools import chain
 
 from quorate.prove.obligations import ProofPlan
-from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, further_scopes
+from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, counted_scopes, further_scopes
 from quorate.prove.transitions import Assumption
 from quorate.support.frozen import frozen
 
@@ -50,7 +51,7 @@ def _possible_anywhere(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternat
     if _possible(checks, *alternatives):
         return True
     formulas = {fact.formula: None for facts in alternatives for fact in facts}
-    for scope in further_scopes(plan, tuple(formulas)):
+    for scope in chain(further_scopes(plan, tuple(formulas)), counted_scopes(plan, chain(*alternatives))):
         with closing(FiniteCheck(scope, _SECONDS)) as check:
             if _possible([check], *alternatives):
                 return True

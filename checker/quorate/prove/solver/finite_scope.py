@@ -15,11 +15,11 @@ from quorate.language import types as ty
 from quorate.language.traverse import everything
 from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import Sort
+from quorate.prove.logic.symbols import BuiltIn, Sort
 from quorate.prove.logic.terms import Term
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.budget import patience, steps
-from quorate.prove.solver.grounding import FiniteScope, Grounder, instances
+from quorate.prove.solver.grounding import YES, FiniteScope, Grounder, instances
 from quorate.prove.solver.process.requests import Shrink, Solve, SolverAnswer
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.profile import Profile
@@ -28,6 +28,7 @@ from quorate.support.frozen import frozen
 
 _MOST_LITERALS = 8
 _MOST_INSTANCES = 500_000  # of subformulas, which takes a few seconds
+_COUNTED_SIZES = range(4, 12)  # enough for n > 3 * f with f = 3, and for n > 5 * f with f = 2
 
 
 @frozen
@@ -94,7 +95,7 @@ class FiniteCheck:
         """
         with self.lock:
             with self.profile.phase("grounding"):
-                literals = [self.grounder.literal(f.formula) for f in facts]
+                literals = self.literals(facts)
                 against = -self.grounder.literal(goal)
             kept = [x for x, f in zip(literals, facts, strict=True) if own and f.source == own]
             answer = self.solve([*literals, against], smallest, kept, model, work)
@@ -103,9 +104,7 @@ class FiniteCheck:
             return FiniteModel(self.scope, frozenset(answer.get("model", ())), seconds)
         if answer["answer"] == "unsat":
             core, few = set(answer["core"]), set(answer["smallest"])
-            counting = {
-                i for i, f in enumerate(facts) if f.source == COUNTING
-            }  # only a finite scope needs none of them
+            counting = {i for i, f in enumerate(facts) if f.source == COUNTING}
             return Core(
                 tuple(i for i, x in enumerate(literals) if x in core),
                 tuple(i for i, x in enumerate(literals) if x in few or i in counting),
@@ -113,10 +112,14 @@ class FiniteCheck:
             )
         return FiniteUnknown(str(answer.get("reason", "")), seconds)
 
+    def literals(self, facts: Sequence[Assumption]) -> list[int]:
+        """The literal of each fact. A scope counts, so unlike a proof for every size it needs no facts about sizes."""
+        return [YES if f.source == COUNTING else self.grounder.literal(f.formula) for f in facts]
+
     def smallest(self, facts: Sequence[Assumption], goal: Term) -> FiniteModel | None:
         """A counterexample to the obligation in which few relations are true; None if none was found."""
         with self.lock:
-            literals = [self.grounder.literal(f.formula) for f in facts]
+            literals = self.literals(facts)
             against = -self.grounder.literal(goal)
             wanted = list(self.grounder.truths.values())
             given, model = [*literals, against], self.grounder.variables()
@@ -183,6 +186,25 @@ def further_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[Finite
     for other in (scope(plan, 1), *(alone if len(alone) > 1 else ()), scope(plan, 4)):
         if sum(instances(formula, other) for formula in formulas) <= _MOST_INSTANCES:
             yield other
+
+
+def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.FALSE) -> Iterator[FiniteScope]:
+    """Growing scopes for the sorts whose sizes are compared, since a threshold may matter only from some size on.
+
+    All other sorts stay small. The scopes end when the formulas become too large for all of them together.
+    """
+    formulas = {goal, *(f.formula for f in facts if f.source != COUNTING)}
+    parts = [x for formula in formulas for x in t.subterms(formula)]
+    sorts = {v.sort for x in parts if x.op == "count" for v in x.bound}
+    sorts |= {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
+    counted = [sort for sort in sorts if isinstance(sort, ty.Sort)]
+    small, total = scope(plan, 2), 0
+    for size in _COUNTED_SIZES if counted else ():
+        larger = FiniteScope({**small.sizes, **dict.fromkeys(counted, size)}, scope(plan, size).integers)
+        total += sum(instances(formula, larger) for formula in formulas)
+        if total > _MOST_INSTANCES:
+            return
+        yield larger
 
 
 def _beyond(integers: range, spec: ir.Spec) -> set[int]:
