@@ -22,7 +22,7 @@ from quorate.support.frozen import frozen
 MOST_WITNESSES = 5
 
 _NOT_COMPARED = "support `size` only in comparisons of sums of sizes with constants"
-_NOT_ALIKE = f"can compare only the sizes of at most {MOST_SETS} sets of one type"
+_NOT_ALIKE = f"can compare only the sizes of at most {MOST_SETS} sets of one type without optional fields"
 _NOT_FINITE = f"can compare a size only with a literal below {MOST_WITNESSES}, unless the elements are of a `sort`"
 
 

@@ -200,7 +200,8 @@ def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.
     counted = [sort for sort in sorts if isinstance(sort, ty.Sort)]
     small, total = scope(plan, 2), 0
     for size in _COUNTED_SIZES if counted else ():
-        larger = FiniteScope({**small.sizes, **dict.fromkeys(counted, size)}, scope(plan, size).integers)
+        integers = tuple(dict.fromkeys((*scope(plan, size).integers, -1)))  # a spec may not say that `f >= 0`
+        larger = FiniteScope({**small.sizes, **dict.fromkeys(counted, size)}, integers)
         total += sum(instances(formula, larger) for formula in formulas)
         if total > _MOST_INSTANCES:
             return
