@@ -31,6 +31,8 @@ nav:
       - docs/debugger.md
       - docs/proofs.md
       - docs/proof-control.md
+      - docs/inference.md
+      - docs/membership.md
       - docs/refinement.md
       - docs/html-reports.md
       - docs/hunting.md
