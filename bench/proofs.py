@@ -38,7 +38,7 @@ RAFT_EDITS = {
 }
 """Replacements in `raft.spec`. It is proved again after each, with the cache of the earlier proofs."""
 
-LARGEST = ("raft_membership", "raft_joint_consensus", "raft_complete", "zab_sync")
+LARGEST = ("raft_membership", "raft_joint_consensus", "raft_complete", "real/raft_etcd", "zab_sync")
 """The proofs that `--relative` measures by default."""
 
 

@@ -40,6 +40,13 @@ BROKEN_AT = {
     "raft_complete_skips_members_in_snapshot": "SavedMembersAreCommitted by Server.on InstallSnapshot",
     "raft_complete_snapshot_keeps_old_members": "SavedMembersAreCommitted by Server.take_snapshot",
     "raft_complete_snapshots_uncommitted_entries": "SnapshotIsCommitted by Server.take_snapshot",
+    "raft_etcd_appends_without_leading": "EntryIsOfALeader by Server.client_request",
+    "raft_etcd_applies_uncommitted_change": "MembersAreCommitted by Server.apply_change",
+    "raft_etcd_campaigns_with_unapplied_changes": "AtMostOneChangeBehind by Server.start_election",
+    "raft_etcd_commits_without_majority": "MayCommit by Server.advance_commit",
+    "raft_etcd_leads_without_majority": "HasWon by Server.become_leader",
+    "raft_etcd_restores_uncommitted_change": "MembersAreCommitted by Server.restore_members",
+    "raft_etcd_skips_pending_change_check": "EarlierChangesAreCommitted by Server.change_membership",
 }
 """For mutants of the longest proofs: a property, and the step that breaks it. The first is the bug of 2015."""
 
