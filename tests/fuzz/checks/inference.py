@@ -1,0 +1,35 @@
+"""Inference: what a search for lemmas reports agrees with the states of instances of several sizes."""
+
+from __future__ import annotations
+
+from quorate.infer.repair import repair
+from quorate.infer.results import RepairOptions, RepairProgress
+from quorate.verdict import Status
+
+from tests.fuzz.case import CLAIMS, PROVING, Case, Finding
+from tests.fuzz.solvers import without_cross_check
+
+COUNTEREXAMPLES = 12
+"""After so many, a search is interrupted."""
+
+
+def repairs_hold(case: Case) -> Finding | None:
+    """No explored state violates a new lemma, or a property that a repaired proof calls true."""
+    if not case.sizes or not any(o.status is Status.VIOLATED for o in case.proof.verdict.obligations):
+        return None
+    with without_cross_check():
+        found = repair(case.spec, RepairOptions(PROVING), _interrupt)
+    if found.amendment is None:
+        return None
+    holding = {p.name for p in found.verdict.properties if p.status is Status.HOLDS and p.kind in CLAIMS}
+    if unproved := set(found.amendment.names) - holding:
+        return Finding("repair", "an unproved lemma", ", ".join(sorted(unproved)))
+    for explored in Case(found.amendment.text).sizes:
+        if false := holding & explored.false:
+            return Finding("repair", "proved and violated", f"{', '.join(sorted(false))} {explored.changed}")
+    return None
+
+
+def _interrupt(now: RepairProgress) -> None:
+    if now.counterexamples > COUNTEREXAMPLES:
+        raise KeyboardInterrupt

@@ -1,0 +1,223 @@
+"""The search for lemmas: each kind of obligation, edits of a proved spec, wrong protocols, and random specs."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from quorate.infer.repair import repair
+from quorate.infer.results import Repair, RepairOptions
+from quorate.language.load import load_source
+from quorate.native.build import find_compiler
+from quorate.prove.prove import prove
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.source import Source
+from quorate.verdict import Assurance, Status
+
+from bench.inference import Deletion, drawn
+from tests.catalogue import one_in, sample, seeds
+from tests.fuzz.case import Case
+from tests.fuzz.checks.inference import repairs_hold
+from tests.mutants import MUTANTS, load_mutant
+
+pytestmark = pytest.mark.skipif(find_compiler() is None, reason="the search needs a C compiler")
+
+OPTIONS = RepairOptions(ProofOptions(jobs=1, cache=False))
+
+LOCK = """\
+spec Lock
+
+sort Client
+
+state free: Bool = true
+state granted: Set[Client] = {}
+state holders: Set[Client] = {}
+
+action grant(c in Client)
+    require free
+    free := false
+    granted := granted union {c}
+
+action enter(c in granted)
+    granted := granted minus {c}
+    holders := holders union {c}
+
+action leave(c in holders)
+    holders := holders minus {c}
+    free := true
+
+invariant Exclusive
+    forall c, d in Client: c in holders and d in holders => c == d
+
+instance two
+    Client = 2
+"""
+
+PROVED_LOCK = f"""{LOCK}
+lemma OneGrant
+    forall c, d in Client: c in granted and d in granted => c == d
+
+lemma Alone
+    free => granted == {{}} and holders == {{}}
+    granted == {{}} or holders == {{}}
+"""
+
+STAGES = """\
+spec Stages
+
+state a: Bool = false
+state b: Bool = false
+state c: Bool = false
+
+action first
+    a := true
+action second
+    require a
+    b := true
+action third
+    require b
+    c := true
+
+lemma SecondIsLate
+    b => a
+lemma ThirdIsLate
+    c => b
+invariant InOrder
+    c => a
+"""
+
+PARTIAL = """\
+spec Partial
+
+sort Job
+
+state busy: Bool = false
+state job: Job? = none
+state done: Set[Job] = {}
+state running: 0..1 = 0
+
+action start(j in Job)
+    require not busy
+    busy := true
+    job := j
+    running := running + 1
+
+action finish
+    require busy
+    done := done union {the job}
+    busy := false
+    running := 0
+
+step DoneStays
+    old(done) subset done
+
+instance two
+    Job = 2
+"""
+
+
+def repaired(text: str, options: RepairOptions = OPTIONS) -> Repair:
+    return repair(load_source(Source("test.spec", text)).spec, options)
+
+
+def proved_text(found: Repair) -> str:
+    """The amended text, after a proof that shares nothing with the search."""
+    assert found.proved
+    assert found.amendment is not None
+    spec = load_source(Source("test.spec", found.amendment.text)).spec
+    assert prove(spec, OPTIONS.proof).assurance is Assurance.PROVED
+    return found.amendment.text
+
+
+def test_a_proved_spec_is_left_alone() -> None:
+    found = repaired(PROVED_LOCK)
+    assert (found.proved, found.amendment, found.counterexamples) == (True, None, 0)
+
+
+def test_the_lemmas_of_a_lock_are_found() -> None:
+    """One of its candidates is a fact of a goal, too."""
+    assert "c in granted and d in granted => c == d" in proved_text(repaired(LOCK))
+
+
+@pytest.mark.parametrize(
+    ("line", "complete"),
+    [
+        ("proof InOrder\n    from ThirdIsLate", "from ThirdIsLate, SecondIsLate"),
+        ("proof InOrder by third\n    from InOrder", "from InOrder, SecondIsLate"),
+    ],
+)
+def test_a_proof_gets_the_premise_that_it_lacks(line: str, complete: str) -> None:
+    found = repaired(f"{STAGES}{line}\n")
+    assert complete in proved_text(found)
+    assert found.amendment is not None
+    assert not found.amendment.lemmas
+
+
+def test_a_proof_does_not_become_circular() -> None:
+    lines = "lemma Copy\n    c => a\nproof Copy\n    from InOrder\nproof InOrder\n    from ThirdIsLate\n"
+    assert "from ThirdIsLate, SecondIsLate" in proved_text(repaired(STAGES + lines))
+
+
+def test_lemmas_show_that_steps_are_defined_and_in_range() -> None:
+    before = prove(load_source(Source("test.spec", PARTIAL)).spec, OPTIONS.proof)
+    assert {o.kind for o in before.obligations if o.status is Status.VIOLATED} == {"defined", "range"}
+    proved_text(repaired(PARTIAL))
+
+
+def test_a_search_without_time_claims_nothing() -> None:
+    found = repaired(LOCK, replace(OPTIONS, total=0.0))
+    assert (found.proved, found.amendment, found.cut) == (False, None, "time")
+
+
+@pytest.mark.slow
+def test_an_edit_makes_a_clause_false_and_the_proof_goes_on_without_it() -> None:
+    keeps_grant = PROVED_LOCK.replace("    granted := granted minus {c}\n", "")
+    found = repaired(keeps_grant.replace("    free := true\n", "    free := true\n    granted := {}\n"))
+    assert [(p.name, p.trace is not None) for p in found.false] == [("Alone", True)]
+    assert not re.search(r"^lemma Alone$", proved_text(found), re.MULTILINE)
+
+
+@pytest.mark.slow
+def test_a_new_field_and_step_get_their_lemmas() -> None:
+    release = "    leaving := true\n\nstate leaving: Bool = false\n\naction release\n    require leaving\n"
+    found = repaired(PROVED_LOCK.replace("    free := true\n", f"{release}    leaving := false\n    free := true\n"))
+    assert re.search(r"leaving =>|=> not leaving", proved_text(found))
+    assert not found.false
+
+
+@pytest.mark.slow
+def test_a_wrong_protocol_without_an_instance_is_not_repaired() -> None:
+    found = repaired(LOCK.replace("    require free\n", "").partition("instance")[0])
+    assert found.amendment is None
+    assert [p.name for p in found.verdict.violations] == ["Exclusive"]
+
+
+SMALL = ("election_", "lock_epochs_", "ticket_lock_", "two_phase_commit_")
+
+
+@pytest.mark.parametrize("path", sample(4, one_in(24, (path for path in MUTANTS if path.name.startswith(SMALL)))))
+def test_a_mutant_gets_a_run_and_no_lemma(path: Path) -> None:
+    spec = load_source(load_mutant(path).source).spec
+    expected = re.findall(r"expect violated (\w+)", spec.source.text)
+    if not any(p.name in expected and p.kind in ("invariant", "step") for p in spec.properties):
+        pytest.skip("the mutant breaks no property that is proved")
+    found = repair(spec, OPTIONS)
+    assert (found.proved, found.amendment, found.counterexamples) == (False, None, 0)
+    assert any(p.kind != "lemma" and p.trace is not None for p in found.verdict.violations)
+
+
+@pytest.mark.slow
+def test_the_lemmas_do_not_depend_on_the_cache_or_the_number_of_solvers() -> None:
+    text, cached = Deletion("ticket_lock").text(), RepairOptions(ProofOptions(jobs=2))
+    first, second, third = (repaired(text, options).amendment for options in (OPTIONS, cached, cached))
+    assert first is not None and second is not None and third is not None
+    assert first.lemmas
+    assert first.text == second.text == third.text
+
+
+@pytest.mark.slow
+def test_the_benchmark_deletes_a_lemma_from_the_proofs_too() -> None:
+    assert len(set(drawn())) == 60
+    assert "ProposalIsSafe" not in Deletion("paxos", "ProposalIsSafe").text()
