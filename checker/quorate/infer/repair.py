@@ -65,7 +65,7 @@ class _OutOfTime(Exception):
 
 
 class _Wrong(Exception):
-    """A run violates a property that is not a lemma."""
+    """A run violates a property that is not a lemma, or a lemma of a spec that has no other properties."""
 
     def __init__(self, verdict: Verdict) -> None:
         self.verdict = verdict
@@ -166,7 +166,8 @@ class _Session:
         lemmas = {p.name for p in self.spec.properties if p.kind == "lemma"} - self.false.keys()
         false = {p.name: p for p in verdict.violations if p.name in lemmas}
         self.false |= false
-        if any(p.kind != "lemma" for p in verdict.violations):
+        has_purpose = any(p.kind in ("invariant", "step", "liveness") for p in self.spec.claims)
+        if any(p.kind != "lemma" or not has_purpose for p in verdict.violations):
             raise _Wrong(verdict)
         if false:
             raise _Restart

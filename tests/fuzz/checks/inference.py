@@ -7,6 +7,7 @@ from quorate.infer.results import RepairOptions, RepairProgress
 from quorate.verdict import Status
 
 from tests.fuzz.case import CLAIMS, PROVING, Case, Finding
+from tests.fuzz.checks.safety import without
 from tests.fuzz.solvers import without_cross_check
 
 COUNTEREXAMPLES = 12
@@ -14,9 +15,14 @@ COUNTEREXAMPLES = 12
 
 
 def repairs_hold(case: Case) -> Finding | None:
-    """No explored state violates a new lemma, or a property that a repaired proof calls true."""
-    if not case.sizes or not any(o.status is Status.VIOLATED for o in case.proof.verdict.obligations):
+    """No explored state violates a new lemma, or a property that a repaired proof calls true.
+
+    The search starts without the properties that the instance as written violates, since it would only show their runs.
+    """
+    claims = {p.name for p in case.spec.properties if p.kind in CLAIMS}
+    if not case.sizes or case.written.faults or claims <= case.written.false:
         return None
+    case = Case(without(case.text, case.written.false))
     with without_cross_check():
         found = repair(case.spec, RepairOptions(PROVING), _interrupt)
     if found.amendment is None:

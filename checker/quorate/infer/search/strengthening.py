@@ -222,7 +222,7 @@ class Strengthening:
         source, pool = self.source(), self.pools[solver]
         observed, earlier = source.observe(*state), self.earlier[clause][-_REMEMBERED:]
         self.earlier[clause].append(observed)
-        barred = self.aside | self.rejected | pool.keys()
+        barred = self.aside | self.rejected | {*pool, *self.needed()}
         if known := [other for other in self.prices if other not in barred and not source.holds(other, observed)]:
             pool |= dict.fromkeys(self.by_price(known)[:_BATCH])
             return True
