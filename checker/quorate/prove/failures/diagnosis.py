@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
+from quorate.prove.counting.first_order import has_count
 from quorate.prove.failures.advice import Adviser
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.budget import steps
@@ -54,6 +55,8 @@ def _from_instances(plan: ProofPlan, work: ObligationWork, session: QuerySession
         advice = f"`--timeout {2 * max(timeout, 1):g}`: a further attempt found a proof"
     elif exhausted:
         advice = adviser.for_too_few(idle)
+        if any(map(has_count, (o.goal, *(f.formula for f in needed)))):
+            advice += "; or it needs a fact about sizes other than those that `--list` shows"
     else:
         advice = adviser.for_too_many([name for name, _ in runaway])
     return Diagnosis(timeout, work.core is not None, "instances" if exhausted else "work", idle, runaway, advice)

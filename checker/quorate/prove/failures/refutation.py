@@ -8,7 +8,17 @@ from dataclasses import replace
 
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.solver.budget import Budget
-from quorate.prove.solver.finite_scope import Core, FiniteCheck, FiniteModel, FiniteUnknown, further_scopes, scope
+from quorate.prove.solver.finite_scope import (
+    Core,
+    FiniteCheck,
+    FiniteModel,
+    FiniteResult,
+    FiniteUnknown,
+    counted_scopes,
+    further_scopes,
+    scope,
+)
+from quorate.prove.solver.grounding import FiniteScope
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.queries import ObligationWork
 from quorate.prove.solver.results import Discharged
@@ -16,6 +26,7 @@ from quorate.prove.solver.results import Discharged
 _MOST = 10.0  # seconds of work for one query
 _BRIEF = 0.3  # for one whose core is not needed: most structures are found at once, but their absence can take long
 _AFTER_UNKNOWN = 2.0  # for one about an obligation that a smaller scope did not decide
+_COUNTED = 0.5  # for one with many elements of a sort that is counted
 
 
 class Refuter:
@@ -52,11 +63,21 @@ class Refuter:
         """The result of each further scope, for an obligation that holds with two and with three elements."""
         o = _plain(work.obligation)
         for other in further_scopes(self.plan, [*(f.formula for f in o.facts), o.goal]):
-            with closing(FiniteCheck(other, self.seconds)) as check:
-                outcome = check.decide(o.facts, o.goal, smallest=False, work=_limit(work))
-                work.seconds += outcome.seconds
-                found = self.refuted(work, outcome, check) if isinstance(outcome, FiniteModel) else None
+            yield self._within(other, work, _limit(work))[1]
+        for other in counted_scopes(self.plan, o.facts, o.goal):
+            outcome, found = self._within(other, work, _COUNTED)
             yield found
+            if isinstance(outcome, FiniteUnknown):
+                return
+
+    def _within(
+        self, other: FiniteScope, work: ObligationWork, limit: float | None
+    ) -> tuple[FiniteResult, Discharged | None]:
+        o = _plain(work.obligation)
+        with closing(FiniteCheck(other, self.seconds)) as check:
+            outcome = check.decide(o.facts, o.goal, smallest=False, work=limit)
+            work.seconds += outcome.seconds
+            return outcome, self.refuted(work, outcome, check) if isinstance(outcome, FiniteModel) else None
 
     def refuted(self, work: ObligationWork, model: FiniteModel, check: FiniteCheck) -> Discharged | None:
         """The refuted obligation with its counterexample, if the structure represents one."""
