@@ -96,6 +96,24 @@ def test_other_uses_are_refused(claim: str, reason: str) -> None:
     assert [(d.code, reason in d.message) for d in error.value.diagnostics] == [("Q0902", True)]
 
 
+@pytest.mark.parametrize(
+    ("claim", "assumed", "nodes"),
+    [
+        ("size(a) > 2 * f and size(b) > 2 * f => (a intersect b) minus faulty != {}", f"{BYZANTINE} and f > 0", "5"),
+        (f"size(a) >= 3 and size(b) >= 4 => {MEET}", "size(Node) == 7", "7"),
+        ("size(a) > f => a != {}", "true", "1"),
+    ],
+)
+def test_wrong_threshold_has_a_counterexample_of_the_size_that_it_needs(claim: str, assumed: str, nodes: str) -> None:
+    found = verdict(claiming(claim, assumed))
+    assert [dict(o.failure.sizes)["Node"] for o in found.obligations if o.failure is not None] == [nodes]
+
+
+def test_a_size_that_an_assertion_cannot_compare_prevents_no_other_proof() -> None:
+    text = "action grow(k in 0..2)\n    a := a union b\nafter grow\n    assert Large: size(a) >= k\n"
+    assert list(planned(spec(claiming("strong(a) => strong(a union b)") + text)).refused) == ["Large"]
+
+
 def test_assumptions_may_need_more_than_four_elements() -> None:
     text = claiming(f"strong(a) and strong(b) => {MEET}", "size(Node) > 5 * f and f >= 1")
     assert verdict(text).assurance is Assurance.PROVED
