@@ -17,9 +17,7 @@ from quorate.source import Source
 from quorate.verdict import Assurance, Status
 
 from bench.inference import Deletion, drawn
-from tests.catalogue import one_in, sample, seeds
-from tests.fuzz.case import Case
-from tests.fuzz.checks.inference import repairs_hold
+from tests.catalogue import one_in, sample
 from tests.mutants import MUTANTS, load_mutant
 
 pytestmark = pytest.mark.skipif(find_compiler() is None, reason="the search needs a C compiler")

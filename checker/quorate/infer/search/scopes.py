@@ -68,9 +68,13 @@ class ScopeSolver:
         decoder = Decoder(plan.spec, plan.evaluator, Structure(model, self.check.grounder))
         try:
             instance = decoder.instance()
-            return instance, decoder.state(instance, {name: values(name) for name in plan.state})
+            state = decoder.state(instance, {name: values(name) for name in plan.state})
         except (SpecError, NotInLogic, Fault, LookupError, ValueError):
             return None
+        tests = (instance.worlds[0].domains.outside(v.type) for v in plan.spec.variables)
+        return (
+            None if any(test and test(value) for test, value in zip(tests, state, strict=False)) else (instance, state)
+        )
 
     def _fixed(self, goal: InductionGoal) -> list[int]:
         literal = self.check.grounder.literal
