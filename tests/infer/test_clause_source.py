@@ -2,14 +2,22 @@
 
 from __future__ import annotations
 
+import random
 import subprocess
 from functools import cache
 
+from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed_state
 from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.clauses.gates import GateList
+from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar, CubeLiteral
+from quorate.infer.clauses.instances import small_instances
 from quorate.infer.clauses.source import ClauseSource, ObservedState
+from quorate.infer.clauses.tables import Tables
+from quorate.infer.clauses.wiring import Wiring
 from quorate.infer.text.formulas import clause_text
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
+from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.native import build
 from quorate.source import Source
@@ -41,9 +49,66 @@ instance two
 """
 
 
+# It has each kind of value, and is only meant to be evaluated.
+VALUES = """
+spec Values
+sort Node
+order Time from zero
+quorum Majority of Node
+enum Slot = empty, full(node: Node, time: Time)
+record Stamp(node: Node, time: Time)
+constant boss: Node
+message Note(last: Stamp?, urgent: Bool) from Node
+network lossy, duplicating, reordering
+state slot: Slot = empty
+state stamps: Set[Stamp] = {}
+state log: Seq[Time, Node] = []
+state level: Map[Node, -1..1] = [n in Node -> 0]
+state chosen: Majority? = none
+state awake: Set[Node] = {}
+define latest(t in Time) = forall s in stamps: s.time <= t
+action stamp(n in Node, t in Time, q in Majority)
+    require latest(t) and n in q and size(awake) + level[n] >= 0
+    stamps := stamps union {Stamp(n, t)}
+    slot := full(n, t)
+    log := append(log, n)
+    chosen := q
+    awake := (awake union {n}) minus {boss}
+    level[n] := if n == boss then -1 else 1
+    send Note(if t == zero then none else Stamp(n, t), n == boss) from n
+instance two
+    Node = 2
+    Time = 3
+"""
+
+RING = """
+spec Ring
+sort Node
+sort Keeper
+constant beyond: Map[Node, Map[Node, Set[Node]]]
+define between(a in Node, b in Node, c in Node) = c in beyond[a][b]
+assume OneKeeper
+    forall k, l in Keeper: k == l
+assume Cyclic
+    forall a, b, c in Node: between(a, b, c) => between(b, c, a) and not between(a, c, b)
+    forall a, b, c in Node: a != b and a != c and b != c => between(a, b, c) or between(a, c, b)
+state lit: Bool = false
+action flip
+    lit := not lit
+"""
+
+
+def spec_of(text: str) -> ir.Spec:
+    return load_source(Source("test.spec", text)).spec
+
+
 @cache
 def lock() -> ClauseSource:
-    return ClauseSource(load_source(Source("lock.spec", LOCK)).spec)
+    return ClauseSource(spec_of(LOCK))
+
+
+def circuit_of(text: str) -> LoadedCircuit:
+    return LoadedCircuit(GateList(Tables(spec_of(text))))
 
 
 def changed(source: ClauseSource, **values: object) -> ObservedState:
@@ -71,6 +136,68 @@ def test_no_clause_excludes_a_reachable_state():
 def test_a_formula_survives_if_it_is_true_in_all_sampled_states():
     true, false = (Conjecture(p.name, p.clauses[0], 0) for p in lock().spec.properties)
     assert lock().survives(true) and not lock().survives(false)
+
+
+def test_the_same_seed_gives_the_same_clauses():
+    sources = ClauseSource(spec_of(LOCK), 7), ClauseSource(spec_of(LOCK), 7)
+    first, second = (texts(each, changed(each, holds=(True, True))) for each in sources)
+    assert first == second != []
+
+
+def test_clauses_that_are_known_or_false_in_an_accepted_state_are_not_returned():
+    source = ClauseSource(spec_of(LOCK))
+    state = changed(source, holds=(True, True), free=False)
+    found = [each.conjecture for each in source.excluding(state).found]
+    assert found and not any(source.holds(each, state) for each in found)
+    assert found[0] not in [each.conjecture for each in source.excluding(state, without={found[0]}).found]
+    source.accept(state)
+    assert not source.excluding(state).found and not any(map(source.survives, found))
+
+
+def test_the_other_states_that_a_clause_excludes_are_listed():
+    held = {"owner": 0, "sent_Grant": frozenset({(0,)})}
+    states = changed(lock(), holds=(True, False), **held), changed(lock()), changed(lock(), holds=(False, True))
+    assert lock().excluding(states[0], states[1:]).found[0].also == {1}
+
+
+def test_clauses_about_the_cause_of_a_failure_come_before_cheaper_ones():
+    spec = spec_of(LOCK + "state idle: Bool = true\n")
+    source, about = ClauseSource(spec), (spec.properties[0].clauses[0], spec.actions[0])
+    state = changed(source, holds=(True, False), owner=0, sent_Grant=frozenset({(0,)}), idle=False)
+    assert texts(source, state)[0] == "idle"
+    assert texts(source, state, about=about)[0] == "forall n in Node: free => not holds[n]"
+
+
+def test_variables_that_clauses_cannot_mention_are_named():
+    text = LOCK + "record Pair(a: Node, b: Node)\nstate linked: Map[Pair, Bool] = [p in Pair -> false]\n"
+    assert circuit_of(text).tables.left_out == ["linked"]
+
+
+def test_instances_are_as_large_as_the_assumptions_allow_and_satisfy_them():
+    instance = next(small_instances(circuit_of(RING), random.Random(0)))
+    assert dict(instance.decl.sizes) == {"Node": 3, "Keeper": 1}  # `beyond` has 2^27 values
+    interpreter, assumed = Interpreter(instance), [clause for p in instance.spec.properties for clause in p.clauses]
+    assert len(instance.worlds) == 2 and all(interpreter.holds(assumed, state) for state in interpreter.initial())
+
+
+def test_each_atom_is_defined_and_has_the_value_that_the_interpreter_gives_it():
+    circuit, chance = circuit_of(VALUES), random.Random(0)
+    grammar, spec = ClauseGrammar(circuit.gates), circuit.tables.spec
+    interpreter = Interpreter(instantiate(spec, spec.instances[0]))
+    states = list(interpreter.initial())
+    for _ in range(12):
+        states += chance.sample([after for _, after in interpreter.expand(chance.choice(states)).steps] or states, 1)
+    packed = [packed_state(circuit.tables, interpreter.instance, state) for state in states]
+    blocks = [[StateBlock(circuit, packing, count * state) for count in (1, 2)] for packing, state in packed]
+    truths = set()
+    for number in chance.sample(range(len(grammar.families)), 300):
+        holes = grammar.families[number].pattern.phrase.holes
+        formula = grammar.formula(holes, [CubeLiteral(number, tuple(range(len(holes))), chance.random() < 0.5)])
+        gate = Wiring(circuit.gates, {}).of(formula)
+        for state, (single, double) in zip(states, blocks, strict=True):
+            truths.add(truth := interpreter.holds([formula], state))
+            assert (single.violations(gate)[0], double.violations(gate)[0]) == ((0, 0) if truth else (1, 3))
+    assert truths == {False, True}
 
 
 def test_the_core_compiles_without_warnings():

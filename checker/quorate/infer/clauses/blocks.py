@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import bisect
 import ctypes
 import itertools
 import weakref
@@ -47,7 +48,8 @@ class LoadedCircuit:
     def __init__(self, gates: GateList) -> None:
         self.gates, self.tables = gates, gates.tables
         keys = self.tables.keys
-        tables = itertools.zip_longest(self.tables.values, map(len, keys), keys, fillvalue=-1)
+        owners = (bisect.bisect(self.tables.ends, table) for table in range(len(keys)))
+        tables = zip(owners, self.tables.values, map(len, keys), keys, strict=True)
         listed = (CTable * len(keys))(*itertools.starmap(CTable, tables))
         self._numbers = array("i")
         self._struct = CCircuit(None, listed, len(keys), len(self.tables.domains))

@@ -33,7 +33,7 @@ def integers(values: Sequence[int]) -> ctypes.Array[c_int32]:
 
 
 class CTable(Structure):
-    _fields_ = (*_integers("values keys"), ("domain", c_int32 * MOST_KEYS))
+    _fields_ = (*_integers("owner values keys"), ("domain", c_int32 * MOST_KEYS))
 
 
 class CCircuit(Structure):
@@ -128,7 +128,7 @@ class CQuery(Structure):
         ("facts", POINTER(c_void_p)),
         ("results", POINTER(CResult)),
         ("most_work", c_uint64),
-        *_integers("other_count penalty unstable most_literals result_count result_room"),
+        *_integers("other_count penalty unstable result_count result_room"),
     )
 
 
@@ -143,6 +143,9 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {
     "violations": (None, POINTER(CCircuit), c_void_p, c_int32, c_char_p),
     "damage": (None, POINTER(CCircuit), c_void_p, c_uint64),
     "vary": (None, POINTER(CCircuit), c_void_p, c_int32, POINTER(CConditions), c_uint64, c_uint64, c_uint64),
+    "scramble": (None, POINTER(CCircuit), c_void_p, c_int32, c_uint64),
+    "settle": (c_bool, POINTER(CCircuit), c_void_p, POINTER(c_int32), c_int32, c_uint64, c_uint64),
+    "cell_value": (c_int32, c_void_p, c_int32, c_int32),
     "new_block": (c_void_p, POINTER(CCircuit), POINTER(CPacking), c_char_p, c_int32),
     "free_block": (None, c_void_p),
     "sample": (c_bool, POINTER(CSampling)),

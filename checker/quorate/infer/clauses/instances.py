@@ -7,19 +7,25 @@ differ in their sizes, and one has a quorum with a single member.
 from __future__ import annotations
 
 import random
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
+from functools import cache
+from itertools import chain, combinations, islice, product
 
-from quorate.interpret.instance import Instance, default_instance, instantiate
+from quorate.infer.clauses.blocks import LoadedCircuit
+from quorate.infer.clauses.tables import Untabulated
+from quorate.infer.clauses.worlds import random_worlds
+from quorate.interpret.instance import Instance, World, default_instance, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.endless import names_nodes
 from quorate.language.liveness import without_liveness
+from quorate.language.traverse import everything
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
-MOST_WORLDS = 128
+MOST_WORLDS, MOST_CHOICES = 128, 8
 
 
 @frozen
@@ -35,35 +41,80 @@ class Proportions:
 PROPORTIONS = (Proportions(3, 3, 5), Proportions(3, 2, 4, lopsided=True), Proportions(4, 4, 4), Proportions(2, 2, 6))
 
 
-def small_instances(spec: ir.Spec, chance: random.Random) -> Iterator[Instance]:
+def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[Instance]:
     """Different instances without limits, the most useful first. Their spec has no properties but the assumptions."""
+    spec = circuit.tables.spec
     assumed = tuple(p for p in spec.properties if p.kind == "assume")
     bare = replace(without_liveness(spec), properties=assumed, proofs=(), step_proofs=())
+
+    @cache
+    def made(decl: ir.InstanceDecl) -> Instance | None:
+        with suppress(SpecError):
+            return _guessed(circuit, bare, decl, chance) or _listed(bare, decl, chance)
+        return None
+
     seen = set()
     for proportions in PROPORTIONS:
-        for decl in _attempts(spec, proportions):
-            if decl in seen:
-                break
-            with suppress(SpecError):
-                instance = instantiate(bare, decl)
-                seen.add(decl)
-                worlds = [world for world in instance.worlds if world.domains is instance.worlds[-1].domains]
-                yield replace(instance, worlds=tuple(chance.sample(worlds, min(len(worlds), MOST_WORLDS))))
-                break
+        instance = _closest(spec, proportions, made)
+        if instance is not None and instance not in seen:
+            seen.add(instance)
+            yield instance
 
 
-def _attempts(spec: ir.Spec, proportions: Proportions) -> Iterator[ir.InstanceDecl]:
-    """Instances that come ever less close to the proportions. The last ones are those of the spec."""
+def _closest(
+    spec: ir.Spec, proportions: Proportions, made: Callable[[ir.InstanceDecl], Instance | None]
+) -> Instance | None:
+    """The instance with these proportions, or else one that the assumptions allow, enlarged sort by sort."""
+
+    def with_sizes(sizes: Mapping[str, int]) -> Instance | None:
+        return next(filter(None, map(made, _declarations(spec, sizes, proportions.lopsided))), None)
+
+    wanted, empty = dict(_sizes(spec, proportions)), default_instance(spec)
+    declared = (replace(empty, sizes=d.sizes, quorums=d.quorums, constants=d.constants) for d in spec.instances)
+    plain = map(with_sizes, (wanted, dict.fromkeys(wanted, 2), dict.fromkeys(wanted, 1)))
+    found = next(filter(None, chain(plain, map(made, declared))), None)
+    for name, size in wanted.items():
+        if found is not None:
+            sizes = {each: dict(found.decl.sizes)[each] for each in wanted}
+            larger = (with_sizes(sizes | {name: more}) for more in range(size, sizes[name], -1))
+            found = next(filter(None, larger), found)
+    return found
+
+
+def _guessed(circuit: LoadedCircuit, spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Instance | None:
+    """The instance with random worlds, if these can be found."""
+    types = [part for constant in spec.constants for part in ty.types_in(constant.type, spec)]
+    if not types or decl.constants or any(isinstance(each, ty.Int | ty.Range) for each in types):
+        return None
+    if any(
+        isinstance(e, ir.Read | ir.Call) for r in everything(spec) if isinstance(r, ty.Range) for e in everything(r)
+    ):
+        return None
+    empty = instantiate(replace(spec, constants=(), properties=()), decl)
+    try:
+        found = {tuple(each.values()): each for each in islice(random_worlds(circuit, empty, chance), MOST_WORLDS)}
+    except Untabulated:
+        return None
+    domains = replace(empty.worlds[0].domains, spec=spec)
+    worlds = tuple(World(constants, domains) for constants in found.values())
+    return Instance(spec, decl, worlds, frozenset(each.name for each in spec.constants)) if worlds else None
+
+
+def _listed(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Instance:
+    """The instance with some of all its worlds. They must have the same ranges to be compiled."""
+    instance = instantiate(spec, decl)
+    worlds = [world for world in instance.worlds if world.domains is instance.worlds[-1].domains]
+    return replace(instance, worlds=tuple(chance.sample(worlds, min(len(worlds), MOST_WORLDS))))
+
+
+def _declarations(spec: ir.Spec, sizes: Mapping[str, int], lopsided: bool) -> Iterator[ir.InstanceDecl]:
+    """Instances of these sizes. Constants with numbers have the values that the spec gives them."""
     numeric = {c.name for c in spec.constants if any(isinstance(t, ty.Int) for t in ty.types_in(c.type, spec))}
     empty = default_instance(spec)
-    for less in range(3):
-        sizes = tuple((name, max(2, size - less)) for name, size in _sizes(spec, proportions))
-        for declared in spec.instances[:3] or (empty,):
-            constants = tuple(each for each in declared.constants if each[0] in numeric)
-            for quorums in _quorums(spec, proportions.lopsided):
-                yield replace(empty, sizes=sizes, quorums=quorums, constants=constants)
-    for declared in spec.instances:
-        yield replace(empty, sizes=declared.sizes, quorums=declared.quorums, constants=declared.constants)
+    for declared in spec.instances[:MOST_CHOICES] or (empty,):
+        constants = tuple(each for each in declared.constants if each[0] in numeric)
+        for quorums in _quorums(spec, sizes, lopsided):
+            yield replace(empty, sizes=tuple(sizes.items()), quorums=quorums, constants=constants)
 
 
 def _sizes(spec: ir.Spec, proportions: Proportions) -> Iterator[tuple[str, int]]:
@@ -75,9 +126,11 @@ def _sizes(spec: ir.Spec, proportions: Proportions) -> Iterator[tuple[str, int]]
         yield order.name, proportions.nodes if names_nodes(spec, order.name) else proportions.orders
 
 
-def _quorums(spec: ir.Spec, lopsided: bool) -> Iterator[tuple[tuple[str, ir.Listed], ...]]:
-    """Choices of quorums. Where none is given, they are the majorities."""
-    chain = ir.Listed(((0,), (0, 1)))
+def _quorums(spec: ir.Spec, sizes: Mapping[str, int], lopsided: bool) -> Iterator[tuple[tuple[str, ir.Listed], ...]]:
+    """Choices of quorums: the majorities, and larger sets for assumptions that these do not satisfy."""
     if lopsided:
-        yield tuple((quorum.name, chain) for quorum in spec.quorums)
-    yield ()
+        yield tuple((quorum.name, ir.Listed(((0,), (0, 1)))) for quorum in spec.quorums)
+    nodes = [sizes[ty.show(quorum.of)] for quorum in spec.quorums]
+    for members in sorted(product(*(range(n // 2 + 1, n + 1) for n in nodes)), key=sum)[:MOST_CHOICES]:
+        families = (ir.Listed(tuple(combinations(range(n), k))) for n, k in zip(nodes, members, strict=True))
+        yield tuple(zip((quorum.name for quorum in spec.quorums), families, strict=True))

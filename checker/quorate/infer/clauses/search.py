@@ -8,7 +8,6 @@ from collections.abc import Callable, Iterator, Sequence
 
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock
 from quorate.infer.clauses.core import (
-    MOST_LITERALS,
     MOST_PRICE,
     CCube,
     CFamily,
@@ -45,7 +44,6 @@ class CubeQuery:
     work: int
     surcharges: bytes
     others: Sequence[StateBlock] = ()
-    literals: int = MOST_LITERALS
 
 
 @frozen
@@ -58,9 +56,10 @@ class EmptyCube:
 
 @frozen
 class BudgetRound:
-    """The cubes up to a budget. `is_last`: no greater budget gives others."""
+    """The cubes up to a budget. `is_last`: no greater budget gives others. `work` is that of all rounds so far."""
 
     budget: int
+    work: int
     cubes: list[EmptyCube]
     is_last: bool
 
@@ -113,7 +112,7 @@ class CubeSearch:
         others, results = tuple(each.address for each in asked.others), (CResult * MOST_RESULTS)()
         facts = (ctypes.c_void_p * self._samples.family_count)()
         query = CQuery(asked.state.address, others, asked.surcharges, facts, results, 0, len(others), PENALTY, UNSTABLE)
-        query.most_literals, query.result_room = asked.literals, MOST_RESULTS
+        query.result_room = MOST_RESULTS
         samples, left, known = self._samples, asked.work, [CProgress(cut=True) for _ in self._templates]
         try:
             for budget in range(2 * STEP, MOST_PRICE, STEP):
@@ -121,7 +120,7 @@ class CubeSearch:
                 cubes = list(self._round(query, known, budget, tick))
                 left = query.most_work - samples.work
                 is_last = left > 0 and not any(progress.cut for progress in known)
-                yield BudgetRound(budget, cubes, is_last)
+                yield BudgetRound(budget, asked.work - left, cubes, is_last)
                 if is_last or left <= 0:
                     return
         finally:

@@ -14,10 +14,9 @@ from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
 from quorate.infer.clauses.instances import small_instances
-from quorate.infer.clauses.random_states import random_state
 from quorate.infer.clauses.sampling import InstanceSample
 from quorate.infer.clauses.search import CubeQuery, CubeSearch, EmptyCube
-from quorate.infer.clauses.strength import independent, is_among, strongest
+from quorate.infer.clauses.strength import is_among, strongest
 from quorate.infer.clauses.tables import Tables, Untabulated
 from quorate.infer.clauses.variants import Variation
 from quorate.infer.clauses.wiring import Wiring
@@ -32,6 +31,8 @@ from quorate.source import SpecError
 STATES, DAMAGED = 49_152, 2_048
 """The numbers of reachable states at first, and of changed ones of an instance by which clauses are compared."""
 
+MOST_DOUBLINGS = 2
+
 WORK = 40_000_000
 """Of a search with the least effort. A unit takes about 10 ns."""
 
@@ -40,9 +41,6 @@ UNRELATED = 2
 
 OTHERS, SPREAD = 3, 12
 """The number of other states that guide a search, and how far it goes beyond the cost of its first clause."""
-
-SEED_STATES, MOST_SEED = 12, 32
-"""The number of random states from which seeds come, and the greatest price of a seed."""
 
 LARGE = 400
 """A spec with more expressions in its steps gets fewer instances, because each takes seconds to compile."""
@@ -77,6 +75,7 @@ class ClauseSource:
         self._variation = Variation(self._circuit.gates, self._chance)
         stated = [c for p in spec.properties if p.kind in ("invariant", "lemma") for c in p.clauses]
         self._stated = [Conjecture(f"stated {i}", clause, 0) for i, clause in enumerate(stated)]
+        self._doublings = 0
         self._made: dict[str, Conjecture] = {}
         self._cubes: dict[Conjecture, EmptyCube] = {}
         self._confirmed: dict[Conjecture, bool] = {}
@@ -111,14 +110,10 @@ class ClauseSource:
         self._search.prefer(observed.block)
         self._confirmed.clear()
 
-    def sample_more(self) -> None:
-        """Double the sample, as far as the instances have more states."""
-        self._sample(max(sample.count for sample in self._samples))
-
     def _instances(self) -> Iterator[InstanceSample]:
         size = sum(isinstance(part, ir.Node) for part in reached(self.spec, self.spec.actions))
         reason, made = "no small instance satisfies the assumptions", 0
-        for instance in small_instances(self.spec, self._chance):
+        for instance in small_instances(self._circuit, self._chance):
             self._progress("compiling a small instance")
             try:
                 yield InstanceSample(self._circuit, instance, self._chance)
@@ -194,8 +189,11 @@ class ClauseSource:
 
         A clause is better if it is cheap, if it is false in `others` too, of which the last count most, and if its
         atoms read the variables that the formulas and steps in `about` read.
-        Each level of `effort` is four times the work.
+        Each level of `effort` is four times the work, and the first ones double the sample.
         """
+        while self._doublings < min(effort, MOST_DOUBLINGS):
+            self._doublings += 1
+            self._sample(max(sample.count for sample in self._samples))
         read = {part.name for part in reached(self.spec, tuple(about)) if isinstance(part, ir.Read)}
         surcharges = bytes(UNRELATED * (bool(about) and not each.reads <= read) for each in self._vocabulary.families)
         variants, latest = self._variants(observed, about, without), [each.block for each in others[-OTHERS:]]
@@ -206,30 +204,11 @@ class ClauseSource:
         found = (Exclusion(c, frozenset(i for i, o in enumerate(others) if self._excludes(c, o))) for c in best)
         return Exclusions(tuple(found), exhausted and len(best) < most)
 
-    def seeds(self, most: int = 100) -> tuple[Conjecture, ...]:
-        """The cheapest clauses of one or two literals that are true in the sample, and false in some random state."""
-        found: dict[Conjecture, int] = {}
-        free = bytes(len(self._vocabulary.families))
-        instance = min((each.instance for each in self._samples), key=lambda i: sum(size for _, size in i.decl.sizes))
-        limit = MOST_SEED
-        for _ in range(SEED_STATES):
-            state = self.observe(instance, random_state(instance, self._chance))
-            for each in self._search.rounds(CubeQuery(state.block, WORK // 4, free, literals=2), self._tick):
-                found |= {self._conjecture(cube): cube.cost for cube in each.cubes if cube.cost <= limit}
-                if len(found) > 4 * most:
-                    limit = sorted(found.values())[4 * most]
-                if each.budget >= limit:
-                    break
-        found = {clause: cost for clause, cost in found.items() if cost <= limit}
-        return tuple(itertools.islice(independent(self._strongest(found, 2 * most), self._violations), most))
-
     def _variants(
         self, observed: ObservedState, about: Sequence[ir.Expr | ir.ActionDecl], known: Collection[Conjecture]
     ) -> StateBlock:
         goal = next((each for each in about if not isinstance(each, ir.ActionDecl)), None)
         action = next((each for each in about if isinstance(each, ir.ActionDecl)), None)
-        if goal is None:
-            return observed.block
         facts = map(self._gate, (*self._stated, *sorted(known, key=lambda clause: clause.key)))
         return self._variation.variants(observed.copies, goal, action, (gate for gate in facts if gate is not None))
 
@@ -240,7 +219,8 @@ class ClauseSource:
             made = ((self._conjecture(cube), cube.cost) for cube in each.cubes)
             costs |= {clause: cost for clause, cost in made if not is_among(clause, without, self._violations)}
             costs = self._strongest(costs, most)
-            if each.is_last or len(costs) >= most or (costs and each.budget >= min(costs.values()) + SPREAD):
+            is_far = bool(costs) and (each.budget >= min(costs.values()) + SPREAD or 4 * each.work >= query.work)
+            if each.is_last or is_far or len(costs) >= most:
                 return costs, each.is_last
         return costs, False
 

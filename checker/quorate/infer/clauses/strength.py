@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 
 from quorate.infer.clauses.conjectures import Conjecture
+from quorate.language.traverse import subterms
 
 EVIDENCE = 6
 """Nothing is concluded about a clause that fewer states violate."""
@@ -22,31 +23,30 @@ Violations = Callable[[Conjecture], int]
 def strongest(costs: Mapping[Conjecture, int], violations: Violations) -> dict[Conjecture, int]:
     """The clauses that no other one of about their cost implies, the cheapest first, each with its cost.
 
-    A clause takes over the cost of those that it replaces.
+    Of equivalent clauses, the shortest stays. A clause takes over the cost of those that it replaces.
     """
     kept: dict[Conjecture, int] = {}
     for clause in sorted(costs, key=costs.__getitem__):
         own = violations(clause)
-        if not any(_is_within(own, violations(other)) for other in kept):
-            weaker = [k for k in kept if costs[clause] <= costs[k] + STRONGER and _is_within(violations(k), own)]
+        stronger = [other for other in kept if _is_within(own, violations(other))]
+        if all(violations(other) == own and _length(clause) < _length(other) for other in stronger):
+            weaker = [
+                k
+                for k in kept
+                if _is_within(violations(k), own) and (k in stronger or costs[clause] <= costs[k] + STRONGER)
+            ]
             kept[clause] = min((costs[clause], *map(kept.pop, weaker)))
     return dict(sorted(kept.items(), key=lambda pair: pair[1]))
-
-
-def independent(clauses: Iterable[Conjecture], violations: Violations) -> list[Conjecture]:
-    """The clauses that do not follow from those before them."""
-    kept, covered = [], 0
-    for clause in clauses:
-        if not _is_within(violations(clause), covered):
-            kept.append(clause)
-            covered |= violations(clause)
-    return kept
 
 
 def is_among(clause: Conjecture, others: Iterable[Conjecture], violations: Violations) -> bool:
     """Whether the clause is equivalent to one of the others."""
     own = violations(clause)
     return any(other == clause or (own.bit_count() >= EVIDENCE and violations(other) == own) for other in others)
+
+
+def _length(clause: Conjecture) -> int:
+    return sum(1 for _ in subterms(clause.formula))
 
 
 def _is_within(part: int, whole: int) -> bool:

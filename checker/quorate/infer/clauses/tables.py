@@ -45,7 +45,8 @@ def is_scalar(type_: ty.Type) -> bool:
 class Tables:
     """The tables of a spec. `roots` has its variables and constants, except those in `left_out`.
 
-    `keys` has the domains of the keys of each table, and `values` the domain of the cells of those of variables.
+    `keys` has the domains of the keys of each table, and `values` that of its cells. The tables of the variables
+    come first, and then those of the constants. `ends` has the numbers of tables after each of the two.
     """
 
     def __init__(self, spec: ir.Spec) -> None:
@@ -59,11 +60,8 @@ class Tables:
         named += (*map(ty.Quorum, _names(spec.quorums)), *map(ty.Enum, _names(spec.enums)))
         for type_ in named:
             self._added(type_)
-        self._add(spec.variables)
-        of_variables = len(self.keys)
-        self._add(spec.constants)
+        self.ends = self._add(spec.variables), self._add(spec.constants)
         self.members = {q.name: self._stored(ty.Map(ty.Quorum(q.name), ty.Set(q.of)), ()) for q in spec.quorums}
-        del self.values[of_variables:]
 
     def domain(self, type_: ty.Type) -> int:
         """The domain of the values of a type. Raises Untabulated if it has none."""
@@ -71,12 +69,13 @@ class Tables:
             raise Untabulated
         return self.domains[type_]
 
-    def _add(self, declared: Iterable[ir.VariableDecl | ir.ConstantDecl]) -> None:
+    def _add(self, declared: Iterable[ir.VariableDecl | ir.ConstantDecl]) -> int:
         for each in declared:
             try:
                 self.roots[each.name] = self._stored(each.type, ())
             except Untabulated:
                 self.left_out.append(each.name)
+        return len(self.keys)
 
     def _added(self, domain: ty.Type | Slots) -> int:
         if not isinstance(domain, Slots) and (not is_scalar(domain) or isinstance(domain, ty.Int)):

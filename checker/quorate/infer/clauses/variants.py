@@ -14,7 +14,9 @@ from functools import cache, partial
 
 from quorate.infer.clauses.blocks import StateBlock
 from quorate.infer.clauses.core import CConditions, integers
-from quorate.infer.clauses.gates import MOST_REGISTERS, TRUE, Gate, GateList
+from quorate.infer.clauses.definedness import definedness
+from quorate.infer.clauses.gates import FALSE, MOST_REGISTERS, Gate, GateList
+from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.infer.clauses.tables import Untabulated
 from quorate.infer.clauses.wiring import Wiring
 from quorate.language import control_paths as cp
@@ -31,15 +33,20 @@ WORK = 6_000_000
 
 class Variation:
     def __init__(self, gates: GateList, chance: random.Random) -> None:
-        self._gates, self._chance = gates, chance
+        self._gates, self._chance, self._make = gates, chance, ExpressionMaker(gates.spec)
         self._failures = cache(lambda goal, action: list(self._failing(goal, action)))
 
     def variants(
-        self, copies: Callable[[int], StateBlock], goal: ir.Expr, action: ir.ActionDecl | None, facts: Iterable[int]
+        self,
+        copies: Callable[[int], StateBlock],
+        goal: ir.Expr | None,
+        action: ir.ActionDecl | None,
+        facts: Iterable[int],
     ) -> StateBlock:
         """A state, and variants in which the goal still fails and those of the facts stay true that are so now.
 
-        The goal fails after a step of the action, or else in the state itself. If it does not, there are no variants.
+        The goal fails after a step of the action, or else in the state itself. Without a goal, the step is undefined.
+        If this is not so in the state, there are no variants.
         """
         state = copies(1)
 
@@ -75,29 +82,39 @@ class Variation:
         witness = next((k for k in sorted(range(-128, 128), key=abs) if is_true(at(k, c))), None)
         return gate if witness is None else at(witness, self._pinned(c, lambda part: is_true(at(witness, part))))
 
-    def _failing(self, goal: ir.Expr, action: ir.ActionDecl | None) -> Iterator[int]:
-        """For each way in which the goal can fail, the gate that says that it does."""
-        start = Wiring(self._gates, {})
-        if action is None:
-            with suppress(Untabulated):
-                yield self._gates.negated(start.of(goal))
-        for path in cp.paths(self._gates.spec, action) if action else ():
-            with suppress(Untabulated):
-                yield start.some(path.parameters, None, partial(self._after, goal, path, path.items))
+    def _failing(self, goal: ir.Expr | None, action: ir.ActionDecl | None) -> Iterator[int]:
+        """A gate for each way in which the goal can be false or undefined, or without a goal, the step undefined."""
+        gates, start = self._gates, Wiring(self._gates, {})
+        for formula in (goal,) if goal is None else (goal, definedness(self._make, goal)):
+            if action is None and formula is not None:
+                with suppress(Untabulated):
+                    yield gates.negated(start.of(formula))
+            for path in cp.paths(gates.spec, action) if action else ():
+                with suppress(Untabulated):
+                    yield start.some(path.parameters, None, partial(self._fails, formula, path, path.items))
 
-    def _after(self, goal: ir.Expr, path: cp.Path, items: Sequence[cp.Item], wiring: Wiring) -> int:
-        """Whether the rest of a path can be taken, and makes the goal false."""
+    def _fails(self, goal: ir.Expr | None, path: cp.Path, items: Sequence[cp.Item], wiring: Wiring) -> int:
+        """Whether the rest of a path can be taken and makes the goal false, or without a goal, is undefined."""
         gates = self._gates
-        if not items:
+
+        def undefined(*values: ir.Expr) -> int:
+            defined = (wiring.of(definedness(self._make, value)) for value in values)
+            return gates.negated(gates.every(defined)) if goal is None else FALSE
+
+        if not items and goal is None:
+            return undefined(*(each.value for each in path.updates))
+        if not items and goal is not None:
             after = replace(wiring, written={each.variable: wiring.of(each.value) for each in path.updates})
             return gates.both(self._is_within_orders(wiring, path.updates), gates.negated(after.of(goal)))
-        item, rest = items[0], partial(self._after, goal, path, items[1:])
+        item, rest = items[0], partial(self._fails, goal, path, items[1:])
         if isinstance(item, cp.Choose):
             return wiring.some((item.binder,), item.where, rest)
         if isinstance(item, cp.Define):
-            value = wiring.of(item.value)
-            return gates.both(self._is_within_orders(wiring, item), rest(wiring.binding(item.binder, value)))
-        return gates.both(wiring.of(item.condition) if isinstance(item, cp.Guard) else TRUE, rest(wiring))
+            then = rest(wiring.binding(item.binder, wiring.of(item.value)))
+            return gates.either(undefined(item.value), gates.both(self._is_within_orders(wiring, item), then))
+        if isinstance(item, cp.Guard):
+            return gates.either(undefined(item.condition), gates.both(wiring.of(item.condition), rest(wiring)))
+        return rest(wiring)
 
     def _is_within_orders(self, wiring: Wiring, part: object) -> int:
         """Whether no `next` passes the end of its order."""

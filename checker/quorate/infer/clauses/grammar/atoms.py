@@ -20,8 +20,8 @@ ATOM, VARIABLES, UNUSUAL_PLACE, UNUSUAL_PAIR, PATTERN_PREMISE = 6, 4, 4, 3, 3
 """The prices of an atom, and of a comparison of two variables. The surcharges for a term in a place, or next to a term,
 where the spec has none like it, and for a premise that a variable for a message can express too."""
 
-BY_QUORUM, FOR_SOME = 5, 8
-"""The surcharges for `exists q: forall x in q` and for `exists x`."""
+BY_QUORUM, FOR_SOME, UNUSUAL_SETS = 5, 8, 10
+"""The surcharges for `exists q: forall x in q`, for `exists x`, and for two sets that the spec never compares."""
 
 MOST_TERM, MOST_ATOM, NEVER = 12, 22, 200
 MOST_HOLES = 6
@@ -186,7 +186,8 @@ class Atoms:
         if not a.head and not b.head and a.operator is not None and b.operator is not None:
             return None
         usual = not a.head or not b.head or self._usage.are_related(a.head, b.head)
-        return ATOM + a.price + b.price + (0 if usual else 1 if FIELD in (a.price, b.price) else UNUSUAL_PAIR)
+        more = UNUSUAL_SETS if isinstance(a.type, ty.Set) else 1 if FIELD in (a.price, b.price) else UNUSUAL_PAIR
+        return ATOM + a.price + b.price + (0 if usual else more)
 
     def _relations(self, type_: ty.Type, a: Phrase, b: Phrase, price: int) -> Iterator[AtomPattern]:
         yield self._compared("==", a, b, price)

@@ -160,9 +160,10 @@ class Operators:
     def _patterns(self, variable: ir.VariableDecl, kind: ty.Message) -> Iterator[Operator]:
         """`sent M(x, _) from y` and its like. Those that leave out fields of long messages cost more."""
         make, fields = self._make, ty.fields(self.spec, kind)
-        plain = [i for i, (_, part) in enumerate(fields) if not isinstance(part, ty.Map | ty.Seq | ty.Set)]
-        for count in range(len(plain) + 1):
-            for given in itertools.combinations(plain, count) if count <= MOST_GIVEN or count == len(plain) else ():
+        if any(isinstance(part, ty.Map | ty.Seq | ty.Set) for part in ty.types_in(kind, self.spec)):
+            return  # the prover can seldom show that a message with some unknown collection exists
+        for count in (n for n in range(len(fields) + 1) if n <= MOST_GIVEN or n == len(fields)):
+            for given in itertools.combinations(range(len(fields)), count):
                 parameters = {i: make.binder(fields[i][1]) for i in given}
                 values = tuple(make.local(parameters[i]) if i in given else None for i in range(len(fields)))
                 test = ir.SentMatch(make.read(variable), values, type=ty.Bool(), span=make.span)

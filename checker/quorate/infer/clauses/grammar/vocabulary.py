@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
-from quorate.infer.clauses.gates import FALSE, MOST_HOLES, TRUE, Gate, GateList, OptionWires, Wires
+from quorate.infer.clauses.gates import MOST_HOLES, TRUE, Gate, GateList, OptionWires, Wires
 from quorate.infer.clauses.grammar.atoms import AtomPattern, Atoms, Twins
 from quorate.infer.clauses.grammar.operators import Operators
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase
@@ -18,7 +18,7 @@ from quorate.infer.clauses.wiring import Wiring
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
-from quorate.language.traverse import freshened
+from quorate.language.traverse import free, freshened, substitute, subterms
 from quorate.support.frozen import frozen_by_identity
 
 MOST_FAMILIES = 10_000
@@ -102,7 +102,12 @@ class ClauseGrammar:
             atom = self.families[fact.family].pattern.phrase.filled(
                 (make.local(binders[v]) for v in fact.variables), guards
             )
+            guards = [g for g in guards if not (isinstance(g, ir.Binary) and g.operator == "<=" and g.left == g.right)]
             literals += (*map(make.negated, guards), make.negated(atom) if fact.is_true else atom)
+        for binder in tuple(binders):
+            if (shorter := _without(binder, literals)) is not None:
+                literals = shorter
+                binders.remove(binder)
         return freshened(make.forall(binders, make.junction(ir.Or, list(dict.fromkeys(literals)))), make.uids)
 
     # --- atoms as circuits
@@ -162,7 +167,7 @@ class ClauseGrammar:
             with suppress(Untabulated):
                 gate, guard, reads = self._wire(pattern.phrase, 0)
                 key = min(gate, self._gates.negated(gate)), guard, pattern.phrase.holes
-                if gate not in (FALSE, TRUE) and key not in seen and len(pattern.phrase.holes) <= MOST_HOLES:
+                if self._gates.inputs(gate) and key not in seen and len(pattern.phrase.holes) <= MOST_HOLES:
                     seen.add(key)
                     yield AtomFamily(pattern, guard, gate, reads)
 
@@ -179,3 +184,22 @@ class ClauseGrammar:
                 more, most = VARIABLE + earlier * REPEATED, 1 if isinstance(type_, ty.Quorum) else 3
             if earlier < most and price + more <= MOST_TEMPLATE:
                 yield from self._templates((*types, type_), price + more, rest[i:])
+
+
+def _without(variable: ir.Binder, literals: Sequence[ir.Expr]) -> list[ir.Expr] | None:
+    """The literals with a term in place of a variable, if a premise equates them. The term has no guards."""
+    for premise in literals:
+        if isinstance(premise, ir.Not) and isinstance(test := premise.operand, ir.Binary) and test.operator == "==":
+            for name, term in ((test.left, test.right), (test.right, test.left)):
+                is_name = isinstance(name, ir.Local) and name.uid == variable.uid
+                is_total = not any(
+                    isinstance(part, ir.Unwrap) or isinstance(part.type, ty.Seq) for part in subterms(term)
+                )
+                if (
+                    is_name
+                    and is_total
+                    and variable.uid not in free(term)
+                    and isinstance(variable.type, ty.Sort | ty.Order)
+                ):
+                    return [substitute(each, {variable.uid: term}) for each in literals if each is not premise]
+    return None

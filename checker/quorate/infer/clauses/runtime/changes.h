@@ -1,4 +1,4 @@
-/* Random changes to the states of a block. Constants keep their values. */
+/* Random changes to the states of a block. */
 #ifndef CHANGES_H
 #define CHANGES_H
 
@@ -7,6 +7,12 @@
 static Cell *cell_of(Block *block, size_t table, size_t entry, int32_t lane)
 {
     return &block->cells[(block->first[table] + entry) * (size_t)block->stride + (size_t)lane];
+}
+
+static bool can_change(const Circuit *circuit, const Block *block, size_t table, int32_t owner)
+{
+    const Table *t = &circuit->tables[table];
+    return t->owner == owner && block->size[t->values] && entries_of(circuit, block, table);
 }
 
 static Cell random_value(const Block *block, int32_t domain, uint64_t random)
@@ -21,7 +27,7 @@ void damage(const Circuit *circuit, Block *block, uint64_t seed)
         for (int32_t changes = 1 << lane % 6, tries = 64 * changes; changes && tries; tries--) {
             size_t t = mix(seed++, 0) % (size_t)circuit->table_count, entries = entries_of(circuit, block, t);
             int32_t domain = circuit->tables[t].values;
-            if (domain < 0 || !entries || !block->size[domain]) continue;
+            if (!can_change(circuit, block, t, OF_VARIABLE)) continue;
             if (mix(seed, 1) % 8) *cell_of(block, t, mix(seed, 2) % entries, lane) = random_value(block, domain, mix(seed, 3));
             else for (size_t k = 0; k < entries; k++) *cell_of(block, t, k, lane) = random_value(block, domain, 0);
             changes--;
@@ -47,7 +53,7 @@ void vary(const Circuit *circuit, Block *block, int32_t lane, const Conditions *
     for (size_t i = 0, first = mix(seed, 0); i < tables; i++) {
         size_t t = (first % tables + i * 7919) % tables, entries = entries_of(circuit, block, t);
         int32_t domain = circuit->tables[t].values;
-        for (size_t k = 0; k < entries && domain >= 0 && block->size[domain] && e.work < work; k++) {
+        for (size_t k = 0; k < entries && can_change(circuit, block, t, OF_VARIABLE) && e.work < work; k++) {
             Cell *cell = cell_of(block, t, (first % entries + k) % entries, lane), old = *cell;
             seed++;
             *cell = random_value(block, domain, mix(seed, 1) % 4 < tidy ? 0 : mix(seed, 2));
@@ -59,5 +65,61 @@ void vary(const Circuit *circuit, Block *block, int32_t lane, const Conditions *
         }
     }
 }
+
+/* The number of ways in which a formula is true: of the choices for its outermost quantifiers. */
+static int64_t ways(Evaluation *e, int32_t number)
+{
+    const Gate *g = &e->circuit->gates[number];
+    int64_t count = 0;
+    if (g->operation == AND) return (count = ways(e, g->a)) ? count * ways(e, g->b) : 0;
+    if (g->operation != SOME) return value_in_lane(e, number);
+    int32_t outer = e->registers[g->a];
+    for (int32_t k = 0; k < e->block->size[g->b]; k++) {
+        e->registers[g->a] = e->block->low[g->b] + k;
+        count += ways(e, g->c);
+    }
+    e->registers[g->a] = outer;
+    return count;
+}
+
+static int64_t conflicts(Evaluation *e, const int32_t *faults, int32_t count)
+{
+    int64_t sum = 0;
+    for (int32_t i = 0; i < count; i++) sum += ways(e, faults[i]);
+    return sum;
+}
+
+/* Give a table of a single state random values. */
+void scramble(const Circuit *circuit, Block *block, int32_t table, uint64_t seed)
+{
+    size_t t = (size_t)table;
+    for (size_t k = 0; k < entries_of(circuit, block, t) && block->size[circuit->tables[t].values]; k++)
+        *cell_of(block, t, k, 0) = random_value(block, circuit->tables[t].values, mix(seed, k));
+}
+
+/* Change the constants of a single state until none of the `faults` is true, by a local search that sometimes accepts more
+ * conflicts. The result is whether `work` was enough. */
+bool settle(const Circuit *circuit, Block *block, const int32_t *faults, int32_t count, uint64_t seed, uint64_t work)
+{
+    Evaluation e = {.circuit = circuit, .block = block};
+    size_t cells = 0;
+    for (size_t t = 0; t < (size_t)circuit->table_count; t++)
+        cells += can_change(circuit, block, t, OF_CONSTANT) * entries_of(circuit, block, t);
+    int64_t now = conflicts(&e, faults, count);
+    for (; now && cells && e.work < work; seed++, e.work++) {
+        size_t t = 0, k = mix(seed, 1) % cells;
+        for (; !can_change(circuit, block, t, OF_CONSTANT) || k >= entries_of(circuit, block, t); t++)
+            k -= can_change(circuit, block, t, OF_CONSTANT) * entries_of(circuit, block, t);
+        Cell *cell = cell_of(block, t, k, 0), old = *cell;
+        *cell = random_value(block, circuit->tables[t].values, mix(seed, 2));
+        int64_t next = *cell == old ? now : conflicts(&e, faults, count);
+        int coolness = 1 + (int)(seed / (8 * cells) % 4); /* each further conflict halves the odds this many times */
+        if (coolness * (next - now) <= __builtin_ctzll(mix(seed, 3) | UINT64_C(1) << 63)) now = next;
+        else *cell = old;
+    }
+    return !now;
+}
+
+int32_t cell_value(Block *block, int32_t table, int32_t entry) { return *cell_of(block, (size_t)table, (size_t)entry, 0); }
 
 #endif

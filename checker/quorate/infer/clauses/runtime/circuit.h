@@ -21,8 +21,11 @@ typedef struct {
     int32_t operation, a, b, c;
 } Gate;
 
+enum { OF_VARIABLE, OF_CONSTANT, FIXED };
+
 typedef struct {
-    int32_t values; /* their domain, or -1 for a constant */
+    int32_t owner;
+    int32_t values; /* their domain */
     int32_t keys, domain[MOST_KEYS];
 } Table;
 

@@ -35,7 +35,7 @@ typedef struct {
     Fact **facts; /* for each family: NULL, or one for each choice of its holes */
     Result *results;
     uint64_t most_work;
-    int32_t other_count, penalty, unstable, most_literals, result_count, result_room;
+    int32_t other_count, penalty, unstable, result_count, result_room;
 } Query;
 
 /* What is known about one template for one query. It is kept from one budget to the next. */
@@ -182,7 +182,7 @@ static void extend(Search *s, int32_t left, uint32_t used, uint32_t needless, co
     if (!known_witnesses(t, cube, witnesses) && (is_empty(s->samples, t, cube) || !known_witnesses(t, cube, witnesses))) return;
     size_t words = s->words_within[left], known = known_words(t);
     for (size_t i = 0; i < words; i++) allowed[i] = permitted[i] & s->within[left][i];
-    bool deeper = cube->count + 1 < s->query->most_literals;
+    bool deeper = cube->count + 1 < MOST_LITERALS;
     nearest_difference(s, witnesses, allowed, words, !deeper || left < 18 ? 4 : left < 27 ? 48 : KNOWN_ROWS, branches);
     s->samples->work += 8;
     int32_t here = cube->count++;
