@@ -253,3 +253,10 @@ def test_an_assertion_in_an_unsupported_step_prevents_only_its_own_proof() -> No
     text = CHAIN + "state k: 0..1 = 0\naction add(j in 0..1)\n    k := (sum i in 0..j: i)\n"
     found = verdict(text + "after add(j)\n    assert Small: j <= 1\n")
     assert "Small" in failed(found) and holding(found) == {"Step"}
+
+
+def test_the_start_of_a_refinement_takes_no_arguments(tmp_path: Path) -> None:
+    (tmp_path / "chain.spec").write_text(CHAIN + "initially forall t in Term: t in done => t == zero\n")
+    text = CHAIN + "refinement R of chain\n    flag = flag\nproof Step from R.initially(t)\n"
+    with pytest.raises(SpecError, match=r"`R\.initially` takes no arguments"):
+        spec(text, str(tmp_path / "concrete.spec"))

@@ -10,6 +10,7 @@ from quorate.language import types as t
 from quorate.language.elaborate.context import Scope
 from quorate.language.elaborate.formulas.binders import local
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.refinement.names import start_of
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import leading
 
@@ -68,7 +69,8 @@ class ClauseScopes:
     def _instances(self, premise: s.Premise, lemma: ir.Property, scope: Scope) -> Iterator[ir.Instantiation]:
         """The instances of the first clause with as many names as there are arguments, and of all with its types."""
         ex, trees = self.expressions, premise.arguments or ()
-        names = [leading(clause) for clause in lemma.clauses]
+        is_start = lemma.name == start_of(lemma.name.rpartition(".")[0])  # its clauses will get a premise
+        names = [] if is_start else [leading(clause) for clause in lemma.clauses]
         note = (f"`{lemma.name}` is declared here", lemma.span)
         if not any(names):
             message = f"`{lemma.name}` takes no arguments: it does not begin with `forall`"
