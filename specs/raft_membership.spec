@@ -135,6 +135,8 @@ define suffices(group in Set[Server], e in Entry?) =
     2 * size(group intersect members_of(e)) > size(members_of(e))
 define is_a_step(e in Entry?, f in Entry?) = distance(e, f) == 1
 define overlap(e in Entry?, f in Entry?) = distance(e, f) <= 1
+
+# A condition for a change at k, in a log that has nothing committed after d.
 define in_time(t in Term, d in Index, k in Index) = term_in(t, d) == term_in(t, k)
 
 # The log of a server.
@@ -154,6 +156,8 @@ define term_in(t in Term, i in Index) =
     if leader_log[t][i] == none then zero else leader_log[t][i].term
 define is_change(t in Term, k in Index) = is_config(leader_log[t][k])
 define created(t in Term, k in Index) = is_change(t, k) and leader_has(t, k, t)
+
+# The last configuration up to d, and whether two logs are the same up to d.
 define base(t in Term, d in Index) = max k in Index where k == zero or k <= d and is_change(t, k)
 define alike(t in Term, u in Term, d in Index) =
     d == zero or leader_log[t][d] != none and leader_has(u, d, leader_log[t][d].term)
