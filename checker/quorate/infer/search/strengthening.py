@@ -100,6 +100,13 @@ class Strengthening:
         self.rejected.update(clauses)
         self._withdraw(self.rejected)
 
+    def sample_more(self) -> None:
+        """Reject the clauses that only seemed true because too few states were sampled."""
+        if self.prices:
+            source = self.source()
+            source.sample_more()
+            self.reject([clause for clause in self.prices if not source.survives(clause)])
+
     # --- what is needed
 
     def needed(self) -> list[Conjecture]:
