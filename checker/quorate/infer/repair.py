@@ -32,7 +32,7 @@ from quorate.source import Diagnostic, SpecError
 from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, Cut, ObligationResult, PropertyResult, Status, Verdict
 
-_ATTEMPTS = (Attempt(0, 60, 4), Attempt(1, 150, 8), Attempt(1, 400, 16), Attempt(2, 600, 32))
+_ATTEMPTS = (Attempt(0, 60, 7), Attempt(1, 150, 12), Attempt(1, 400, 20), Attempt(2, 600, 32))
 _STATES = (20_000, 1_000_000)  # searched for a run: before the search for lemmas, and after its first failed attempt
 _ROUNDS = 30  # of the prover
 _DETOURS = 5  # the rounds in which an undecided obligation makes the search look for other lemmas
