@@ -82,9 +82,9 @@ class StateBlock:
         """Change some values of each state at random."""
         core().damage(self.circuit.struct, self.address, seed)
 
-    def vary(self, number: int, conditions: CConditions, seed: int, tidy: int, work: int) -> None:
-        """Make a state a variant of the one before it; see `vary` in changes.h."""
-        core().vary(self.circuit.struct, self.address, number, conditions, seed, tidy, work)
+    def vary(self, number: int, parent: int, conditions: CConditions, seed: int, tidy: int, work: int) -> None:
+        """Make a state a variant of another; see `vary` in changes.h."""
+        core().vary(self.circuit.struct, self.address, number, parent, conditions, seed, tidy, work)
 
 
 def packed(layout: Layout, values: Iterable[Value]) -> bytes:

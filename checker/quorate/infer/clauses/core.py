@@ -142,7 +142,7 @@ class CProgress(Structure):
 _FUNCTIONS: dict[str, tuple[Any, ...]] = {
     "violations": (None, POINTER(CCircuit), c_void_p, c_int32, c_char_p),
     "damage": (None, POINTER(CCircuit), c_void_p, c_uint64),
-    "vary": (None, POINTER(CCircuit), c_void_p, c_int32, POINTER(CConditions), c_uint64, c_uint64, c_uint64),
+    "vary": (None, POINTER(CCircuit), c_void_p, c_int32, c_int32, POINTER(CConditions), c_uint64, c_uint64, c_uint64),
     "scramble": (None, POINTER(CCircuit), c_void_p, c_int32, c_uint64),
     "settle": (c_bool, POINTER(CCircuit), c_void_p, POINTER(c_int32), c_int32, c_uint64, c_uint64),
     "cell_value": (c_int32, c_void_p, c_int32, c_int32),

@@ -7,7 +7,7 @@ differ in their sizes, and one has a quorum with a single member.
 from __future__ import annotations
 
 import random
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
@@ -38,7 +38,13 @@ class Proportions:
     lopsided: bool = False
 
 
-PROPORTIONS = (Proportions(3, 3, 5), Proportions(3, 2, 4, lopsided=True), Proportions(4, 4, 4), Proportions(2, 2, 6))
+PROPORTIONS = (
+    Proportions(3, 3, 5),
+    Proportions(3, 2, 4, lopsided=True),
+    Proportions(4, 4, 4),
+    Proportions(2, 2, 6),
+    Proportions(1, 1, 3),
+)
 
 
 def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[Instance]:
@@ -67,7 +73,7 @@ def _closest(
     """The instance with these proportions, or else one that the assumptions allow, enlarged sort by sort."""
 
     def with_sizes(sizes: Mapping[str, int]) -> Instance | None:
-        return next(filter(None, map(made, _declarations(spec, sizes, proportions.lopsided))), None)
+        return next(filter(None, map(made, _declarations(spec, sizes, proportions))), None)
 
     wanted, empty = dict(_sizes(spec, proportions)), default_instance(spec)
     declared = (replace(empty, sizes=d.sizes, quorums=d.quorums, constants=d.constants) for d in spec.instances)
@@ -107,14 +113,17 @@ def _listed(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Inst
     return replace(instance, worlds=tuple(chance.sample(worlds, min(len(worlds), MOST_WORLDS))))
 
 
-def _declarations(spec: ir.Spec, sizes: Mapping[str, int], lopsided: bool) -> Iterator[ir.InstanceDecl]:
-    """Instances of these sizes. Constants with numbers have the values that the spec gives them."""
+def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proportions) -> Iterator[ir.InstanceDecl]:
+    """Instances of these sizes. Numeric constants get values from the spec, first those near the number of nodes."""
     numeric = {c.name for c in spec.constants if any(isinstance(t, ty.Int) for t in ty.types_in(c.type, spec))}
-    empty = default_instance(spec)
-    for declared in spec.instances[:MOST_CHOICES] or (empty,):
-        constants = tuple(each for each in declared.constants if each[0] in numeric)
-        for quorums in _quorums(spec, sizes, lopsided):
-            yield replace(empty, sizes=tuple(sizes.items()), quorums=quorums, constants=constants)
+    given = dict.fromkeys(tuple(each for each in decl.constants if each[0] in numeric) for decl in spec.instances)
+
+    def distance(constants: Iterable[tuple[str, object]]) -> int:
+        return abs(max((v.value for _, v in constants if isinstance(v, ir.Const)), default=0) - proportions.nodes)
+
+    for constants in sorted(given, key=distance)[:MOST_CHOICES] or [()]:
+        for quorums in _quorums(spec, sizes, proportions.lopsided):
+            yield replace(default_instance(spec), sizes=tuple(sizes.items()), quorums=quorums, constants=constants)
 
 
 def _sizes(spec: ir.Spec, proportions: Proportions) -> Iterator[tuple[str, int]]:

@@ -39,8 +39,11 @@ WORK = 40_000_000
 UNRELATED = 2
 """What an atom costs more if the failed obligation does not read its variables."""
 
-OTHERS, SPREAD = 3, 12
-"""The number of other states that guide a search, and how far it goes beyond the cost of its first clause."""
+OTHERS = 3
+"""The number of other states that guide a search."""
+
+PATIENCE, SPREAD = 4, 12
+"""A search that has found a clause ends after this fraction of its work, and sooner if it is this far beyond its cost."""
 
 LARGE = 400
 """A spec with more expressions in its steps gets fewer instances, because each takes seconds to compile."""
@@ -219,8 +222,8 @@ class ClauseSource:
             made = ((self._conjecture(cube), cube.cost) for cube in each.cubes)
             costs |= {clause: cost for clause, cost in made if not is_among(clause, without, self._violations)}
             costs = self._strongest(costs, most)
-            is_far = bool(costs) and (each.budget >= min(costs.values()) + SPREAD or 4 * each.work >= query.work)
-            if each.is_last or is_far or len(costs) >= most:
+            patience = PATIENCE * (4 if costs and each.budget >= min(costs.values()) + SPREAD else 1)
+            if each.is_last or len(costs) >= most or (costs and patience * each.work >= query.work):
                 return costs, each.is_last
         return costs, False
 

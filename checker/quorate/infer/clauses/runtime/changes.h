@@ -41,14 +41,14 @@ typedef struct {
     int32_t count;
 } Conditions;
 
-/* Make a state a variant of the one before it: try to give each cell another value, in random order, as far as the
+/* Make a state a variant of another: try to give each cell another value, in random order, as far as the
  * conditions and `work` allow. The value is the least one with the odds `tidy` to 4, and otherwise a random one. */
-void vary(const Circuit *circuit, Block *block, int32_t lane, const Conditions *conditions, uint64_t seed, uint64_t tidy, uint64_t work)
+void vary(const Circuit *circuit, Block *block, int32_t lane, int32_t parent, const Conditions *conditions, uint64_t seed, uint64_t tidy, uint64_t work)
 {
     Evaluation e = {.circuit = circuit, .block = block, .lane = lane};
     size_t tables = (size_t)circuit->table_count;
     for (size_t t = 0; t < tables; t++)
-        for (size_t k = 0; k < entries_of(circuit, block, t); k++) *cell_of(block, t, k, lane) = *cell_of(block, t, k, lane - 1);
+        for (size_t k = 0; k < entries_of(circuit, block, t); k++) *cell_of(block, t, k, lane) = *cell_of(block, t, k, parent);
     int32_t failed = 0; /* the condition that failed last is likely to fail again */
     for (size_t i = 0, first = mix(seed, 0); i < tables; i++) {
         size_t t = (first % tables + i * 7919) % tables, entries = entries_of(circuit, block, t);
