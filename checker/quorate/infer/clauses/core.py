@@ -128,7 +128,7 @@ class CQuery(Structure):
         ("facts", POINTER(c_void_p)),
         ("results", POINTER(CResult)),
         ("most_work", c_uint64),
-        *_integers("other_count penalty unstable result_count result_room"),
+        *_integers("other_count penalty unstable dearest result_count result_room"),
     )
 
 

@@ -24,7 +24,7 @@ from quorate.support.frozen import frozen
 STEP = 4
 """By this much the budget grows in each round."""
 
-UNSTABLE, PENALTY = 2, 4
+UNSTABLE, PENALTY = 3, 4
 """What a literal costs more for each variant in which it is false, and a cube for each other state that fails it."""
 
 LEAST_USE = 2
@@ -38,12 +38,16 @@ MOST_RESULTS = 256  # of one template in one round
 
 @frozen
 class CubeQuery:
-    """`state` has the state to exclude, and then its variants. `surcharges` has what each family costs more."""
+    """`state` has the state to exclude, and then its variants. `surcharges` has what each family costs more.
+
+    No literal may cost more than `dearest`.
+    """
 
     state: StateBlock
     work: int
     surcharges: bytes
     others: Sequence[StateBlock] = ()
+    dearest: int = MOST_PRICE
 
 
 @frozen
@@ -112,7 +116,7 @@ class CubeSearch:
         others, results = tuple(each.address for each in asked.others), (CResult * MOST_RESULTS)()
         facts = (ctypes.c_void_p * self._samples.family_count)()
         query = CQuery(asked.state.address, others, asked.surcharges, facts, results, 0, len(others), PENALTY, UNSTABLE)
-        query.result_room = MOST_RESULTS
+        query.dearest, query.result_room = asked.dearest, MOST_RESULTS
         samples, left, known = self._samples, asked.work, [CProgress(cut=True) for _ in self._templates]
         try:
             for budget in range(2 * STEP, MOST_PRICE, STEP):

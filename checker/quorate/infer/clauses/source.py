@@ -9,7 +9,7 @@ from contextlib import suppress
 from functools import cached_property
 
 from quorate.explore.engine import Unavailable
-from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed_state
+from quorate.infer.clauses.blocks import MOST_ELEMENTS, LoadedCircuit, StateBlock, packed_state
 from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
@@ -25,6 +25,7 @@ from quorate.interpret.evaluation_errors import CutOff, Fault
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State, reads
 from quorate.language import ir
+from quorate.language import types as ty
 from quorate.language.endless import reached
 from quorate.source import SpecError
 
@@ -42,8 +43,11 @@ UNRELATED = 2
 OTHERS = 3
 """The number of other states that guide a search."""
 
+PLAIN = 9
+"""Long clauses are within reach only of a search in which no literal costs more than this."""
+
 PATIENCE, SPREAD = 4, 12
-"""A search that has found a clause ends after this fraction of its work, and sooner if it is this far beyond its cost."""
+"""A search that has a clause ends after this fraction of its work, and sooner if it is this far beyond its cost."""
 
 LARGE = 400
 """A spec with more expressions in its steps gets fewer instances, because each takes seconds to compile."""
@@ -98,6 +102,10 @@ class ClauseSource:
         found = [f"candidates were tested in {self.states:,} states of {len(self._samples)} small instances"]
         if left_out := self._circuit.tables.left_out:
             found.append(f"candidates cannot mention {', '.join(f'`{name}`' for name in left_out)}")
+        ranges = [each for each in self._circuit.tables.domains if isinstance(each, ty.Range)]
+        bounds = (each.instance.worlds[0].domains.bounds(range_) for each in self._samples for range_ in ranges)
+        if any(max(abs(low), abs(high), high - low) >= MOST_ELEMENTS for low, high in bounds):
+            found.append(f"candidates about numbers from {MOST_ELEMENTS} on are not tested reliably")
         if not self._vocabulary.is_complete:
             found.append(f"candidates are made of the {len(self._vocabulary.families):,} simplest kinds of atoms")
         return tuple(found)
@@ -201,6 +209,9 @@ class ClauseSource:
         surcharges = bytes(UNRELATED * (bool(about) and not each.reads <= read) for each in self._vocabulary.families)
         variants, latest = self._variants(observed, about, without), [each.block for each in others[-OTHERS:]]
         costs, exhausted = self._best(CubeQuery(variants, WORK * 4**effort, surcharges, latest), most, without)
+        if not exhausted and (not costs or len(others) >= 2):
+            plain = CubeQuery(variants, WORK * 4**effort, surcharges, latest, PLAIN)
+            costs = self._best(plain, most, {*without, *costs}, patience=1)[0] | costs
         if not costs and not exhausted and (latest or variants.count > 1):
             costs, exhausted = self._best(CubeQuery(observed.block, WORK * 4**effort // 2, surcharges), most, without)
         best = [each for each in self._strongest(costs, most) if not self.holds(each, observed)]
@@ -215,15 +226,17 @@ class ClauseSource:
         facts = map(self._gate, (*self._stated, *sorted(known, key=lambda clause: clause.key)))
         return self._variation.variants(observed.copies, goal, action, (gate for gate in facts if gate is not None))
 
-    def _best(self, query: CubeQuery, most: int, without: Collection[Conjecture]) -> tuple[dict[Conjecture, int], bool]:
+    def _best(
+        self, query: CubeQuery, most: int, without: Collection[Conjecture], patience: int = PATIENCE
+    ) -> tuple[dict[Conjecture, int], bool]:
         """Clauses with their costs, and whether there are no others."""
         costs: dict[Conjecture, int] = {}
         for each in self._search.rounds(query, self._tick):
             made = ((self._conjecture(cube), cube.cost) for cube in each.cubes)
             costs |= {clause: cost for clause, cost in made if not is_among(clause, without, self._violations)}
             costs = self._strongest(costs, most)
-            patience = PATIENCE * (4 if costs and each.budget >= min(costs.values()) + SPREAD else 1)
-            if each.is_last or len(costs) >= most or (costs and patience * each.work >= query.work):
+            haste = patience * (PATIENCE if costs and each.budget >= min(costs.values()) + SPREAD else 1)
+            if each.is_last or len(costs) >= most or (costs and haste * each.work >= query.work):
                 return costs, each.is_last
         return costs, False
 

@@ -35,7 +35,7 @@ typedef struct {
     Fact **facts; /* for each family: NULL, or one for each choice of its holes */
     Result *results;
     uint64_t most_work;
-    int32_t other_count, penalty, unstable, result_count, result_room;
+    int32_t other_count, penalty, unstable, dearest, result_count, result_room;
 } Query;
 
 /* What is known about one template for one query. It is kept from one budget to the next. */
@@ -237,11 +237,11 @@ static Fact fact_of(Search *s, const Atom *atom, const int32_t *choice)
 static int32_t price_literals(Search *s, const int32_t *choice)
 {
     const Template *t = s->template;
-    int32_t atoms = 0, a = 0;
-    for (int32_t price = 0; price <= s->budget; price++) memset(s->within[price], 0, ((size_t)t->listed / 32 + 1) * 8);
+    int32_t atoms = 0, a = 0, most = s->budget < s->query->dearest ? s->budget : s->query->dearest;
+    for (int32_t price = 0; price <= s->budget; price++) memset(s->within[price], 0, ((size_t)t->listed + 31) / 32 * 8);
     memset(s->words_within, 0, sizeof s->words_within);
     s->cheapest = MOST_PRICE;
-    for (; a < t->listed && least_price(&s->samples->families[t->atoms[a].family]) <= s->budget; a++) {
+    for (; a < t->listed && least_price(&s->samples->families[t->atoms[a].family]) <= most; a++) {
         int32_t rest = t->atoms[a].needs + 1 == 1 << t->variables ? 0 : least_price(s->samples->families);
         if (least_price(&s->samples->families[t->atoms[a].family]) + rest > s->budget) {
             s->progress->cut = true;
@@ -250,13 +250,13 @@ static int32_t price_literals(Search *s, const int32_t *choice)
         Fact fact = fact_of(s, &t->atoms[a], choice);
         int32_t literal = 2 * a + fact.sign, price = s->prices[literal] = fact.price;
         if (price < s->cheapest) s->cheapest = price;
-        s->progress->cut |= price > s->budget && price < MOST_PRICE;
-        if (price > s->budget) continue;
+        s->progress->cut |= price > most && price < s->query->dearest;
+        if (price > most) continue;
         s->within[price][literal / 64] |= UINT64_C(1) << literal % 64;
         s->words_within[price] = (size_t)literal / 64 + 1;
         atoms = a + 1;
     }
-    s->progress->cut |= a < t->listed;
+    s->progress->cut |= a < t->listed && most < s->query->dearest;
     for (int32_t price = 1; price <= s->budget; price++) {
         if (s->words_within[price] < s->words_within[price - 1]) s->words_within[price] = s->words_within[price - 1];
         for (size_t i = 0; i < s->words_within[price - 1]; i++) s->within[price][i] |= s->within[price - 1][i];
