@@ -15,7 +15,7 @@ from quorate.infer.clauses.tables import MOST_KEYS
 from quorate.native.build import BuildError, Work, build
 from quorate.support.digests import digest
 
-LANES, MOST_VARIABLES, MOST_LITERALS, MOST_OTHERS, MOST_PRICE = 256, 8, 8, 8, 160
+LANES, MOST_VARIABLES, MOST_LITERALS, MOST_OTHERS, MOST_PRICE = 256, 8, 8, 4, 160
 
 
 def runtime() -> Work:

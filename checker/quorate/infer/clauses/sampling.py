@@ -16,6 +16,9 @@ from quorate.native.compiler.state_packing import Layout
 
 MOST_STARTS = 512
 
+MOST_BYTES = 1 << 24
+"""Of the packed states that are added at once. Their tables are about ten times as large."""
+
 
 class InstanceSample:
     """A growing sample of an instance. Raises Unavailable if it cannot be compiled, and SpecError."""
@@ -49,6 +52,7 @@ class InstanceSample:
     def more(self, count: int) -> list[StateBlock]:
         """Up to this number of new states, in random order."""
         task, known, size = self._task, self.count, self._size
+        count = min(count, MOST_BYTES // size)
         if not task.start_count:
             return []
         room = ctypes.create_string_buffer(bytes(self._states), size * (known + count))

@@ -43,7 +43,8 @@ typedef struct {
 
 /* Make a state a variant of another: try to give each cell another value, in random order, as far as the
  * conditions and `work` allow. The value is the least one with the odds `tidy` to 4, and otherwise a random one. */
-void vary(const Circuit *circuit, Block *block, int32_t lane, int32_t parent, const Conditions *conditions, uint64_t seed, uint64_t tidy, uint64_t work)
+void vary(const Circuit *circuit, Block *block, int32_t lane, int32_t parent,
+          const Conditions *conditions, uint64_t seed, uint64_t tidy, uint64_t work)
 {
     Evaluation e = {.circuit = circuit, .block = block, .lane = lane};
     size_t tables = (size_t)circuit->table_count;
@@ -59,8 +60,8 @@ void vary(const Circuit *circuit, Block *block, int32_t lane, int32_t parent, co
             *cell = random_value(block, domain, mix(seed, 1) % 4 < tidy ? 0 : mix(seed, 2));
             for (int32_t c = 0; c < conditions->count && *cell != old; c++) {
                 int32_t next = (failed + c) % conditions->count;
-                if (conditions->reads[t * (size_t)conditions->count + (size_t)next] && !value_in_lane(&e, conditions->gates[next]))
-                    *cell = old, failed = next;
+                bool is_affected = conditions->reads[t * (size_t)conditions->count + (size_t)next];
+                if (is_affected && !value_in_lane(&e, conditions->gates[next])) *cell = old, failed = next;
             }
         }
     }

@@ -10,7 +10,7 @@
 #include "templates.h"
 
 #define MOST_PRICE 160
-#define MOST_OTHERS 8
+#define MOST_OTHERS 4
 #define MOST_CHOICES 1024 /* of the variables in another state; with more, every cube counts as satisfied in it */
 #define MOST_FACTS 4096   /* of one family; more are not kept */
 #define OTHER_WORDS (MOST_OTHERS * MOST_CHOICES / 64)
@@ -149,7 +149,8 @@ static void report_if_minimal(Search *s, int32_t cost)
 }
 
 /* The literals of `allowed` that are false in the nearest of some known rows. */
-static void nearest_difference(Search *s, const uint64_t *witnesses, const uint64_t *allowed, size_t words, int32_t rivals, uint64_t *difference)
+static void nearest_difference(Search *s, const uint64_t *witnesses, const uint64_t *allowed, size_t words,
+                               int32_t rivals, uint64_t *difference)
 {
     const Template *t = s->template;
     const uint64_t *nearest = NULL;
@@ -179,7 +180,8 @@ static void extend(Search *s, int32_t left, uint32_t used, uint32_t needless, co
     Template *t = s->template;
     Cube *cube = &s->cube;
     uint64_t witnesses[KNOWN_WORDS], allowed[ROW_WORDS], branches[ROW_WORDS], after[OTHER_WORDS];
-    if (!known_witnesses(t, cube, witnesses) && (is_empty(s->samples, t, cube) || !known_witnesses(t, cube, witnesses))) return;
+    if (!known_witnesses(t, cube, witnesses) && (is_empty(s->samples, t, cube) || !known_witnesses(t, cube, witnesses)))
+        return;
     size_t words = s->words_within[left], known = known_words(t);
     for (size_t i = 0; i < words; i++) allowed[i] = permitted[i] & s->within[left][i];
     bool deeper = cube->count + 1 < MOST_LITERALS;
@@ -225,8 +227,10 @@ static Fact fact_of(Search *s, const Atom *atom, const int32_t *choice)
     if (value_in_lane(&e, family->guard)) {
         fact->sign = (uint8_t)value_in_lane(&e, family->gate);
         int32_t price = family->price[fact->sign] + q->surcharges[atom->family];
-        if (price < MOST_PRICE && q->state->count > 1)
-            price += q->unstable * __builtin_popcountll(~where_true(&e, family->literal[fact->sign]).word[0] << (64 - q->state->count));
+        if (price < MOST_PRICE && q->state->count > 1) {
+            uint64_t lost = ~where_true(&e, family->literal[fact->sign]).word[0] & all_lanes(q->state).word[0];
+            price += q->unstable * __builtin_popcountll(lost);
+        }
         fact->price = (uint8_t)(price < MOST_PRICE ? price : MOST_PRICE);
     }
     charge(s->samples, &e);
