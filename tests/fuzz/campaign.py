@@ -16,6 +16,7 @@ from tests.fuzz.checks import (
     export,
     guidance,
     hunting,
+    inference,
     interruption,
     liveness,
     reduction,
@@ -59,6 +60,7 @@ SAFETY: Mapping[Check, int] = {
     renaming.names_for_solvers: 7,
     renaming.names_for_c: 29,
     interruption.cuts_prove_nothing: 11,
+    inference.repairs_hold: 19,
 }
 LIVENESS: Mapping[Check, int] = {
     liveness.rankings_hold: 1,
