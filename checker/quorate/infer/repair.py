@@ -260,8 +260,6 @@ class _Session:
         if search.is_closed:
             return
         for number, limits in enumerate(attempts):
-            if number > 0:
-                search.sample_more()
             if (o := search.attempt(limits)) is None:
                 self.enter("reducing")
                 search.reduce()

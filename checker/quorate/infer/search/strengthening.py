@@ -100,13 +100,6 @@ class Strengthening:
         self.rejected.update(clauses)
         self._withdraw(self.rejected)
 
-    def sample_more(self) -> None:
-        """Reject the clauses that only seemed true because too few states were sampled."""
-        if self.prices:
-            source = self.source()
-            source.sample_more()
-            self.reject([clause for clause in self.prices if not source.survives(clause)])
-
     # --- what is needed
 
     def needed(self) -> list[Conjecture]:
@@ -153,6 +146,7 @@ class Strengthening:
     def attempt(self, limits: Attempt) -> Obligation | None:
         """Find a support for each goal in each scope. If this fails, the result is an obligation that lacks one."""
         self.aside.clear()
+        self.reject([clause for clause in self.prices if not self.source().survives(clause)])  # the sample grows
         last = self.counterexamples + limits.counterexamples
         blamed = next(goal.origin for goal in self.roots if isinstance(goal.origin, Obligation))
         while True:
