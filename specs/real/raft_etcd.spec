@@ -7,7 +7,7 @@
 # The members are the voters. A learner is any other server. Joint consensus is left out.
 
 spec RaftEtcd extends raft_etcd_fixed
-    without escaped, committable, AckedIsKept, VoterAsksForIt, LaterLeaderHasIt, UpToDateHasIt,
+    without AckedIsKept, VoterAsksForIt, LaterLeaderHasIt, UpToDateHasIt,
         SenderHasIt, ElectionIsKnown, WinnerIsTheFirst, WinnerHasIt, QuorumOfACommitStays,
         QuorumHasTheCommit, WinnerHasTheCommit, WinnerHasCommitted, CommittableIsAcked,
         CommittableIsInLaterLeaders, CommittableAgrees, CommitIsInLog, OverwrittenIsSent
@@ -127,7 +127,7 @@ define suffices(group in Set[Server], k in Index) =
     2 * size(group intersect members_of(committed_entry(k))) > size(members_of(committed_entry(k)))
 define wins(n in Server) = n.mode == candidate and suffices(n.votes, n.applied)
 define backers(n in Server, i in Index) = {s in Server | s == n or n.matched[s] >= i}
-define committable(n in Server, i in Index) =
+define may_commit(n in Server, i in Index) =
     n.mode == leader and log_has(n, i, n.term) and suffices(backers(n, i), n.applied)
 
 # The configuration at k is the last committed one up to d, or the one before it.
@@ -404,7 +404,7 @@ proof FirstSkipIsNear
         CommittedInItsTerm(won_under[u]), LeadersPrefixIsOfALeader(u, _, i, _), TermsGrow
 
 explicit lemma CommittableIsNotSkipped
-    forall n in Server, i in Index, u in Term: committable(n, i) => not skips(u, n.term, i)
+    forall n in Server, i in Index, u in Term: may_commit(n, i) => not skips(u, n.term, i)
 proof CommittableIsNotSkipped
     from FirstSkipIsNear(n, i, u), ElectionHadAQuorum(u),
         NearOnesMeet(backers(n, i), n.applied, elected[u].by, won_under[u]),
@@ -428,7 +428,7 @@ proof HasAllCommits by Server.become_leader(n)
         LogAgreesWithLeader
 
 after Server.advance_commit(n, i)
-    assert MayCommit: old(committable(n, i))
+    assert MayCommit: old(may_commit(n, i))
     assert LaterLeadersAgree: forall u in Term, k in Index:
         elected[u] != none and n.term <= u and k <= i => entry(n, k) == leader_log[u][k]
     assert EarlierCommitsAgree: forall k in Index:
