@@ -15,7 +15,7 @@ from quorate.explore.engine import Unavailable
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.search.goals import Goals, InductionGoal
-from quorate.infer.search.remedies import first_scopes
+from quorate.infer.search.sizes import ScopeSizes
 from quorate.infer.search.strengthening import Attempt, Strengthening
 from quorate.infer.text.formulas import clause_texts
 from quorate.language import ir
@@ -78,7 +78,7 @@ def _support(
 
     with closing(Strengthening(goals, source, options.profile, working)) as search:
         search.require([o])
-        for scope in first_scopes(goals.plan):
+        for scope in ScopeSizes(goals.plan).first():
             search.add_scope(scope)
         with suppress(_Enough):
             search.attempt(_LIMITS)

@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.search.sizes import ScopeSizes
 from quorate.infer.search.strengthening import Strengthening
 from quorate.infer.text.amendment import Premises
-from quorate.language import types as ty
-from quorate.prove.logic.symbols import instance_sorts
-from quorate.prove.obligations import Obligation, ProofPlan
-from quorate.prove.solver.finite_scope import scope
-from quorate.prove.solver.grounding import FiniteScope
+from quorate.prove.obligations import Obligation
 from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult, Status
 
@@ -27,21 +24,15 @@ class Additions:
     proofs: tuple[Premises, ...] = ()
 
 
-def first_scopes(plan: ProofPlan) -> Iterator[FiniteScope]:
-    """Two elements of each sort; then longer orders; then larger sorts. Both together are often too hard to solve."""
-    two, three = scope(plan, 2), scope(plan, 3)
-    yield two
-    orders = {sort: size for sort, size in three.sizes.items() if isinstance(sort, ty.Order)}
-    yield replace(two, sizes={**two.sizes, **orders}, integers=three.integers if orders else two.integers)
-    yield replace(three, sizes={**three.sizes, **{sort: two.sizes[sort] for sort in orders}})
-
-
 class Remedies:
     """Each remedy gives the search more to do. Results of the prover are about the spec with the `additions`."""
 
     def __init__(self, search: Strengthening) -> None:
         self.search, self.plan = search, search.goals.plan
+        self.sizes = ScopeSizes(self.plan)
         self.narrowed: set[tuple[str, str]] = set()
+        for each in self.sizes.first():
+            search.add_scope(each)
 
     def additions(self) -> Additions:
         clauses = self.search.needed()
@@ -63,11 +54,17 @@ class Remedies:
 
     def enlarge(self, failing: Sequence[ObligationResult]) -> None:
         """Add the scopes in which the prover has found its counterexamples."""
-        two = scope(self.plan, 2)
-        for sizes in (dict(o.failure.sizes) for o in failing if o.failure is not None):
-            own = {sort: int(sizes[sort.name]) for sort in instance_sorts(self.plan.spec)}
-            found = scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
-            self.search.add_scope(replace(found, sizes={**found.sizes, **own}))
+        for failure in filter(None, (o.failure for o in failing)):
+            self.search.add_scope(self.sizes.named({name: int(size) for name, size in failure.sizes}))
+
+    def probe(self, _: Sequence[ObligationResult]) -> None:
+        """Add larger scopes, where these are cheap. An undecided obligation may be false in one."""
+        formulas = [
+            *(fact.formula for fact in self.plan.invariants),
+            *map(self.search.goals.formula, self.search.needed()),
+        ]
+        for each in self.sizes.further(formulas):
+            self.search.add_scope(each)
 
     def narrow(self, failing: Sequence[ObligationResult]) -> None:
         """Give undecided obligations a `proof` that names the few properties that they need in the scopes."""

@@ -1,0 +1,123 @@
+"""What the prover and the explorer say about a spec with an amendment. Only their verdicts are reported."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from enum import Enum, auto
+
+from quorate.infer.results import RepairOptions
+from quorate.infer.search.remedies import Additions
+from quorate.infer.text.amendment import Amendment, Premises, amended
+from quorate.infer.violations import RunFinder
+from quorate.language import ir
+from quorate.prove.prove import prove
+from quorate.prove.solver.budget import Budget
+from quorate.prove.solver.cache import HintCache
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.support.cache_directory import directory
+from quorate.verdict import Assurance, ObligationResult, PropertyResult, Status, Verdict
+
+_BRIEF = 1.5  # seconds of work for an obligation, while a better lemma may still make it easy
+
+
+class ProofEffort(Enum):
+    """The prover works without its portfolio, with little time for each obligation, or as the options say."""
+
+    QUICK = auto()
+    BRIEF = auto()
+    FULL = auto()
+
+
+class SearchTimedOut(Exception):
+    """The time limit of the search is exceeded."""
+
+
+class WrongProtocol(Exception):
+    """A run violates a property that is not a lemma, or a lemma of a spec that has no other properties."""
+
+
+class ObligationsChanged(Exception):
+    """A lemma or a `proof` of the spec was given up."""
+
+
+class Judge:
+    """`verdict` is the best one so far, about the spec with the `amendment`, whose lemmas are all proved.
+
+    `waiting` is called several times a second, and may raise an exception.
+    """
+
+    def __init__(self, spec: ir.Spec, options: RepairOptions, waiting: Callable[[], None]) -> None:
+        self.spec, self.options, self.waiting = spec, options.proof, waiting
+        self.end = math.inf if options.total is None else time.monotonic() + options.total
+        self.hints = HintCache(directory() if options.proof.cache else None)
+        self.runs = RunFinder(spec, self.tick)
+        self.false: dict[str, PropertyResult] = {}
+        self.dropped: list[Premises] = []
+        self.verdict = Verdict(spec.name, "every size", "prover", Assurance.INCONCLUSIVE, ())
+        self.amendment: Amendment | None = None
+        self.is_safe = False
+        """Whether only liveness is left to prove, or nothing."""
+
+    def tick(self) -> None:
+        self.waiting()
+        if time.monotonic() >= self.end:
+            raise SearchTimedOut
+
+    def amended(self, additions: Additions) -> Amendment | None:
+        """The spec with the additions, and without what was given up; None if this changes nothing."""
+        if additions == Additions() and not self.dropped and not self.false:
+            return None
+        clauses = [clause.formula for clause in additions.clauses]
+        return amended(self.spec, clauses, [*self.dropped, *additions.proofs], list(self.false))
+
+    def failing(self, amendment: Amendment | None, effort: ProofEffort) -> list[ObligationResult]:
+        """The obligations to work on next: those of safety, or else those of liveness."""
+        options = replace(self.options, explore=0.0, budget=Budget(shrink=0.0, explore=0.0), failures=None)
+        verdict = self._proof(amendment.spec if amendment else self.spec, options, effort)
+        failing = [o for o in verdict.obligations if o.status is not Status.HOLDS and o.kind != "refused"]
+        safety = [o for o in failing if all(p.name != o.property for p in self.spec.liveness)]
+        if not safety and effort is ProofEffort.QUICK and verdict.assurance is not Assurance.PROVED:
+            return self.failing(amendment, ProofEffort.BRIEF)  # its properties are not tested yet
+        holding = {p.name for p in verdict.properties if p.status is Status.HOLDS}
+        is_better = not failing or not (safety or self.is_safe)
+        if amendment is None or (is_better and holding.issuperset(amendment.names)):
+            self.verdict, self.amendment, self.is_safe = verdict, amendment, not safety
+        return safety or failing
+
+    def explain(self) -> None:
+        """Take the verdict about the spec as it is, with counterexamples that are small and classified."""
+        self.verdict = self._proof(self.spec, self.options, ProofEffort.BRIEF)
+
+    def explore(self, failing: Sequence[ObligationResult], states: int) -> None:
+        if (found := self.runs.violation({o.property for o in failing}, self.false, states)) is not None:
+            self._believe(found)
+
+    def make_inductive(self, name: str) -> None:
+        """Give up the `proof` that derives a property from others."""
+        self.dropped.append(Premises(name, ()))
+        raise ObligationsChanged
+
+    def _proof(self, spec: ir.Spec, options: ProofOptions, effort: ProofEffort) -> Verdict:
+        timeout = options.timeout if effort is ProofEffort.FULL else min(options.timeout, _BRIEF)
+        left = None if self.end == math.inf else max(0.0, self.end - time.monotonic())
+        options = replace(options, timeout=timeout, total=left, portfolio=effort is not ProofEffort.QUICK)
+        found = prove(spec, options, lambda _: self.waiting(), self.hints)
+        if found.cut:
+            raise KeyboardInterrupt if found.cut == "interrupted" else SearchTimedOut
+        self._believe(found)
+        return found
+
+    def _believe(self, verdict: Verdict) -> None:
+        """Raises WrongProtocol if the verdict has such a run, and ObligationsChanged if only lemmas are false."""
+        lemmas = {p.name for p in self.spec.properties if p.kind == "lemma"} - self.false.keys()
+        false = {p.name: p for p in verdict.violations if p.name in lemmas}
+        self.false |= false
+        has_purpose = any(p.kind in ("invariant", "step", "liveness") for p in self.spec.claims)
+        if any(p.kind != "lemma" or not has_purpose for p in verdict.violations):
+            self.verdict, self.amendment = verdict, None
+            raise WrongProtocol
+        if false:
+            raise ObligationsChanged

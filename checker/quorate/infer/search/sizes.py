@@ -1,0 +1,58 @@
+"""The sizes of the finite scopes in which a search works."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import closing
+from dataclasses import replace
+from itertools import combinations, islice
+
+from quorate.language import types as ty
+from quorate.prove.logic.symbols import Sort, instance_sorts
+from quorate.prove.logic.terms import Term
+from quorate.prove.obligations import ProofPlan
+from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, scope
+from quorate.prove.solver.grounding import FiniteScope, instances
+
+_CHEAP = 1_000_000  # instances of subformulas in a further scope
+_TRIES = 16  # sets of sorts that the assumptions may limit to one element
+
+
+class ScopeSizes:
+    """Orders and sorts grow separately at first, because both together are often too hard for the solver."""
+
+    def __init__(self, plan: ProofPlan) -> None:
+        self.plan = plan
+        self.single = _single(plan)
+
+    def first(self) -> list[FiniteScope]:
+        return [self._scope(2, 2), self._scope(2, 3), self._scope(3, 2)]
+
+    def further(self, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
+        """Larger scopes, except those in which the formulas become too large."""
+        for each in (self._scope(3, 3), self._scope(2, 4), self._scope(4, 2)):
+            if sum(instances(formula, each) for formula in formulas) <= _CHEAP:
+                yield each
+
+    def named(self, sizes: Mapping[str, int]) -> FiniteScope:
+        """The scope with these sizes of the sorts and orders."""
+        two, own = scope(self.plan, 2), {sort: sizes[sort.name] for sort in instance_sorts(self.plan.spec)}
+        found = scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
+        return replace(found, sizes={**found.sizes, **own})
+
+    def _scope(self, sorts: int, orders: int) -> FiniteScope:
+        found = scope(self.plan, sorts)
+        ordered = {sort: size for sort, size in scope(self.plan, orders).sizes.items() if isinstance(sort, ty.Order)}
+        return replace(found, sizes={**found.sizes, **ordered, **self.single})
+
+
+def _single(plan: ProofPlan) -> dict[Sort, int]:
+    """The sorts that must have one element. With two, the assumptions would make each goal true."""
+    two, sorts = scope(plan, 2), [ty.Sort(each.name) for each in plan.spec.sorts]
+    if any(p.kind == "assume" for p in plan.spec.properties):
+        for chosen in islice((each for n in range(len(sorts) + 1) for each in combinations(sorts, n)), _TRIES):
+            sizes: dict[Sort, int] = dict.fromkeys(chosen, 1)
+            with closing(FiniteCheck(replace(two, sizes={**two.sizes, **sizes}), 1.0)) as check:
+                if not contradiction(check, plan.axioms):
+                    return sizes
+    return {}
