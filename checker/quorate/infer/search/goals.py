@@ -81,6 +81,11 @@ class Goals:
                     name, clause, self._truth(clause, step.after.state), facts, about, action=step.path.action
                 )
 
+    def implied(self, clause: Conjecture) -> InductionGoal:
+        """The goal that the properties of the spec imply a clause."""
+        known = (*self.plan.axioms, *self.plan.ranges, *self.plan.invariants)
+        return InductionGoal("a new lemma", clause, self.formula(clause), tuple(fact.formula for fact in known))
+
     def unnamed(self, o: Obligation, added: Mapping[str, frozenset[str]]) -> list[str]:
         """The properties that the `proof` of an obligation could name too, without becoming circular.
 

@@ -172,12 +172,15 @@ class Strengthening:
                 return blamed
 
     def _supported(self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture]) -> FiniteModel | None:
-        """Give the goal a support, or return a counterexample."""
+        """Give the goal a support, reject clauses that it should not use, or return a counterexample."""
         others = self.by_price(self.pools[solver].keys() - self.aside - self.rejected - set(needed))
         found = solver.decide(goal, []) if goal.initial else self._cheapest(goal, solver, self.by_price(needed), others)
         if isinstance(found, FiniteModel):
             return found
         found = self.support(goal) if found is None else found  # the prover may decide it
+        if restated := [clause for clause in others if clause in found and self._restates(clause, goal)]:
+            self.reject(restated)
+            return None
         for smaller in self.pools:  # what a smaller scope has chosen may only be enough for its size
             if smaller is solver:
                 break
@@ -185,6 +188,11 @@ class Strengthening:
                 del self.supports[goal, smaller]
         self.supports[goal, solver] = found
         return None
+
+    def _restates(self, clause: Conjecture, goal: InductionGoal) -> bool:
+        """Whether a clause for a derived property says nothing new. It would be as hard to prove as that property."""
+        is_derived = isinstance(goal.origin, Obligation) and goal.origin.kind == "derived"
+        return is_derived and all(solver.follows(self.goals.implied(clause), []) for solver in self.pools)
 
     def _cheapest(
         self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture], others: Sequence[Conjecture] = ()
