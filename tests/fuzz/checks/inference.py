@@ -10,8 +10,8 @@ from tests.fuzz.case import CLAIMS, PROVING, Case, Finding
 from tests.fuzz.checks.safety import without
 from tests.fuzz.solvers import without_cross_check
 
-COUNTEREXAMPLES = 12
-"""After so many, a search is interrupted."""
+COUNTEREXAMPLES, SECONDS = 12, 10.0
+"""A search ends after so many counterexamples, or after this time if an instance is slow to explore."""
 
 
 def repairs_hold(case: Case) -> Finding | None:
@@ -24,7 +24,7 @@ def repairs_hold(case: Case) -> Finding | None:
         return None
     case = Case(without(case.text, case.written.false))
     with without_cross_check():
-        found = repair(case.spec, RepairOptions(PROVING), _interrupt)
+        found = repair(case.spec, RepairOptions(PROVING, SECONDS), _interrupt)
     if found.amendment is None:
         return None
     holding = {p.name for p in found.verdict.properties if p.status is Status.HOLDS and p.kind in CLAIMS}

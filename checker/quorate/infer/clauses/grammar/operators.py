@@ -141,6 +141,10 @@ class Operators:
             for part in map(make.binder, (type_.item, *quorums)):
                 test = make.test("in" if part.type == type_.item else "subset", make.local(part), path.expr)
                 yield self._operator(_Path(test, ty.Bool(), path.price, (*path.parameters, part), path.guards))
+        elif isinstance(type_, ty.Quorum):
+            member = make.binder(next(each.of for each in self.spec.quorums if each.name == type_.name))
+            test = make.test("in", make.local(member), path.expr)
+            yield self._operator(_Path(test, ty.Bool(), path.price, (*path.parameters, member), path.guards))
 
     def _fields(self, path: _Path) -> Iterator[Operator]:
         assert isinstance(path.type, ty.Record | ty.Message)
