@@ -44,6 +44,7 @@ def rules() -> tuple[TokenRule, ...]:
     last = words("any deadlock fair hunt lemmas proof step steps symmetry sync")
     return (
         TokenRule(r"(#.*)", ("comment",)),
+        TokenRule(r"^( +)(proof)( +)(of)(?= +\w)", ("blank", "keyword", "blank", "keyword")),
         TokenRule(
             rf"^( *)((?:(?:replace|extend) +)?(?:explicit +)?(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
             ("blank", "declaration", "blank", "declared"),
