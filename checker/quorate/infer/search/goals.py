@@ -74,8 +74,8 @@ class Goals:
         )
         for step in plan.transitions:
             if not step.path.writes.isdisjoint(reads):
-                known = (*plan.axioms, *plan.ranges, *step.guards, *step.checks, *plan.invariants)
-                facts = (*(fact.formula for fact in known), self.formula(clause))
+                known = (*plan.axioms, *plan.ranges, *step.guards, *plan.invariants)
+                facts = (*(f.formula for f in known), *(c.formula for c in step.checks), self.formula(clause))
                 name, about = f"a new lemma by {step.path.action}", (clause.formula, self.actions[step.path.action])
                 yield InductionGoal(
                     name, clause, self._truth(clause, step.after.state), facts, about, action=step.path.action

@@ -36,13 +36,15 @@ class ScopeSizes:
 
     def named(self, sizes: Mapping[str, int]) -> FiniteScope:
         """The scope with these sizes of the sorts and orders."""
-        two, own = scope(self.plan, 2), {sort: sizes[sort.name] for sort in instance_sorts(self.plan.spec)}
+        two = scope(self.plan, 2)
+        own: dict[Sort, int] = {sort: sizes[sort.name] for sort in instance_sorts(self.plan.spec)}
         found = scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
         return replace(found, sizes={**found.sizes, **own})
 
     def _scope(self, sorts: int, orders: int) -> FiniteScope:
         found = scope(self.plan, sorts)
-        ordered = {sort: size for sort, size in scope(self.plan, orders).sizes.items() if isinstance(sort, ty.Order)}
+        longer = scope(self.plan, orders).sizes
+        ordered: dict[Sort, int] = {sort: size for sort, size in longer.items() if isinstance(sort, ty.Order)}
         return replace(found, sizes={**found.sizes, **ordered, **self.single})
 
 

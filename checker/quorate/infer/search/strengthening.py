@@ -263,7 +263,7 @@ class Strengthening:
                 self._replace(clause, self.by_price(other for other in needed if other != clause))
 
     def _replace(self, clause: Conjecture, rest: Sequence[Conjecture]) -> None:
-        users = [
+        users: list[tuple[InductionGoal, ScopeSolver, list[Premise]]] = [
             (goal, solver, [*self._unnamed(goal), *rest])
             for solver in self.pools
             for goal in self.goals_of(rest)
