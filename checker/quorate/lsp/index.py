@@ -70,7 +70,17 @@ class Index:
         # The elaborator also resolves names that it has generated.
         written = {span: entity for span, entity in self.uses.entities.items() if span.text == entity.name}
         written = {span: entity for span, entity in written.items() if "." not in entity.name}
-        return written | roles | declared | dict(self._refined_names())
+        return written | roles | declared | dict(self._refined_names()) | dict(self._left_out_names())
+
+    def _left_out_names(self) -> Iterator[tuple[Span, Entity]]:
+        """The names after `without`. The elaborator does not see their declarations."""
+        heads = (file.head.extends for file in self.files if file.head is not None and file.head.extends is not None)
+        words = (each if isinstance(each, s.Word) else each.of for head in heads for each in head.left_out)
+        for word in filter(None, words):
+            *roles, name = _parts(word.span)
+            yield from ((role, Entity("name", role.text)) for role in roles)
+            meanings = (Entity("name", name.text, "".join(role.text for role in roles)), Entity("property", name.text))
+            yield from ((name, entity) for entity in meanings if entity in self.declarations)
 
     @cached_property
     def abstracts(self) -> dict[str, Index]:
