@@ -83,7 +83,7 @@ FAULTS = {
     ),
     "capture": fault(
         "names_for_solvers",
-        26,
+        57,
         (smtlib_names._symbol, "return symbol\n", 'return (f"{symbol.series}{symbol.number}",)\n'),
         (smtlib_names._owner, 'return "spec", text, moment', "return text, moment"),
         kind="quantifiers",
@@ -106,7 +106,7 @@ FAULTS = {
     ),
     "goal": fault(
         "names_for_solvers",
-        62,
+        212,
         (smtlib_names._symbol, '("fact", origin.name, origin.occurrence, number)', "(origin.name, number)"),
         kind="quantifiers",
     ),
