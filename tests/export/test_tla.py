@@ -43,7 +43,17 @@ def module_of(text: str) -> Module:
     return checked(exported(spec(text)))
 
 
-@pytest.mark.parametrize("path", by_spec(SPECS))
+WITH_A_GIVEN_MAP = {"tendermint"}
+"""Specs whose instances give a map as the value of a constant, which a configuration of TLC cannot contain."""
+
+
+@pytest.mark.parametrize("name", sorted(WITH_A_GIVEN_MAP))
+def test_an_instance_that_gives_a_map_is_refused(name: str) -> None:
+    with pytest.raises(SpecError, match="a constant of type `Map"):
+        exported(loaded(BY_NAME[name]).spec)
+
+
+@pytest.mark.parametrize("path", by_spec(path for path in SPECS if path.stem not in WITH_A_GIVEN_MAP))
 def test_every_instance_of_the_gallery_is_exported_as_valid_tla(path: Path) -> None:
     of = loaded(path).spec
     modules = export(of, of.instances)
