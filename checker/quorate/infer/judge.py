@@ -1,4 +1,4 @@
-"""What the prover and the explorer say about a spec with an amendment. Only their verdicts are reported."""
+"""The verdicts of the prover and the explorer about a spec with an amendment. Only these are reported."""
 
 from __future__ import annotations
 

@@ -28,7 +28,7 @@ class RepairOptions:
 
 @frozen
 class RepairProgress:
-    """What the search does. `lemmas`: the clauses that it uses at present. `subject`: its current obligation."""
+    """The progress of the search. `lemmas`: the clauses that it uses at present. `subject`: its current obligation."""
 
     stage: Stage
     counterexamples: int = 0

@@ -25,10 +25,10 @@ STEP = 4
 """By this much the budget grows in each round."""
 
 UNSTABLE, PENALTY = 3, 4
-"""What a literal costs more for each variant in which it is false, and a cube for each other state that fails it."""
+"""Extra prices: of a literal for each variant in which it is false, and of a cube for each state that fails it."""
 
 LEAST_USE = 2
-"""What it costs at least to use one more variable in an atom."""
+"""The least price of one more variable in an atom."""
 
 FIRST_BLOCKS = 16
 """The search reads these blocks, and those that have refuted one of its results. Most false clauses fail in them."""
@@ -112,7 +112,7 @@ class CubeSearch:
         return found == end
 
     def rounds(self, asked: CubeQuery, tick: Callable[[], None]) -> Iterator[BudgetRound]:
-        """The cubes for ever greater budgets, until the work is spent. A round includes the cubes of earlier ones."""
+        """The cubes for growing budgets, until the work is spent. A round includes the cubes of earlier ones."""
         others, results = tuple(each.address for each in asked.others), (CResult * MOST_RESULTS)()
         facts = (ctypes.c_void_p * self._samples.family_count)()
         query = CQuery(asked.state.address, others, asked.surcharges, facts, results, 0, len(others), PENALTY, UNSTABLE)

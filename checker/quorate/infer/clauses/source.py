@@ -38,7 +38,7 @@ WORK = 40_000_000
 """Of a search with the least effort. A unit takes about 10 ns."""
 
 UNRELATED = 2
-"""What an atom costs more if the failed obligation does not read its variables."""
+"""The extra price of an atom if the failed obligation does not read its variables."""
 
 OTHERS = 3
 """The number of other states that guide a search."""
@@ -98,7 +98,7 @@ class ClauseSource:
 
     @property
     def notes(self) -> tuple[str, ...]:
-        """What the clauses were tested in, and what they cannot say."""
+        """The states in which the clauses were tested, and the limits of their grammar."""
         found = [f"candidates were tested in {self.states:,} states of {len(self._samples)} small instances"]
         if left_out := self._circuit.tables.left_out:
             found.append(f"candidates cannot mention {', '.join(f'`{name}`' for name in left_out)}")

@@ -11,7 +11,7 @@ from quorate.infer.clauses.conjectures import Conjecture
 from quorate.language.traverse import subterms
 
 EVIDENCE = 6
-"""Nothing is concluded about a clause that fewer states violate."""
+"""The search draws no conclusion about a clause that fewer states violate."""
 
 STRONGER = 6
 """A clause replaces a weaker one if it costs at most this much more."""

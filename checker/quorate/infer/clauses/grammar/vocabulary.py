@@ -47,7 +47,7 @@ class VariableList:
 
 
 class CubeLiteral(NamedTuple):
-    """That an atom is true or false: the number of its family, and the position of the variable in each hole."""
+    """An atom or its negation: the number of its family, and the position of the variable in each hole."""
 
     family: int
     variables: tuple[int, ...]
