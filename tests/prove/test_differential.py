@@ -15,11 +15,11 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.language.ir import Expr
 from quorate.language.load import load
+from quorate.prove.assumptions import Assumption
 from quorate.prove.obligations import ProofPlan, plan, stated
 from quorate.prove.prove import growing
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
 from quorate.prove.structure import Decoder, Structure
-from quorate.prove.transitions import Assumption
 
 SPECS = Path(__file__).parent.parent.parent / "specs"
 ROUNDS = str(Path(__file__).with_name("rounds.spec"))

@@ -17,13 +17,14 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.endless import reached
 from quorate.language.traverse import expressions, leading, statements
+from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 from quorate.prove.logic.symbols import Folded, Quantified
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue, as_term
-from quorate.prove.transitions import Assumption, Transition, clause_name
+from quorate.prove.transitions import Transition, clause_name
 from quorate.support.frozen import frozen_by_identity
 
 
@@ -68,7 +69,7 @@ class Guide:
         return [(self.assertions[u.variable], u.value) for u in step.path.updates if u.variable in self.assertions]
 
     def assertion(self, p: ir.Property, condition: ir.Expr, step: Transition) -> Assumption:
-        return Assumption(f"{p.name} asserted", self.e.truth(condition, step.inside), p.name)
+        return Assumption(f"{p.name} asserted", self.e.truth(condition, step.inside), p.name, Basis.NEXT)
 
     def guided(
         self, proof: ir.Proof, goal: ClauseGoal, givens: Sequence[Assumption], hypotheses: Sequence[Assumption]
@@ -89,7 +90,8 @@ class Guide:
             env = self._arguments(proof, own, goal, values)
             facts += [self._instance(each, env) for each in own.instances]
             if own.induction:
-                facts.append(Assumption("induction", self._below(goal, own.induction, values), goal.of.name))
+                below = self._below(goal, own.induction, values)
+                facts.append(Assumption("induction", below, goal.of.name, Basis.INDUCTION, goal.clause))
             again = {f.name: f for f in self._assertions(goal.step)} if folded and goal.step else {}
         given = tuple(again.get(f.name, f) if f.source in self.properties else f for f in givens)
         return Guided(formula, given, tuple(facts), tuple(sorted(folded)))
@@ -186,7 +188,7 @@ class Guide:
 
         shown = ", ".join("_" if each is None else " ".join(each.span.text.split()) for each in instance.arguments)
         name = f"{clause_name(premise, instance.clause)}({shown})"
-        return Assumption(name, t.implies(defined, e.closed(formula)), premise.name)
+        return Assumption(name, t.implies(defined, e.closed(formula)), premise.name, Basis.CURRENT, instance.clause)
 
     def _at(
         self,

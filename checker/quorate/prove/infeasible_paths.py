@@ -13,6 +13,7 @@ from contextlib import closing
 
 from quorate.language import ir
 from quorate.language.control_paths import Path
+from quorate.prove.assumptions import Assumption
 from quorate.prove.logic import terms as t
 from quorate.prove.obligations import Obligation, plan
 from quorate.prove.prove import growing
@@ -22,7 +23,7 @@ from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.finite_scope import Core, FiniteModel
 from quorate.prove.solver.phases import CORE, CORE_WITH_MORE_WORK, NAMED_PREMISES
 from quorate.prove.solver.queries import ObligationWork, QuerySession
-from quorate.prove.transitions import Assumption, Transition
+from quorate.prove.transitions import Transition
 from quorate.support.cache_directory import directory
 from quorate.support.frozen import frozen
 

@@ -16,6 +16,7 @@ from quorate.language import types as ty
 from quorate.language.control_paths import Path, paths
 from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.traverse import everything
+from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.guidance import ClauseGoal, Guide
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
@@ -27,7 +28,6 @@ from quorate.prove.logic.values import SymbolicValue, has_range
 from quorate.prove.refusals import Part, Refusal, explained, translating, unprovable
 from quorate.prove.transitions import (
     DEFINEDNESS,
-    Assumption,
     ObligationKind,
     Transition,
     clause_name,
@@ -53,6 +53,8 @@ class Obligation:
     `rests_on`: properties that it depends on, whichever facts its proof uses. One of the kind `refused` stands
     for those that cannot be stated, and is never proved.
 
+    It is about the step along its `path`, or about the `initial` states, or else about any reachable state.
+
     If hints have changed the formulas, `unguided` is the obligation without them, which follows from this one. Only
     that one has counterexamples. `folded`: the definitions that are unknown symbols here.
     """
@@ -72,6 +74,7 @@ class Obligation:
     rests_on: tuple[str, ...] = ()
     unguided: Obligation | None = field(default=None, repr=False)
     folded: tuple[str, ...] = ()
+    initial: bool = False
 
     @property
     def facts(self) -> tuple[Assumption, ...]:
@@ -252,7 +255,7 @@ class _Planner:
                 if condition.op != "true":
                     name = f"{fact.name} is defined"
                     self.add(Obligation(name, "defined", clause.span, condition, about=p.name, clause=i))
-                    fact = replace(fact, source=p.name)
+                    fact = replace(fact, source=p.name, basis=Basis.ASSUMED, clause=i)
                 self.axioms += (fact,)
 
     def clauses(self, properties: Iterable[ir.Property], env: Environment) -> Iterable[Assumption]:
@@ -260,7 +263,7 @@ class _Planner:
             for i, clause in enumerate(p.clauses):
                 with translating(p), placed(clause.span):
                     formula = self.e.truth(clause, env)
-                yield Assumption(clause_name(p, i), formula, p.name)
+                yield Assumption(clause_name(p, i), formula, p.name, Basis.CURRENT, i)
 
     def offering(self, facts: Iterable[Assumption], *named: str) -> tuple[Assumption, ...]:
         """The facts without those of explicit lemmas that are not named."""
@@ -272,7 +275,7 @@ class _Planner:
                 with translating(v):
                     formula = self.e.signature.well_typed(v.type, self.state[v.name])
                 if formula.op != "true":
-                    yield Assumption(range_of(v.name), formula, range_of(v.name))
+                    yield Assumption(range_of(v.name), formula, range_of(v.name), Basis.RANGE)
 
     # --- obligations
 
@@ -313,9 +316,8 @@ class _Planner:
             with translating(formula):
                 condition, truth = has_value(formula, env, self.e), self.e.truth(formula, env)
             if condition.op != "true":
-                self.add(
-                    Obligation(f"initial condition {i} is defined", "defined", formula.span, condition, self.initial)
-                )
+                name = f"initial condition {i} is defined"
+                self.add(Obligation(name, "defined", formula.span, condition, self.initial, initial=True))
             self.initial += (
                 Assumption(f"initial condition {i}", truth, "" if condition.op == "true" else DEFINEDNESS),
             )
@@ -329,10 +331,11 @@ class _Planner:
         self.start[v.name], witnesses = outside_formulas(self.e, v.initial, self.here)
         self.initial += tuple(Assumption("witness", w.definition, DEFINEDNESS) for w in witnesses)
         if condition.op != "true":
-            self.add(Obligation(f"{v.name} initially defined", "defined", v.span, condition))
+            self.add(Obligation(f"{v.name} initially defined", "defined", v.span, condition, initial=True))
         if has_range(v.type, self.e.signature):
             inside = self.e.signature.well_typed(v.type, self.start[v.name])
-            self.add(Obligation(f"{v.name} initially in range", "range", v.span, inside, about=range_of(v.name)))
+            name = f"{v.name} initially in range"
+            self.add(Obligation(name, "range", v.span, inside, about=range_of(v.name), initial=True))
 
     def initial_obligations(self) -> None:
         env = Environment({}, self.start.__getitem__)
@@ -343,7 +346,7 @@ class _Planner:
                     if p.name in self.starts:
                         goal = t.and_(has_value(clause, env, self.e), goal)
                 name = clause_name(p, i) + ("" if p.name in self.starts else " initially")
-                self.add(Obligation(name, "initially", clause.span, goal, self.initial, about=p.name, clause=i))
+                self.add(Obligation(name, "initially", clause.span, goal, self.initial, (), p.name, i, initial=True))
 
     def step_obligations(self, step: Transition) -> None:
         path = step.path
@@ -355,8 +358,7 @@ class _Planner:
         for c in step.checks:
             name, facts = f"{where}: {c.text}", (*self.ranges, *c.facts)
             self.add(Obligation(name, c.kind, c.span, c.formula, facts, known, about=c.owner, path=path))
-        # the step is enabled only if these conditions hold, which the obligations above prove
-        givens += tuple(Assumption(f"condition {i}", c.formula, c.owner) for i, c in enumerate(step.checks, start=1))
+        givens += step.conditions
         asserted: list[Assumption] = []
         for p, condition in self.guide.asserted(step):
             with translating(p), placed(condition.span):
@@ -414,7 +416,7 @@ class _Planner:
                     if not step.path.writes.isdisjoint(self.reads[id(clause)]):
                         with translating(p), placed(clause.span):
                             formula = self.e.truth(clause, step.after)
-                        yield Assumption(f"{clause_name(p, i)} afterwards", formula, p.name)
+                        yield Assumption(f"{clause_name(p, i)} afterwards", formula, p.name, Basis.NEXT, i)
 
     def step_definedness(
         self, p: ir.Property, i: int, clause: ir.Expr, env: Environment, step: Transition, where: str

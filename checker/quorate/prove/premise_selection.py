@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import cache
 
+from quorate.prove.assumptions import Assumption
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.normal_forms import negation_normal
 from quorate.prove.logic.symbols import BuiltIn, Symbol
 from quorate.prove.logic.terms import Term
-from quorate.prove.transitions import Assumption
 
 _MUCH = 0.5  # the proportion of common symbols from which two formulas count as similar
 

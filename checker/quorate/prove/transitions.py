@@ -13,6 +13,7 @@ from typing import Literal
 
 from quorate.language import ir
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
+from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import defined, inside
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, Witness
@@ -43,19 +44,6 @@ def clause_name(p: ir.Property, i: int) -> str:
 
 
 @frozen
-class Assumption:
-    """A formula that may be assumed. `source`: the property that it comes from, or empty for axioms and guards.
-
-    The name must not contain line numbers: it is part of the text for the solver, which must not change when other
-    parts of the spec are edited.
-    """
-
-    name: str
-    formula: Term
-    source: str = ""
-
-
-@frozen
 class Condition:
     """A condition that must be proved for a path: an expression is defined, or a value is in range (of `owner`)."""
 
@@ -83,6 +71,12 @@ class Transition:
     after: Environment
     checks: tuple[Condition, ...]
     inside: Environment
+
+    @property
+    def conditions(self) -> tuple[Assumption, ...]:
+        """The checks as facts. The step happens only if they are true."""
+        checks = enumerate(self.checks)
+        return tuple(Assumption(f"condition {i + 1}", c.formula, c.owner, Basis.CHECKED, i) for i, c in checks)
 
 
 class Untranslatable(SpecError):

@@ -9,9 +9,9 @@ from collections.abc import Sequence
 from contextlib import closing
 from itertools import chain
 
+from quorate.prove.assumptions import Assumption
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, counted_scopes, further_scopes
-from quorate.prove.transitions import Assumption
 from quorate.support.frozen import frozen
 
 _SECONDS = 10.0

@@ -9,6 +9,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
+from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.counting.facts import CountingFact, FactSearch, premises
 from quorate.prove.counting.first_order import SizeRemover, has_count
 from quorate.prove.counting.regions import arithmetic, element, member, size_of
@@ -26,7 +27,7 @@ from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.results import Discharged
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.solver.strategies import ENCODINGS
-from quorate.prove.transitions import Assumption, placed
+from quorate.prove.transitions import placed
 from quorate.source import Span
 
 _SECONDS = 0.05  # of work for a candidate
@@ -53,7 +54,7 @@ def with_counting(plan: ProofPlan) -> ProofPlan:
             whole = size_of(sort, plan.vocabulary)
             search = FactSearch(sort, whole, sets, lambda fact: _is_valid(child, plan.vocabulary, goal(fact)))
             found += search.facts([each for each in sizes.thresholds if each.sort == sort])
-    axioms = tuple(Assumption(_name(i), fact.formula, COUNTING) for i, fact in enumerate(found))
+    axioms = tuple(Assumption(_name(i), fact.formula, COUNTING, Basis.COUNTING, i) for i, fact in enumerate(found))
     texts = (fact_text(fact.sort, fact.quorums, fact.conclusion) for fact in found)
     own = (
         Obligation(text, "counting", span, goal(fact), about=COUNTING, clause=i, named=True)

@@ -8,8 +8,9 @@ from dataclasses import dataclass
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import leading, subterms
+from quorate.prove.assumptions import Assumption
 from quorate.prove.obligations import Obligation
-from quorate.prove.transitions import Assumption, clause_name
+from quorate.prove.transitions import clause_name
 
 _MOST_CALLS = 3
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
+from quorate.prove.assumptions import Assumption
 from quorate.prove.counting.first_order import has_count
 from quorate.prove.failures.advice import Adviser
 from quorate.prove.obligations import ProofPlan
@@ -16,7 +17,6 @@ from quorate.prove.solver.budget import steps
 from quorate.prove.solver.phases import Query
 from quorate.prove.solver.queries import ObligationWork, QuerySession
 from quorate.prove.solver.results import Discharged
-from quorate.prove.transitions import Assumption
 from quorate.verdict import Diagnosis
 
 _WORK = 0.3  # seconds for the attempt

@@ -14,6 +14,7 @@ from functools import cached_property
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Path
+from quorate.prove.assumptions import Assumption
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.helpful import FairAction, HelpfulSteps, fair_step
 from quorate.prove.liveness.ranking import FiniteSets, unrestricted
@@ -25,7 +26,7 @@ from quorate.prove.logic.symbols import FairParameter, Parameter, Quantified, Sa
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue, ValuePattern
 from quorate.prove.obligations import Obligation, ProofPlan
-from quorate.prove.transitions import Assumption, ObligationKind, Transition, placed
+from quorate.prove.transitions import ObligationKind, Transition, placed
 from quorate.source import Span
 
 Facts = tuple[Assumption, ...]
@@ -255,8 +256,7 @@ class RankingObligations:
         """The obligations for a path of any step, fair or not."""
         path, after = step.path, self.at(step)
         where = path.action + (f" [{path.label}]" if path.label else "")
-        conditions = tuple(Assumption(f"defined {i}", c.formula, c.owner) for i, c in enumerate(step.checks, start=1))
-        taken = (*self.plan.ranges, *self.names, *step.guards, *conditions)
+        taken = (*self.plan.ranges, *self.names, *step.guards, *step.conditions)
         facts = (*taken, *self.open(self.here))
         no_goal = self.open(after, " after")[1]
         self.kept(path, after, where, (*facts, no_goal))

@@ -13,6 +13,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
+from quorate.prove.assumptions import Assumption
 from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import BuiltIn, Sort
@@ -23,7 +24,6 @@ from quorate.prove.solver.grounding import YES, FiniteScope, Grounder, instances
 from quorate.prove.solver.process.requests import Shrink, Solve, SolverAnswer
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.profile import Profile
-from quorate.prove.transitions import Assumption
 from quorate.support.frozen import frozen
 
 _MOST_LITERALS = 8

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import assert_never
 
+from quorate.prove.assumptions import Assumption
 from quorate.prove.logic.terms import Term
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.premise_selection import Relevance
@@ -21,7 +22,6 @@ from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.smtlib import Script, Style, Writer
 from quorate.prove.solver.strategies import ENCODINGS, Premises
-from quorate.prove.transitions import Assumption
 from quorate.support.frozen import frozen
 
 _MOST_SPLITS = 6
