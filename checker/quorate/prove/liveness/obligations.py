@@ -307,10 +307,8 @@ class RankingObligations:
             names = {b.uid: self.e.signature.symbol(b.type, FairParameter(b.name)) for b in step.action.parameters}
             here = replace(self.here, locals={**self.here.locals, **names})
             before = self.helpful.condition(step, here)
-            if before.op == "false":
-                continue
             goal = t.TRUE
-            if not (ranked | self.helpful.reads(step)).isdisjoint(path.writes):
+            if before.op != "false" and not (ranked | self.helpful.reads(step)).isdisjoint(path.writes):
                 smaller = (self.sets.loses(each, self.here, after, path.writes) for each in sets)
                 goal = t.or_(*smaller, self.helpful.condition(step, replace(here, state=after.state)))
             text = f"{step.action.qualified} stays helpful after {where}"

@@ -1,0 +1,71 @@
+"""The proof rule for liveness: the obligations that a ranking needs. It reads only the spec, and builds no formula."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.control_paths import Path, paths
+from quorate.language.endless import parts
+from quorate.prove.liveness.claim import Claim, claims
+from quorate.prove.transitions import ObligationKind
+
+
+class Demand(NamedTuple):
+    """An obligation of a liveness property. `path` is None if it is about one state."""
+
+    kind: ObligationKind
+    path: Path | None = None
+
+
+def demanded(spec: ir.Spec, claim: Claim) -> Counter[Demand]:
+    """The least number of obligations of each kind and path that prove a property without an `obstacle`.
+
+    The proof also needs that all steps are defined and within their ranges, and a proof of the source of `by strong`.
+    """
+    found = Counter(map(Demand, _of_states(spec, claim)))
+    for action in spec.actions:
+        kinds = list(_of_steps(spec, claim, action))
+        found.update(Demand(kind, path) for path in paths(spec, action) for kind in kinds)
+    return found
+
+
+def _of_states(spec: ir.Spec, claim: Claim) -> Iterator[ObligationKind]:
+    clause, ranking, total = claim.clause, claim.ranking, Analysis(spec).total
+    formulas = (clause.initially, clause.premise, clause.goal, *claim.liveness.assumed, ranking.condition)
+    groups = [(formula,) for formula in formulas] + [(hint.order, hint.least.domain) for hint in ranking.least]
+    for group in (*groups, *((each.where, *(b.domain for b in each.binders)) for each in ranking.sets)):
+        if not all(expr is None or total(expr) for expr in group):
+            yield "defined"
+    if ranking.condition is not None:
+        yield "start"
+    for binder in (*(b for each in ranking.sets for b in each.binders), *(hint.least for hint in ranking.least)):
+        is_range = isinstance(binder.type, ty.Range) and binder.domain is None
+        if not is_range and any(isinstance(part, ty.Int | ty.Range) for part in parts(spec, binder.type)):
+            yield from ("finite", "finite")  # from above and from below
+    for _ in ranking.least:
+        yield from ("order", "order")  # total and transitive
+    if ranking.strong is None:
+        yield "helpful"
+    else:
+        yield from ("strong", "strong")  # the premise of the source is true, and its goal enables the step
+        yield from ("strong" for _ in claims(spec)[ranking.strong.source].liveness.assumed)
+
+
+def _of_steps(spec: ir.Spec, claim: Claim, action: ir.ActionDecl) -> Iterator[ObligationKind]:
+    excluded, strong = claim.liveness.excluded, claim.ranking.strong
+    if claim.condition is not None:
+        yield "pending"
+    if action.qualified in excluded:
+        return
+    if claim.clause.form == "eventually always":
+        yield "stable"
+    yield from ("ranking" for _ in claim.ranking.sets)
+    if strong is None:
+        yield from ("stays" for fair in spec.actions if fair.is_fair_alone and fair.qualified not in excluded)
+    elif strong.action == action.qualified:
+        yield "strong"
