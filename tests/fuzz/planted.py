@@ -75,7 +75,7 @@ def fault(check: str, number: int, *edits: tuple[Any, str, str], kind: str = "sa
 
 
 _OPEN_OPERAND = "head and self.operator and part.rows and part.rows[0].head == '(' and part.rows[0].part.level == OPEN"
-_CONTAINS = "self.closed(lambda: self.contains(domain, env)(value))"
+_CONTAINS = "self.contains(binder.domain, env)(value)"
 
 FAULTS = {
     "assumption_broken": fault(
@@ -109,9 +109,6 @@ FAULTS = {
         212,
         (smtlib_names._symbol, '("fact", origin.name, origin.occurrence, number)', "(origin.name, number)"),
         kind="quantifiers",
-    ),
-    "greatest_in_a_branch": fault(
-        "steps_agree", 9, (SymbolicEvaluator.branch, "if self.analysis.total(expr)", "if True")
     ),
     "history_stops_nothing": fault(
         "history_changes_nothing",

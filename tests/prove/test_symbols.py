@@ -24,6 +24,12 @@ def sorts():
     return [t.BOOL, t.INT, *named, *(s.Objects(ty.Set(ty.Sort("x")), number) for number in (0, 1))]
 
 
+def selections():
+    x, p = (t.var(s.LogicVariable(series, 0), t.INT) for series in "xp")
+    ranks = [None, *(t.Rank(*fields) for fields in product(("max", "min"), (t.TRUE, t.le(p, x)), (x, p)))]
+    return [t.Selection((p,), (x,), member, rank) for member in (t.le(x, p), t.le(p, x)) for rank in ranks]
+
+
 def symbols(all_sorts):
     moments, numbers = (None, 0, 1), (0, 1)
     owners = [
@@ -54,9 +60,8 @@ def symbols(all_sorts):
         *(s.Element(*fields) for fields in product(numbers, all_sorts)),
         *(s.Skolem(*fields) for fields in product(origins, numbers)),
         *map(s.Membership, all_sorts),
-        *(s.Choice(*fields) for fields in product(WORDS, numbers, (None, *numbers))),
+        *(t.Choice(*fields) for fields in product(selections(), (None, *numbers))),
         *(s.Counting(*fields) for fields in product(("passes", "level", "size"), WORDS, (None, *numbers))),
-        *map(s.Free, numbers),
         *(s.LogicVariable(*fields) for fields in product("vuxap", numbers)),
     ]
 
@@ -64,7 +69,7 @@ def symbols(all_sorts):
 def test_different_sorts_and_symbols_have_different_names_that_no_solver_uses() -> None:
     all_sorts = sorts()
     all_symbols = symbols(all_sorts)
-    assert {type(symbol) for symbol in all_symbols} == {s.LogicVariable, *get_args(s.Symbol)}
+    assert {type(symbol) for symbol in all_symbols} == {s.LogicVariable, *get_args(t.Symbol)}
     names = [*map(sort_name, all_sorts[2:]), *map(name, all_symbols)]
     assert len(set(names)) == len(names)
     for text in names:

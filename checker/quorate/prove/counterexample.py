@@ -318,8 +318,7 @@ def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
                 names[literal] = words.fact(name, sorts, values, sort, value)
     fixed.sort(key=lambda x: bool(names[x]))  # facts without text are not shown, so they are dropped last
     always = {*plan.axioms, *plan.ranges}
-    # The domain of a message that contains a set has a source (definedness), but it is a guard too.
-    guards = [f for f in o.givens if (not f.source or f.name.startswith("domain of ")) and f not in always]
+    guards = [f for f in o.givens if not f.source and f not in always]
     reached = check.grounder.literal(t.and_(*(f.formula for f in guards), t.not_(o.goal)))
     answer = check.solve([*fixed, -reached], smallest=True)
     core = {names[x] for x in answer.get("smallest", ()) if names.get(x)}

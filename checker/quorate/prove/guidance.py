@@ -181,14 +181,11 @@ class Guide:
         """The premise for the values of the arguments. It says nothing where one of them is undefined."""
         e, premise = self.e, self.properties[instance.premise]
         defined = t.and_(*(has_value(each, env, e) for each in instance.arguments if each is not None))
-
-        def formula() -> Term:
-            values = [None if each is None else e.value(each, env) for each in instance.arguments]
-            return self._at(premise.clauses[instance.clause], values, self.here)
-
+        values = [None if each is None else e.value(each, env) for each in instance.arguments]
+        formula = self._at(premise.clauses[instance.clause], values, self.here)
         shown = ", ".join("_" if each is None else " ".join(each.span.text.split()) for each in instance.arguments)
         name = f"{clause_name(premise, instance.clause)}({shown})"
-        return Assumption(name, t.implies(defined, e.closed(formula)), premise.name, Basis.CURRENT, instance.clause)
+        return Assumption(name, t.implies(defined, formula), premise.name, Basis.CURRENT, instance.clause)
 
     def _at(
         self,

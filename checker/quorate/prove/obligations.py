@@ -31,7 +31,6 @@ from quorate.prove.transitions import (
     ObligationKind,
     Transition,
     clause_name,
-    outside_formulas,
     placed,
     range_of,
     transition,
@@ -328,8 +327,7 @@ class _Planner:
             self.initial += (Assumption(range_of(v.name), self.e.signature.well_typed(v.type, self.state[v.name])),)
             return
         condition = has_value(v.initial, self.here, self.e)
-        self.start[v.name], witnesses = outside_formulas(self.e, v.initial, self.here)
-        self.initial += tuple(Assumption("witness", w.definition, DEFINEDNESS) for w in witnesses)
+        self.start[v.name] = self.e.value(v.initial, self.here)
         if condition.op != "true":
             self.add(Obligation(f"{v.name} initially defined", "defined", v.span, condition, initial=True))
         if has_range(v.type, self.e.signature):

@@ -7,9 +7,10 @@ from functools import cache
 
 from quorate.prove.assumptions import Assumption
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.normal_forms import negation_normal
-from quorate.prove.logic.symbols import BuiltIn, Symbol
-from quorate.prove.logic.terms import Term
+from quorate.prove.logic.symbols import BuiltIn
+from quorate.prove.logic.terms import Choice, Symbol, Term
 
 _MUCH = 0.5  # the proportion of common symbols from which two formulas count as similar
 
@@ -19,7 +20,8 @@ class Relevance:
 
     def __init__(self, clauses: Iterable[Assumption]) -> None:
         self.clauses = tuple(clauses)
-        self.symbols = {f.name: _symbols(f.formula) for f in self.clauses}
+        whole = {f.name: with_axioms(f.formula) for f in self.clauses}
+        self.symbols = {name: _symbols(formula) for name, formula in whole.items()}
         self.universal = frozenset(f.name for f in self.clauses if not _states_existence(negation_normal(f.formula)))
         """The clauses without existential quantifiers. They never introduce new elements, so a query can have many."""
         self.near = cache(self._near)
@@ -37,9 +39,9 @@ class Relevance:
 def _symbols(formula: Term) -> frozenset[Symbol]:
     """The functions and relations of the spec in a formula."""
     return frozenset(
-        x.symbol for x in t.subterms(formula) if x.op == "app" and x.args and not isinstance(x.name, BuiltIn)
+        x.symbol for x in t.subterms(formula) if x.op == "app" and x.args and not isinstance(x.name, BuiltIn | Choice)
     )
 
 
 def _states_existence(formula: Term) -> bool:
-    return any(x.op in ("exists", "count") for x in t.subterms(formula))
+    return any(x.op in ("exists", "count") or isinstance(x.name, Choice) for x in t.subterms(formula))

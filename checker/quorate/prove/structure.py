@@ -6,7 +6,7 @@ Symbols without a value in the structure do not matter; they are false, or the f
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.instance import Instance, World
@@ -14,9 +14,10 @@ from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import candidates, is_representative
 from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.symbols import BuiltIn, Element, Membership, Sort, instance_sorts
-from quorate.prove.logic.terms import Name, Term
+from quorate.prove.logic.terms import Choice, Name, Term
 from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import Grounder
@@ -35,9 +36,11 @@ class Structure:
         """The element that a scalar denotes, or 0 or 1 for a formula. `env` has the elements of bound variables."""
         match x.op:
             case "var":
-                return env[x.name] if x.name in env else self.known(x.name, (), x.sort)
+                return env[x.name]
             case "int":
                 return x.number
+            case "app" if isinstance(x.name, Choice):
+                return self.chosen(x, x.name, env)
             case "app":
                 return self.application(x, tuple(self.value(a, env) for a in x.args))
             case "ite":
@@ -46,7 +49,7 @@ class Structure:
                 a, b = (self.value(y, env) for y in x.args)
                 return t.computed(x.op, a, b)
             case "count":
-                return sum(self.value(x.args[0], inner) for inner in self.choices(x, env))
+                return sum(self.value(x.args[0], inner) for inner in self.choices(x.bound, env))
             case _:
                 return int(self.truth(x, env))
 
@@ -65,16 +68,26 @@ class Structure:
             case "le":
                 return self.value(f.args[0], env) <= self.value(f.args[1], env)
             case "forall":
-                return all(self.value(f.args[0], inner) for inner in self.choices(f, env))
-            case "exists" | "the":
-                return any(all(self.value(a, inner) for a in f.args) for inner in self.choices(f, env))
+                return all(self.value(f.args[0], inner) for inner in self.choices(f.bound, env))
+            case "exists":
+                return any(self.value(f.args[0], inner) for inner in self.choices(f.bound, env))
             case _:
                 return bool(self.value(f, env))
 
-    def choices(self, f: Term, env: Mapping[Name, int]) -> list[dict[Name, int]]:
-        names = [v.name for v in f.bound]
-        elements = [self.scope.elements(v.sort) for v in f.bound]
+    def choices(self, variables: Sequence[Term], env: Mapping[Name, int]) -> list[dict[Name, int]]:
+        names = [v.name for v in variables]
+        elements = [self.scope.elements(v.sort) for v in variables]
         return [{**env, **dict(zip(names, values, strict=True))} for values in itertools.product(*elements)]
+
+    def chosen(self, x: Term, choice: Choice, env: Mapping[Name, int]) -> int:
+        """The value of a choice, as the grounder defines it. A representative outside of the scope is -1."""
+        variables, is_candidate = candidates(x)
+        first = next((inner for inner in self.choices(variables, env) if self.value(is_candidate, inner)), None)
+        if choice.variable is None:
+            return int(first is not None)
+        if first is None:
+            return -1 if is_representative(x) else self.scope.elements(x.sort)[0]
+        return first[variables[choice.variable].name]
 
     def application(self, x: Term, values: tuple[int, ...]) -> int:
         if isinstance(x.name, BuiltIn | Element):

@@ -14,9 +14,8 @@ from typing import Literal
 from quorate.language import ir
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
 from quorate.prove.assumptions import Assumption, Basis
-from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import defined, inside
-from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, Witness
+from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 from quorate.prove.logic.symbols import Parameter
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
@@ -139,7 +138,7 @@ class _Taking:
                 self.guard(condition)
             case Define(binder, value, span, history):
                 self.must_be_defined(value, span, history)
-                self.env = self.env.bind(binder.uid, self.local(value))
+                self.env = self.env.bind(binder.uid, self.e.value(value, self.env))
             case Choose(binder, where, span):
                 self.parameter(binder)
                 if where is not None:
@@ -153,7 +152,7 @@ class _Taking:
 
     def fact(self, name: str, formula: Term) -> None:
         self.named[name] += 1
-        self.facts.append(Assumption(f"{name} {self.named[name]}", formula, _rests_on(formula)))
+        self.facts.append(Assumption(f"{name} {self.named[name]}", formula))
 
     def must_be_defined(self, expr: ir.Expr, span: Span, history: bool = False) -> None:
         """Require that an expression is defined. The end of an order disables the step, except in ghost updates."""
@@ -174,7 +173,7 @@ class _Taking:
         if known is not None and known[0] == expr:
             return known[1]
         self.must_be_defined(expr, span, history)
-        value = self.local(expr)
+        value = self.e.value(expr, self.env)
         type_ = next(v.type for v in self.e.spec.variables if v.name == variable)
         if has_range(type_, self.e.signature):
             inside_range = self.e.signature.well_typed(type_, value)
@@ -190,26 +189,5 @@ class _Taking:
         name = binder.name if count == 1 else f"{binder.name} {count}"
         value = self.e.signature.symbol(binder.type, Parameter(binder.name, count, self.moment))
         member = self.e.member(binder, value, self.env)
-        self.facts.append(Assumption(f"domain of {name}", member, _rests_on(member)))
+        self.facts.append(Assumption(f"domain of {name}", member))
         self.env = self.env.bind(binder.uid, value)
-
-    def local(self, value: ir.Expr) -> SymbolicValue:
-        result, witnesses = outside_formulas(self.e, value, self.env)
-        self.facts += [Assumption("witness", self.is_witness(w), DEFINEDNESS) for w in witnesses]
-        return result
-
-    def is_witness(self, w: Witness) -> Term:
-        """The definition of a witness, in the form with which it equals those of other mentions."""
-        own = tuple(self.e.signature.fresh(v.sort) for v in w.variables)
-        definition = t.substitute(w.definition, {v.name: x for v, x in zip(w.variables, own, strict=True)})
-        return t.the(own, definition, t.and_(*map(t.eq, w.variables, own))) if own else definition
-
-
-def _rests_on(formula: Term) -> str:
-    """The source of a formula: one with a greatest or least element depends on the proof that the element exists."""
-    return DEFINEDNESS if any(x.op == "the" for x in t.subterms(formula)) else ""
-
-
-def outside_formulas(e: SymbolicEvaluator, value: ir.Expr, env: Environment) -> tuple[SymbolicValue, list[Witness]]:
-    """The value of an expression outside of formulas, and its witnesses, whose definitions the caller must assume."""
-    return e.with_witnesses(lambda: e.value(value, env))

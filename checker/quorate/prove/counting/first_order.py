@@ -7,7 +7,7 @@ this threshold is inside the sets". Both are exact, so they can be anywhere in a
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import accumulate, combinations, count
 
@@ -47,12 +47,11 @@ def has_count(f: Term) -> bool:
 class _Place:
     """The position of a subformula. `sign`: 1 if it is asserted, -1 if it is denied, 0 if both.
 
-    `open`: the variables around it that a solver has to instantiate. `witnesses`: those of `the`, by their definition.
+    `open`: the variables around it that a solver has to instantiate.
     """
 
     sign: int
     open: frozenset[Name]
-    witnesses: Mapping[Term, tuple[Term, ...]]
 
     def signed(self, factor: int) -> _Place:
         return replace(self, sign=self.sign * factor)
@@ -83,7 +82,7 @@ class SizeRemover:
 
     def without_sizes(self, formula: Term) -> Term:
         self.numbers = count(1)
-        return self.walk(t.renamed(formula, "u"), _Place(1, frozenset(), {}))
+        return self.walk(t.renamed(formula, "u"), _Place(1, frozenset()))
 
     def fresh(self, sort: Sort) -> Term:
         return t.var(LogicVariable("a", next(self.numbers)), sort)
@@ -101,8 +100,6 @@ class SizeRemover:
                 pass
             case "forall" | "exists":
                 place = place.below(f.bound, place.sign != (1 if f.op == "exists" else -1))
-            case "the":
-                return self.with_witness(f, place)
             case "le" | "eq" if any(x.op == "count" or x.op == "ite" for a in f.args for x in operands(a)):
                 return self.comparison(f, place)
             case "count":
@@ -110,16 +107,6 @@ class SizeRemover:
             case _:
                 place = place.signed(0)
         return t.rebuild(f, tuple(self.walk(a, place) for a in f.args))
-
-    def with_witness(self, f: Term, place: _Place) -> Term:
-        """Mentions of one greatest element share a witness, so that a set that depends on it is recognised again."""
-        definition, body = f.args
-        key = t.renamed(t.count(f.bound, definition))
-        if key in place.witnesses:
-            same = {v.name: known for v, known in zip(f.bound, place.witnesses[key], strict=True)}
-            return self.walk(t.substitute(body, same), place)
-        inner = replace(place.below(f.bound, False), witnesses={**place.witnesses, key: f.bound})
-        return t.the(f.bound, self.walk(definition, inner.signed(0)), self.walk(body, inner))
 
     def unknown(self, size: Term, obstacle: str) -> Term:
         if size.op == "count" and self.is_constant(size) and finite_sort(size.bound):

@@ -16,6 +16,7 @@ from quorate.prove.counting.regions import arithmetic, element, member, size_of
 from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.counting.wording import fact_text
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.symbols import Vocabulary, show_sort
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic
@@ -89,9 +90,9 @@ def _survey(plan: ProofPlan) -> SizeRemover:
     """The thresholds and constant sets of all formulas of the plan."""
     sizes, seen = SizeRemover(plan.vocabulary, generous=True), set[Term]()
     for part, formula in _formulas(plan):
-        if formula not in seen and has_count(formula):
+        if formula not in seen and has_count(whole := with_axioms(formula)):
             sizes.obstacle = ""
-            sizes.without_sizes(formula)
+            sizes.without_sizes(whole)
             if sizes.obstacle and part is not None:
                 with translating(part), placed(_first_size(part) or part.span):
                     raise NotInLogic(f"proofs for every size {sizes.obstacle}")

@@ -9,7 +9,7 @@ from operator import and_, or_
 from quorate.language import types as ty
 from quorate.prove.counting.linear import ONE, added
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import LogicVariable, Sort, Vocabulary
+from quorate.prove.logic.symbols import Counting, LogicVariable, Sort, Vocabulary
 from quorate.prove.logic.terms import Term
 
 _MOST_ATOMS = 10  # of a claim; each doubles the number of its unknowns
@@ -92,7 +92,8 @@ def arithmetic(claim: Term, vocabulary: Vocabulary) -> Term:
         if len(atoms(own.values())) > _MOST_ATOMS:
             return t.FALSE
         diagram = Venn(own.values())
-        sizes = [t.var(LogicVariable("a", len(known) + i), t.INT) for i in range(diagram.everything.bit_length())]
+        regions = range(diagram.everything.bit_length())
+        sizes = [t.app(Counting("region", str(len(known) + i)), (), t.INT) for i in regions]
         known += [t.le(t.integer(0), size) for size in sizes]
         known += [t.eq(added(sizes), size_of(sort, vocabulary)), t.le(ONE, size_of(sort, vocabulary))]
         for count, formula in own.items():

@@ -19,7 +19,7 @@ from quorate.prove.counting.regions import Venn, atoms
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Counting, LogicVariable, Sort
 from quorate.prove.logic.terms import Term
-from quorate.prove.solver.smtlib_names import name, sort_name
+from quorate.prove.solver.smtlib_names import identity, sort_name
 from quorate.support.digests import digest
 from quorate.support.frozen import frozen
 
@@ -132,12 +132,6 @@ class Threshold:
         total = as_term((t.count((element,), s), step) for s, step in zip(sets, self.steps, strict=True))
         strays = (t.count((element,), t.and_(inner, t.not_(outer))) for outer, inner in pairwise(sets))
         return t.and_(t.le(as_term(self.bound), total), *(t.eq(count, t.integer(0)) for count in strays))
-
-
-def identity(x: Term) -> str:
-    """A text that no other term has."""
-    head = "" if x.name is None else str(x.name) if isinstance(x.name, int) else name(x.name)
-    return f"({x.op} {head} {sort_name(x.sort)} {len(x.bound)} {' '.join(map(identity, (*x.bound, *x.args)))})"
 
 
 def unknown_size(count: Term) -> Term:

@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from quorate.prove.assumptions import Assumption
 from quorate.prove.counting.first_order import has_count
 from quorate.prove.failures.advice import Adviser
+from quorate.prove.logic.choices import with_axioms
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.budget import steps
 from quorate.prove.solver.phases import Query
@@ -55,7 +56,7 @@ def _from_instances(plan: ProofPlan, work: ObligationWork, session: QuerySession
         advice = f"`--timeout {2 * max(timeout, 1):g}`: a further attempt found a proof"
     elif exhausted:
         advice = adviser.for_too_few(idle)
-        if any(map(has_count, (o.goal, *(f.formula for f in needed)))):
+        if any(has_count(with_axioms(f)) for f in (o.goal, *(f.formula for f in needed))):
             advice += "; or it needs a fact about sizes other than those that `--list` shows"
     else:
         advice = adviser.for_too_many([name for name, _ in runaway])

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Sequence
-from functools import partial
 from typing import assert_never
 
 from quorate.interpret.domains import Domains, Value
@@ -35,7 +34,7 @@ from quorate.prove.logic.values import NotInLogic, Options, SymbolicValue
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import NO, YES, FiniteScope, Grounder
 from quorate.prove.structure import Decoder, Structure
-from quorate.prove.transitions import Transition, outside_formulas, placed, transition
+from quorate.prove.transitions import Transition, placed, transition
 
 
 class InstanceEvaluator(SymbolicEvaluator):
@@ -49,7 +48,7 @@ class InstanceEvaluator(SymbolicEvaluator):
         match expr:
             case ir.Size(operand=whole):
                 shapes = self.signature.shapes(item_type(self.spec, whole.type))
-                members = ((s.variables, self.closed(partial(self.member_of, whole, env, s.value))) for s in shapes)
+                members = ((s.variables, self.contains(whole, env)(s.value)) for s in shapes)
                 return self.total([(names, t.ite(member, t.integer(1), t.integer(0))) for names, member in members])
             case ir.Fold(kind="sum"):
                 return self.total([*self.summands(expr, env)])
@@ -71,9 +70,6 @@ class InstanceEvaluator(SymbolicEvaluator):
         if self.signature.reified:
             kinds = ", ".join(f"`{kind}`" for kind in sorted(map(show_sort, self.signature.reified)))
             raise NotInLogic(f"formulas about an instance do not support {kinds} inside elements, keys or messages")
-
-    def member_of(self, collection: ir.Expr, env: Environment, value: SymbolicValue) -> Term:
-        return self.contains(collection, env)(value)
 
 
 def _element(sort: Sort, number: int) -> Term:
@@ -144,9 +140,7 @@ class Unrolling:
             if v.initial is None:
                 parts.append(self.e.signature.well_typed(v.type, symbol))
                 continue
-            value, witnesses = outside_formulas(self.e, v.initial, env)
-            parts += [w.definition for w in witnesses]
-            parts.append(self.e.signature.equal(v.type, symbol, value))
+            parts.append(self.e.signature.equal(v.type, symbol, self.e.value(v.initial, env)))
         return t.and_(*parts, self.holds(self.spec.initially, 0))
 
     def well_typed(self, number: int) -> Term:

@@ -132,9 +132,7 @@ class _Course:
             case Check(_, value):
                 return self.within(value, env, lambda: onward(env))
             case Define(binder, value):
-                return self.within(
-                    value, env, lambda: self.e.closed(lambda: onward(env.bind(binder.uid, self.e.value(value, env))))
-                )
+                return self.within(value, env, lambda: onward(env.bind(binder.uid, self.e.value(value, env))))
             case Choose():
                 return self.choice(first, env, onward)
 
@@ -167,16 +165,12 @@ class _Course:
 
     def end(self, path: Path, env: Environment, progress: ProgressFormula) -> Term:
         """The formula for the updates, which take place in parallel."""
+        written: dict[str, SymbolicValue] = {u.variable: self.e.value(u.value, env) for u in path.updates}
 
-        def effect() -> Term:
-            written: dict[str, SymbolicValue] = {u.variable: self.e.value(u.value, env) for u in path.updates}
+        def state(name: str) -> SymbolicValue:
+            return written[name] if name in written else env.state(name)
 
-            def state(name: str) -> SymbolicValue:
-                return written[name] if name in written else env.state(name)
-
-            return progress(path, env, replace(env, state=state))
-
-        result = self.e.closed(effect)
+        result = progress(path, env, replace(env, state=state))
         self.results.append(result)
         for update in reversed(path.updates):
             result = self._bounded(update.value, env, result)

@@ -29,8 +29,6 @@ def _quantified(exists: bool, v: Term, body: Term) -> Term:
     """The body with a quantifier for one variable, moved inwards. `forall` is treated as the dual of `exists`."""
     if v.name not in body.free:
         return body
-    if body.op == "the" and v.name not in body.args[0].free:
-        return t.the(body.bound, body.args[0], _quantified(exists, v, body.args[1]))
     apart: Literal["and", "or"] = "or" if exists else "and"
     op, args = _junction(body)
     if op == apart:

@@ -15,9 +15,9 @@ from quorate.language import types as ty
 from quorate.language.ir import Binder, Expr
 from quorate.language.traverse import children
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, around, repetition
+from quorate.prove.logic.choices import may_be_unbounded
+from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator, at_most, repetition
 from quorate.prove.logic.terms import Term
-from quorate.prove.logic.values import SymbolicValue
 from quorate.support.frozen import frozen
 
 
@@ -88,9 +88,7 @@ def _course(expr: Expr, env: Environment, e: SymbolicEvaluator) -> _Course:
         case ir.Fold() | ir.Closure() | ir.Recursive():
             raise repetition(expr)
         case ir.Call():
-            body, witnesses = e.with_witnesses(lambda: _body(expr, env, e))
-            closed = _Course(around(body.defined, witnesses), around(body.inside, witnesses))
-            return _all(expr.arguments, env, e).then(closed)
+            return _all(expr.arguments, env, e).then(_body(expr, env, e))
         case ir.Old():
             if env.before is None:
                 raise ValueError("old(…) outside a step")
@@ -146,23 +144,23 @@ def _operation(expr: Expr, env: Environment, e: SymbolicEvaluator) -> _Course:
         case ir.Extreme():
             return _Course(_extreme_exists(expr, env, e))
         case ir.Unwrap():
-            return _Course(e.closed(lambda: e.option(expr.operand, env).some))
+            return _Course(e.option(expr.operand, env).some)
         case ir.At() | ir.WithAt():
-            return _Course(e.closed(lambda: _has_place(expr, env, e)))
+            return _Course(_has_place(expr, env, e))
         case ir.Prefix():
-            return _Course(e.closed(lambda: _has_prefix(expr, env, e)))
+            return _Course(_has_prefix(expr, env, e))
         case ir.Suffix() | ir.Concat():
-            return _Course(e.closed(lambda: _has_length(expr, env, e)))
+            return _Course(_has_length(expr, env, e))
         case ir.Divide():
-            return _Course(e.closed(lambda: t.lt(t.integer(0), e.scalar(expr.right, env))))
+            return _Course(t.lt(t.integer(0), e.scalar(expr.right, env)))
         case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur():
             raise repetition(expr)
         case ir.Previous():
-            return _Course(e.closed(lambda: t.not_(_is_zero(e.scalar(expr.operand, env)))))
+            return _Course(t.not_(_is_zero(e.scalar(expr.operand, env))))
         case ir.Next():
-            return _Course(inside=e.closed(lambda: _not_last(e.scalar(expr.operand, env))))
+            return _Course(inside=_not_last(e.scalar(expr.operand, env)))
         case ir.Append():
-            return _has_room(expr, e.closed(lambda: _has_next(expr, e.sequence(expr.operand, env).length, e)))
+            return _has_room(expr, _has_next(expr, e.sequence(expr.operand, env).length, e))
         case ir.SeqLiteral():
             return _has_room(expr, _has_positions(expr, e))
         case (
@@ -183,44 +181,21 @@ def _operation(expr: Expr, env: Environment, e: SymbolicEvaluator) -> _Course:
 def _extreme_exists(expr: ir.Extreme, env: Environment, e: SymbolicEvaluator) -> Term:
     """The condition that exactly one element has the greatest or least key.
 
-    There must be an element, and no two may share the extreme key. Sorts are finite in every instance, so only integer
-    keys also need a proof that they are bounded.
+    There must be an element, and the key of each other element must be less extreme than that of the chosen one.
     """
-    binder = expr.binder
-    plain = (binder,)
+    binder, (best, chosen) = expr.binder, e.extreme(expr, env)
+    is_own_key = isinstance(expr.key, ir.Local) and expr.key.uid == binder.uid
+    if is_own_key and not may_be_unbounded(chosen.selection):
+        return chosen.exists
+    limit = e.key(expr, env, best)
 
-    def member(inner: Environment) -> Term:
-        return e.where(expr, inner)
+    def is_no_rival(inner: Environment) -> Term:
+        key = e.value(expr.key, inner)
+        rivals = at_most(limit, key) if expr.kind == "max" else at_most(key, limit)
+        same = e.signature.equal(ty.erased(binder.type), inner.locals[binder.uid], best)
+        return t.implies(t.and_(e.where(expr, inner), rivals), same)
 
-    def unique(first: Environment) -> Term:
-        def same(second: Environment) -> Term:
-            a, b = first.locals[binder.uid], second.locals[binder.uid]
-            both = t.and_(e.is_extreme(expr, env, a), e.is_extreme(expr, env, b))
-            return t.implies(both, e.signature.equal(ty.erased(binder.type), a, b))
-
-        return e.over("forall", plain, env, same)
-
-    found = [_unless_named(e.over("exists", plain, env, member))]
-    if not (isinstance(expr.key, ir.Local) and expr.key.uid == binder.uid):  # different elements are different keys
-        found.append(e.over("forall", plain, env, unique))
-    key = expr.key.type.item if isinstance(expr.key.type, ty.Option) else expr.key.type
-    if isinstance(key, ty.Int | ty.Range):
-
-        def bounded(limit: SymbolicValue) -> Term:
-            return e.over("forall", plain, env, lambda inner: e.beyond(expr, inner, limit))
-
-        found.append(e.signature.some(key, bounded))
-    return t.and_(*found)
-
-
-def _unless_named(some: Term) -> Term:
-    """The formula, or true if it names its element: `exists j: j == zero or …` would bring a needless unknown."""
-    if some.op != "exists" or len(some.bound) != 1:
-        return some
-    (variable,), (body,) = some.bound, some.args
-    equations = [case.args for case in (body.args if body.op == "or" else (body,)) if case.op == "eq"]
-    is_named = any(a == variable and variable.name not in b.free for x, y in equations for a, b in ((x, y), (y, x)))
-    return t.TRUE if is_named else some
+    return t.and_(chosen.exists, e.over("forall", (binder,), env, is_no_rival))
 
 
 def _not_last(value: Term) -> Term:

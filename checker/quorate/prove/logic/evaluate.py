@@ -1,14 +1,15 @@
 """Translation of expressions to first-order terms: the meaning of every construct of the language in proofs.
 
-Partial operations are translated as if they were defined. Separate obligations show that they are (see `definedness`).
+Partial operations become total functions, so a formula means the same as a goal and as a premise. `definedness` has
+the conditions under which their values are those of the interpreter.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
-from functools import partial, reduce
-from typing import TypeAlias, TypeVar, assert_never
+from functools import reduce
+from typing import TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -16,8 +17,9 @@ from quorate.language.analysis import Analysis
 from quorate.language.endless import stepped_orders
 from quorate.language.ir import Binder, Expr
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import Chosen, choice
 from quorate.prove.logic.symbols import Element, Sort, Stored, Vocabulary
-from quorate.prove.logic.terms import Term
+from quorate.prove.logic.terms import Rank, Term
 from quorate.prove.logic.values import (
     MapV,
     NotInLogic,
@@ -30,10 +32,9 @@ from quorate.prove.logic.values import (
     as_term,
     choose,
 )
-from quorate.support.frozen import frozen, frozen_by_identity
+from quorate.support.frozen import frozen_by_identity
 
 SymbolicState: TypeAlias = Callable[[str], SymbolicValue]
-Made = TypeVar("Made")
 
 
 @frozen_by_identity
@@ -48,21 +49,6 @@ class Environment:
         return Environment({**self.locals, uid: value}, self.state, self.before)
 
 
-@frozen
-class Witness:
-    """Variables for a value that `definition` determines uniquely if the value exists, such as a greatest element."""
-
-    variables: tuple[Term, ...]
-    definition: Term
-
-
-def around(formula: Term, witnesses: Sequence[Witness]) -> Term:
-    """The formula with quantifiers for the witnesses around it."""
-    for w in reversed(witnesses):
-        formula = t.the(w.variables, w.definition, formula)
-    return formula
-
-
 class SymbolicEvaluator:
     """Translates the expressions of one spec. `constants` are symbols that are the same in every state."""
 
@@ -74,7 +60,6 @@ class SymbolicEvaluator:
         nowhere = Environment({}, _no_state)
         self.signature.bound = lambda e: self.scalar(e, nowhere)
         self.stepped = stepped_orders(spec)
-        self.witnesses: list[Witness] = []
         self.folded: Callable[[ir.DefinitionDecl, Environment], SymbolicValue | None] = lambda _definition, _env: None
         """A definition as an unknown map from its arguments, one after the other; None if its body is to be used."""
 
@@ -99,19 +84,7 @@ class SymbolicEvaluator:
             case ir.Quantified():
                 return self.quantified(expr, env)
             case _:
-                return self.closed(lambda: as_term(self.value(expr, env)))
-
-    def closed(self, body: Callable[[], Term]) -> Term:
-        """The formula stating that `body` makes, with quantifiers for the witnesses that it needs."""
-        return around(*self.with_witnesses(body))
-
-    def with_witnesses(self, body: Callable[[], Made]) -> tuple[Made, list[Witness]]:
-        """The result of `body`, and the witnesses that it needs."""
-        outer, self.witnesses = self.witnesses, []
-        try:
-            return body(), self.witnesses
-        finally:
-            self.witnesses = outer
+                return self.scalar(expr, env)
 
     def quantified(self, expr: ir.Quantified, env: Environment) -> Term:
         def body(inner: Environment) -> Term:
@@ -147,8 +120,7 @@ class SymbolicEvaluator:
         """
         if binder.domain is None:
             return self.signature.well_typed(binder.type, value)
-        domain = binder.domain
-        return self.closed(lambda: self.contains(domain, env)(value))
+        return self.contains(binder.domain, env)(value)
 
     # --- values
 
@@ -188,11 +160,7 @@ class SymbolicEvaluator:
                 return self.binary(expr, env)
             case ir.If():
                 condition = self.truth(expr.condition, env)
-                return choose(
-                    condition,
-                    self.branch(condition, expr.then, env),
-                    self.branch(t.not_(condition), expr.otherwise, env),
-                )
+                return choose(condition, self.value(expr.then, env), self.value(expr.otherwise, env))
             case ir.SetOf() | ir.SetLiteral() | ir.Interval() | ir.Subsets():
                 return SetV(self.contains(expr, env))
             case ir.SeqLiteral() | ir.Length() | ir.Append() | ir.Prefix():
@@ -205,7 +173,7 @@ class SymbolicEvaluator:
             case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur():
                 raise repetition(expr)
             case ir.Extreme():
-                return self.extreme(expr, env)
+                return self.extreme(expr, env)[0]
             case ir.Next():
                 operand = self.scalar(expr.operand, env)
                 return t.built_in("next", operand.sort, operand)
@@ -218,7 +186,7 @@ class SymbolicEvaluator:
                 return self.sent(expr, env)
             case ir.Size():
                 item, contains = item_type(self.spec, expr.operand.type), self.contains(expr.operand, env)
-                return self.signature.count(item, lambda v: self.closed(lambda: contains(v)))
+                return self.signature.count(item, contains)
             case ir.InTransit() | ir.BagItems(bag=ir.InTransit()) | ir.QueueLength(operand=ir.InTransit()):
                 raise NotInLogic("proofs for every size do not support the messages in transit in a bag or a queue")
             case (
@@ -228,35 +196,6 @@ class SymbolicEvaluator:
                 raise NotInLogic("proofs need the network as a monotonic message set")
             case _:
                 assert_never(expr)
-
-    def branch(self, condition: Term, expr: Expr, env: Environment) -> SymbolicValue:
-        """The value of one branch of an `if`. A greatest element in it need only exist if the condition holds."""
-        return self.value(expr, env) if self.analysis.total(expr) else self.only_where(condition, self.value, expr, env)
-
-    def only_where(self, condition: Term, make: Callable[..., SymbolicValue], *given: object) -> SymbolicValue:
-        """The result of `make`, where the witnesses of all its parts need only exist if the condition holds."""
-        outer, self.witnesses = self.witnesses, []
-        try:
-            value = make(*given)
-        finally:
-            inner, self.witnesses = self.witnesses, outer
-        self.witnesses += [Witness(w.variables, t.implies(condition, w.definition)) for w in inner]
-        part = partial(self.only_where, condition)
-        match value:
-            case Term():
-                return value
-            case RecordV(fields):
-                return RecordV({name: part(_same, field) for name, field in fields.items()})
-            case OptionV(some, item):
-                return OptionV(some, part(_same, item))
-            case SetV(contains, whole):
-                return SetV(lambda v: as_term(part(contains, v)), whole)
-            case MapV(at, whole):
-                return MapV(lambda k: part(at, k), whole)
-            case SeqV(length, place, whole):
-                return SeqV(length, lambda p: part(place, p), whole)
-            case _:
-                assert_never(value)
 
     def constant(self, expr: ir.Const) -> Term:
         match expr.type:
@@ -390,7 +329,7 @@ class SymbolicEvaluator:
             case "<" | "<=" | ">" | ">=":
                 left, right = self.value(expr.left, env), self.value(expr.right, env)
                 a, b = (right, left) if expr.operator in (">", ">=") else (left, right)
-                return _at_most(a, b) if expr.operator in ("<=", ">=") else t.not_(_at_most(b, a))
+                return at_most(a, b) if expr.operator in ("<=", ">=") else t.not_(at_most(b, a))
             case "+":
                 return t.arithmetic("add", self.scalar(expr.left, env), self.scalar(expr.right, env))
             case "-":
@@ -454,39 +393,23 @@ class SymbolicEvaluator:
 
         def body(inner: Environment) -> Term:
             where = t.TRUE if expr.where is None else self.truth(expr.where, inner)
-            return t.and_(where, self.closed(lambda: self.signature.equal(item, value, self.value(expr.item, inner))))
+            return t.and_(where, self.signature.equal(item, value, self.value(expr.item, inner)))
 
         return self.over("exists", expr.binders, env, body)
 
-    def extreme(self, expr: ir.Extreme, env: Environment) -> SymbolicValue:
-        """A witness for the element with the greatest or least key."""
+    def extreme(self, expr: ir.Extreme, env: Environment) -> tuple[SymbolicValue, Chosen]:
+        """The element with the greatest or least key, and the choice whose values it consists of."""
         binder = expr.binder
         shapes = self.signature.shapes(binder.type)
         if len(shapes) != 1:
             raise NotInLogic("proofs for every size do not support `max` and `min` over values with options")
-        shape = shapes[0]
-        self.witnesses.append(Witness(shape.variables, self.is_extreme(expr, env, shape.value)))
-        return shape.value
-
-    def is_extreme(self, expr: ir.Extreme, env: Environment, value: SymbolicValue) -> Term:
-        """The formula stating that the value is in the domain, and no element there has a more extreme key."""
-        key = self.key(expr, env, value)
-
-        chosen = env.bind(expr.binder.uid, value)
-        return t.and_(
-            self.member(expr.binder, value, env),
-            self.where(expr, chosen),
-            self.over("forall", (expr.binder,), env, lambda inner: self.beyond(expr, inner, key)),
-        )
-
-    def beyond(self, expr: ir.Extreme, env: Environment, limit: SymbolicValue) -> Term:
-        """The formula stating that the bound element does not satisfy `where`, or has no key beyond the limit."""
-
-        def atom() -> Term:
-            key = self.value(expr.key, env)
-            return _at_most(key, limit) if expr.kind == "max" else _at_most(limit, key)
-
-        return t.implies(self.where(expr, env), self.closed(atom))
+        variables, element = shapes[0].variables, shapes[0].value
+        member = t.and_(self.member(binder, element, env), self.where(expr, env.bind(binder.uid, element)))
+        key = self.key(expr, env, element)
+        present, key = (key.some, key.item) if isinstance(key, OptionV) else (t.TRUE, key)
+        chosen = choice(variables, member, Rank(expr.kind, present, as_term(key)))
+        values = {v.name: x for v, x in zip(variables, chosen.values, strict=True)}
+        return self.signature.filled(binder.type, element, values), chosen
 
     def where(self, expr: ir.Extreme, env: Environment) -> Term:
         return t.TRUE if expr.where is None else self.truth(expr.where, env)
@@ -499,9 +422,7 @@ class SymbolicEvaluator:
         assert expr.kind == "sum" and isinstance(expr.body, ir.Binary)
         for variables, member, inner in self.choices(expr.binders[0], env):
             where = t.TRUE if expr.where is None else self.truth(expr.where, inner)
-            term, witnesses = self.with_witnesses(partial(self.scalar, expr.body.right, inner))
-            if witnesses:
-                raise NotInLogic("proofs do not support `max` and `min` of a set in a `sum`")
+            term = self.scalar(expr.body.right, inner)
             yield variables, t.ite(t.and_(member, where), term, t.integer(0))
 
     def sent(self, expr: ir.SentMatch, env: Environment) -> Term:
@@ -571,23 +492,19 @@ def _extended(sequence: SeqV, position: Term, item: SymbolicValue) -> SeqV:
     return SeqV(position, lambda p: choose(t.eq(p, position), item, sequence.at(p)))
 
 
-def _at_most(a: SymbolicValue, b: SymbolicValue) -> Term:
+def at_most(a: SymbolicValue, b: SymbolicValue) -> Term:
     """`a <= b` for integers, elements of an order, or options of these. `none` is below every value."""
     match a, b:
         case Term(), Term():
             return t.le(a, b)
         case OptionV(p, x), Term():
-            return t.or_(t.not_(p), _at_most(x, b))
+            return t.or_(t.not_(p), at_most(x, b))
         case Term(), OptionV(q, y):
-            return t.and_(q, _at_most(a, y))
+            return t.and_(q, at_most(a, y))
         case OptionV(p, x), OptionV(q, y):
-            return t.or_(t.not_(p), t.and_(q, _at_most(x, y)))
+            return t.or_(t.not_(p), t.and_(q, at_most(x, y)))
         case _:
             raise TypeError(f"cannot compare {a} and {b}")
-
-
-def _same(value: SymbolicValue) -> SymbolicValue:
-    return value
 
 
 def _no_state(name: str) -> SymbolicValue:

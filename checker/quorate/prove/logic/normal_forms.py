@@ -30,8 +30,6 @@ def negation_normal(term: Term, positive: bool = True) -> Term:
         case "forall" | "exists":
             body = negation_normal(term.args[0], positive)
             return (t.forall if (term.op == "forall") == positive else t.exists)(term.bound, body)
-        case "the":
-            return t.exists(term.bound, t.and_(negation_normal(term.args[0]), negation_normal(term.args[1], positive)))
         case _:
             return term if positive else t.not_(term)
 

@@ -86,7 +86,7 @@ OPERATIONS: Mapping[str, Meaning] = {
         ("[a, b] == l", "l == []", "[a, b, a] == l", "[a, b] == k", "[a, b, a] == k"),
         "there are more items than positions", ("Q0607", "Q0608")),
     "Extreme": Meaning("`max x in D by e`, `min …`", "the element with the extreme key",
-        "a witness: in D, without a more extreme key",
+        "a choice function: in D, without a more extreme key",
         ("(max x in s by f[x]) == a", "(min x in i) == n", "(max x in i union {3}) == n"),
         "D is empty, or two elements have the extreme key", ("Q0603", "Q0604")),
     "Next": Meaning("`x.next`", "x + 1", "the order's successor function", ("p.next == p2", "follows(p) == p2"),

@@ -7,7 +7,7 @@ from functools import cache
 
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import BuiltIn
-from quorate.prove.logic.terms import Term
+from quorate.prove.logic.terms import Choice, Term
 
 
 def usable_from(clauses: Sequence[tuple[str, Term]], premises: Mapping[str, Sequence[str]]) -> Iterator[int]:
@@ -36,6 +36,6 @@ def _is_settled(formula: Term) -> bool:
     fixed.
     """
     return not any(
-        x.op == "the" or (isinstance(x.name, BuiltIn) and x.name.kind in ("next", "previous"))
+        isinstance(x.name, Choice) or (isinstance(x.name, BuiltIn) and x.name.kind in ("next", "previous"))
         for x in t.subterms(formula)
     )

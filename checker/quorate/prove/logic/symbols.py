@@ -178,9 +178,9 @@ class Membership:
 
 @frozen
 class Counting:
-    """A symbol in place of sizes (see `prove.counting`). `of` is a text that identifies a threshold or a set."""
+    """A symbol in place of sizes (see `prove.counting`). `of` is a text that identifies a threshold, set or region."""
 
-    kind: Literal["passes", "level", "size"]
+    kind: Literal["passes", "level", "size", "region"]
     of: str
     level: int | None = None
 
@@ -209,25 +209,6 @@ class Skolem:
 
 
 @frozen
-class Choice:
-    """The function for one of the `width` variables of a definition, or the predicate that its values satisfy it.
-
-    `definition` identifies the definition, apart from the terms that are the arguments (see `witnesses`).
-    """
-
-    definition: str
-    width: int
-    variable: int | None
-
-
-@frozen
-class Free:
-    """A constant in place of a variable that is free in the formulas of a query."""
-
-    number: int
-
-
-@frozen
 class Auxiliary:
     """A symbol of the encoding in SMT-LIB: the relation of an order, its limit as an integer, or the mark of a sort."""
 
@@ -235,7 +216,8 @@ class Auxiliary:
     sort: Sort
 
 
-Symbol: TypeAlias = Uninterpreted | BuiltIn | Element | Membership | Counting | Skolem | Choice | Free | Auxiliary
+PlainSymbol: TypeAlias = Uninterpreted | BuiltIn | Element | Membership | Counting | Skolem | Auxiliary
+"""All symbols but `terms.Choice`, which contains terms."""
 
 
 class LogicVariable(NamedTuple):

@@ -7,20 +7,65 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Literal, TypeAlias
 
 from quorate.language import types as ty
-from quorate.prove.logic.symbols import BuiltIn, BuiltInKind, LogicVariable, Membership, Sort, Symbol
+from quorate.prove.logic.symbols import BuiltIn, BuiltInKind, LogicVariable, Membership, PlainSymbol, Sort
+from quorate.support.frozen import frozen
 
 Op = Literal[
     "var", "app", "int", "true", "false", "not", "and", "or", "iff", "eq", "ite", "le", "add", "sub", "mul",
-    "div", "mod", "forall", "exists", "the", "count",
+    "div", "mod", "forall", "exists", "count",
 ]  # fmt: skip
 Arithmetic = Literal["add", "sub", "mul", "div", "mod"]
 
 BOOL = ty.Bool()
 INT = ty.Int()
 
+
+@frozen
+class Rank:
+    """The key of a `max` or `min`. `present` is false if the key is `none`, which is below every value."""
+
+    kind: Literal["max", "min"]
+    present: Term
+    key: Term
+
+
+@frozen
+class Selection:
+    """The definition of a choice: values of the `variables` that satisfy `member`, and have an extreme `rank`.
+
+    Its terms have no free variables but these and the `parameters`. With a rank, the choice is arbitrary among equal
+    keys, and if there is no member. Without one, it is the element that represents a set, map or sequence.
+    """
+
+    parameters: tuple[Term, ...]
+    variables: tuple[Term, ...]
+    member: Term
+    rank: Rank | None
+
+    @cached_property
+    def _digest(self) -> int:
+        return hash((self.parameters, self.variables, self.member, self.rank))
+
+    def __hash__(self) -> int:
+        return self._digest
+
+
+@frozen
+class Choice:
+    """The function from the parameters of a selection to one of its variables (see `choices`).
+
+    Without a `variable`, it is the relation that says that the selection has a member.
+    """
+
+    selection: Selection
+    variable: int | None
+
+
+Symbol: TypeAlias = PlainSymbol | Choice
 Name: TypeAlias = LogicVariable | Symbol | int | None
 
 
@@ -28,11 +73,9 @@ Name: TypeAlias = LogicVariable | Symbol | int | None
 class Term:
     """A term of sort `sort`. `name` is the variable, the applied symbol or the integer, and None for other terms.
 
-    `bound` are the variables of a quantifier, whose body is the last argument. `the` binds variables that its first
-    argument determines uniquely; a separate obligation proves that they exist. The readings "exists … and" and "forall
-    … implies" are then equivalent, so `the` can always be replaced by a witness. `le` compares integers or elements of
-    an order. Variable names are unique in their context, so substitution cannot capture variables. `quantified`: the
-    term contains a quantifier. `count` is the number of values of its variables that satisfy its argument.
+    `bound` are the variables of a quantifier, whose body is its argument. `le` compares integers or elements of an
+    order. Variable names are unique in their context, so substitution cannot capture variables. `quantified`: the term
+    contains a quantifier. `count` is the number of values of its variables that satisfy its argument.
     """
 
     op: Op
@@ -235,12 +278,6 @@ def exists(variables: Iterable[Term], body: Term) -> Term:
     return _quantifier("exists", variables, body)
 
 
-def the(variables: tuple[Term, ...], definition: Term, body: Term) -> Term:
-    if not any(v.name in body.free for v in variables):
-        return body
-    return _make("the", BOOL, args=(definition, body), bound=variables)
-
-
 def count(variables: tuple[Term, ...], member: Term) -> Term:
     if not variables or member.op == "false":
         return ite(member, integer(1), integer(0))
@@ -273,8 +310,6 @@ def rebuild(term: Term, args: tuple[Term, ...]) -> Term:
             return arithmetic(term.op, args[0], args[1])
         case "forall" | "exists":
             return _quantifier(term.op, term.bound, args[0])
-        case "the":
-            return the(term.bound, args[0], args[1])
         case "count":
             return count(term.bound, args[0])
 
@@ -295,6 +330,12 @@ def substitute(term: Term, values: Mapping[Name, Term]) -> Term:
     return walk(term)
 
 
+def require_closed(formula: Term) -> None:
+    """Raise an internal error if a fact or a goal has a free variable, which would leave its meaning open."""
+    if formula.free:
+        raise AssertionError(f"a formula has free variables: {', '.join(sorted(map(str, formula.free)))}")
+
+
 def subterms(term: Term) -> Iterator[Term]:
     """All distinct subterms, outermost first."""
     seen = {term}
@@ -308,9 +349,14 @@ def subterms(term: Term) -> Iterator[Term]:
                 stack.append(a)
 
 
-def renamed(term: Term, series: Literal["u", "x"] = "x") -> Term:
-    """The term with its bound variables numbered from zero. Formulas that differ only in their names become equal."""
-    count = 0
+def renamed(
+    term: Term, series: Literal["u", "x"] = "x", start: int = 0, free: Mapping[Name, Term] | None = None
+) -> Term:
+    """The term with its bound variables numbered from `start`. Formulas that differ only in their names become equal.
+
+    `free` has new names for free variables.
+    """
+    count = start
 
     def walk(t: Term, names: Mapping[Name, Term]) -> Term:
         nonlocal count
@@ -326,7 +372,7 @@ def renamed(term: Term, series: Literal["u", "x"] = "x") -> Term:
             return _make(t.op, t.sort, t.name, args, fresh)
         return _make(t.op, t.sort, t.name, tuple([walk(a, names) for a in t.args]))
 
-    return walk(term, {})
+    return walk(term, free or {})
 
 
 def map_quantified(formula: Term, change: Callable[[Term, tuple[Term, ...]], Term]) -> Term:

@@ -15,6 +15,7 @@ from typing import TypeAlias, assert_never
 from quorate.language import types as ty
 from quorate.language.ir import Expr, Spec, UnionDecl
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import choice, is_representative
 from quorate.prove.logic.symbols import (
     Arbitrary,
     Element,
@@ -27,7 +28,7 @@ from quorate.prove.logic.symbols import (
     Uninterpreted,
     show_sort,
 )
-from quorate.prove.logic.terms import Term
+from quorate.prove.logic.terms import Name, Term
 from quorate.support.frozen import frozen, frozen_by_identity
 
 
@@ -177,36 +178,25 @@ class Signature:
         self, type_: ty.Type, argument: SymbolicValue, result: Callable[[Options, tuple[Term, ...]], SymbolicValue]
     ) -> SymbolicValue:
         """A function applied to a composite argument, with one symbol for each pattern of options in the argument."""
-        return self.defined_by(type_, argument, lambda cases: _chosen(cases, result))
-
-    def defined_by(
-        self,
-        type_: ty.Type,
-        argument: SymbolicValue,
-        use: Callable[[list[_Case]], SymbolicValue],
-    ) -> SymbolicValue:
-        """Call `use` with the argument split into cases. Sets, maps and sequences in it are represented by elements."""
-        objects: list[tuple[Term, Term]] = []
-        cases = self.split(type_, argument, objects)
-        result = use(cases)
-        if not objects:
-            return result
-        if not isinstance(result, Term) or result.sort != t.BOOL:
+        cases = self.split(type_, argument)
+        value = result(*cases[-1][1:])
+        for condition, options, args in reversed(cases[:-1]):
+            value = choose(condition, result(options, args), value)
+        is_relation = isinstance(value, Term) and value.sort == t.BOOL
+        if not is_relation and any(is_representative(a) for _, _, args in cases for a in args):
             raise NotInLogic("proofs for every size do not support maps whose keys contain sets, maps or sequences")
-        for variable, definition in objects:
-            result = t.the((variable,), definition, result)
-        return result
+        return value
 
-    def split(self, type_: ty.Type, value: SymbolicValue, objects: list[tuple[Term, Term]]) -> list[_Case]:
+    def split(self, type_: ty.Type, value: SymbolicValue) -> list[_Case]:
         """The value as cases, each with a condition, the pattern of its options, and its scalars.
 
-        For each set, map or sequence in the value, `objects` receives a variable and its definition.
+        Sets, maps and sequences in it are represented by elements.
         """
         match type_, value:
             case ((ty.Record() | ty.Message()), RecordV(fields)):
                 cases: list[_Case] = [(t.TRUE, (), ())]
                 for name, field_type in self.fields(type_):
-                    inner = self.split(field_type, fields[name], objects)
+                    inner = self.split(field_type, fields[name])
                     cases = [
                         (t.and_(c, d), s + r, a + b)
                         for c, s, a in cases
@@ -216,18 +206,21 @@ class Signature:
                 return cases
             case ty.Option(item), OptionV(some, inside):
                 cases = [(t.not_(some), ("absent",), ())]
-                cases += [(t.and_(some, c), ("present", *s), a) for c, s, a in self.split(item, inside, objects)]
+                cases += [(t.and_(some, c), ("present", *s), a) for c, s, a in self.split(item, inside)]
                 return [case for case in cases if case[0] != t.FALSE]
             case ((ty.Set() | ty.Map() | ty.Seq()), (SetV() | MapV() | SeqV())):
-                if value.object is not None:
-                    return [(t.TRUE, (), (value.object,))]
-                variable = self.fresh(self.sort(type_))
-                objects.append((variable, self.equal(type_, self.symbol_of(type_, variable), value)))
-                return [(t.TRUE, (), (variable,))]
+                return [(t.TRUE, (), (self.representative(type_, value),))]
             case _, Term():
                 return [(t.TRUE, (), (value,))]
             case _:
                 raise TypeError(f"not a value of {ty.show(type_)}: {value}")
+
+    def representative(self, type_: ty.Type, value: SetV | MapV | SeqV) -> Term:
+        """The element that represents a set, map or sequence."""
+        if value.object is not None:
+            return value.object
+        variable = self.fresh(self.sort(type_))
+        return choice((variable,), self.equal(type_, self.symbol_of(type_, variable), value)).values[0]
 
     def symbol_of(self, type_: ty.Type, object_: Term) -> SymbolicValue:
         """The set, map or sequence that an element represents."""
@@ -288,6 +281,21 @@ class Signature:
         for part in itertools.product(*choices):
             fields = {name: shape.value for (name, _), shape in zip(union.fields, part, strict=True)}
             yield ValuePattern(tuple(v for shape in part for v in shape.variables), RecordV(fields))
+
+    def filled(self, type_: ty.Type, pattern: SymbolicValue, values: Mapping[Name, Term]) -> SymbolicValue:
+        """The value of a pattern, with these terms in place of its variables."""
+        match type_, pattern:
+            case _, Term():
+                return t.substitute(pattern, values)
+            case ((ty.Record() | ty.Message()), RecordV(fields)):
+                return RecordV({f: self.filled(ft, fields[f], values) for f, ft in self.fields(type_)})
+            case ty.Option(item), OptionV(some, inside):
+                return OptionV(some, self.filled(item, inside, values))
+            case _, (SetV() | MapV() | SeqV()):
+                whole = pattern.object
+                return pattern if whole is None else self.symbol_of(type_, t.substitute(whole, values))
+            case _:
+                raise TypeError(f"not a value of {ty.show(type_)}: {pattern}")
 
     def every(self, type_: ty.Type, body: Callable[[SymbolicValue], Term]) -> Term:
         """The formula stating that `body` holds for all values of the type, including those outside its ranges."""
@@ -400,13 +408,6 @@ def _valid(union: UnionDecl, unknown: Mapping[str, SymbolicValue]) -> RecordV:
 
 def _no_bounds(_: Expr) -> Term:
     raise RuntimeError("the bounds of ranges are not available yet")
-
-
-def _chosen(cases: list[_Case], result: Callable[[Options, tuple[Term, ...]], SymbolicValue]) -> SymbolicValue:
-    value = result(*cases[-1][1:])
-    for condition, options, args in reversed(cases[:-1]):
-        value = choose(condition, result(options, args), value)
-    return value
 
 
 def choose(condition: Term, a: SymbolicValue, b: SymbolicValue) -> SymbolicValue:

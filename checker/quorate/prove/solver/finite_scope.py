@@ -16,6 +16,7 @@ from quorate.language.traverse import everything
 from quorate.prove.assumptions import Assumption
 from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.symbols import BuiltIn, Sort
 from quorate.prove.logic.terms import Term
 from quorate.prove.obligations import ProofPlan
@@ -194,7 +195,7 @@ def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.
     All other sorts stay small. The scopes end when the formulas become too large for all of them together.
     """
     formulas = {goal, *(f.formula for f in facts if f.source != COUNTING)}
-    parts = [x for formula in formulas for x in t.subterms(formula)]
+    parts = [x for formula in formulas for x in t.subterms(with_axioms(formula))]
     sorts = {v.sort for x in parts if x.op == "count" for v in x.bound}
     sorts |= {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
     counted = [sort for sort in sorts if isinstance(sort, ty.Sort)]

@@ -13,8 +13,9 @@ from math import prod
 from typing import assert_never
 
 from quorate.language import types as ty
+from quorate.prove.logic.choices import candidates, is_representative
 from quorate.prove.logic.symbols import BuiltIn, Element, Sort
-from quorate.prove.logic.terms import Name, Term, computed
+from quorate.prove.logic.terms import Choice, Name, Term, computed, exists, require_closed
 from quorate.support.frozen import frozen
 
 YES = 1  # the literal that is always true; literals are DIMACS integers
@@ -149,6 +150,8 @@ def instances(formula: Term, scope: FiniteScope) -> int:
     def count(x: Term) -> int:
         if x not in memo:
             inside = 1 + sum(map(count, x.args))
+            if isinstance(x.name, Choice):
+                inside += count(exists(*candidates(x)))
             memo[x] = inside * prod(len(scope.elements(v.sort)) for v in x.bound)
         return memo[x]
 
@@ -167,7 +170,8 @@ class Grounder:
         self.memo: dict[Term, tuple[_Table, tuple[Name, ...]]] = {}
 
     def literal(self, formula: Term) -> int:
-        """The literal that is equivalent to a formula. Free variables are unknown constants."""
+        """The literal that is equivalent to a closed formula."""
+        require_closed(formula)
         return YES if self.scope.leaves_out(formula) else self.formula(formula, {})
 
     def require(self, formula: Term) -> None:
@@ -214,12 +218,10 @@ class Grounder:
                 return self._compare(f, env, equal=False)
             case "app":
                 return self._relation(f, env)
-            case "var":
-                return self._free_truth(f)
             case "forall":
-                return self._expand(f.bound, f.args, env, 1)
-            case "exists" | "the":
-                return -self._expand(f.bound, f.args, env, -1)
+                return self._expand(f.bound, f.args[0], env, 1)
+            case "exists":
+                return -self._expand(f.bound, f.args[0], env, -1)
             case _:
                 raise TypeError(f"not a formula: {f.op}")
 
@@ -234,18 +236,14 @@ class Grounder:
                 found.append(x)
         return self.circuit.all_of(found)
 
-    def _expand(self, bound: tuple[Term, ...], args: tuple[Term, ...], env: dict[Name, int], sign: int) -> int:
-        """A conjunction with a part for each combination of values of the variables.
-
-        Each part is the conjunction of the arguments, negated if `sign` is -1.
-        """
+    def _expand(self, bound: tuple[Term, ...], body: Term, env: dict[Name, int], sign: int) -> int:
+        """The conjunction of the body for all values of the variables, each negated if `sign` is -1."""
         found = []
         inner = dict(env)
         names = [v.name for v in bound]
         for values in itertools.product(*(self.scope.elements(v.sort) for v in bound)):
             inner.update(zip(names, values, strict=True))
-            x = self.formula(args[0], inner) if len(args) == 1 else self._junction(args, inner, 1)
-            x *= sign
+            x = sign * self.formula(body, inner)
             if x == NO:
                 return NO
             if x != YES:
@@ -272,6 +270,8 @@ class Grounder:
 
     def _relation(self, f: Term, env: dict[Name, int]) -> int:
         found = []
+        if isinstance(f.name, Choice):
+            return -self._expand(*candidates(f), env, -1)
         if isinstance(f.name, BuiltIn):
             return self.circuit.any_of([y for at, y in self.arguments(f.args, env) if self.scope.value(f.name, at)])
         self.sorts[f.name] = tuple([a.sort for a in f.args])
@@ -283,18 +283,11 @@ class Grounder:
             found.append(x if guard == YES else self.circuit.all_of([guard, x]))
         return self.circuit.any_of(found)
 
-    def _free_truth(self, f: Term) -> int:
-        key = (f.name, ())
-        if key not in self.truths:
-            self.truths[key] = self.circuit.fresh()
-        return self.truths[key]
-
     # --- scalars
 
     def scalar(self, x: Term, env: dict[Name, int]) -> Cases:
         if x.op == "var":
-            value = env.get(x.name)
-            return {value: YES} if value is not None else self.unknown(x.name, (), x.sort)
+            return {env[x.name]: YES}
         if x.op == "int":
             return {x.number: YES}
         if isinstance(x.sort, ty.Bool):
@@ -321,6 +314,8 @@ class Grounder:
             return self._count(x, env)
         if x.op != "app":
             raise TypeError(f"not a scalar: {x.op}")
+        if isinstance(x.name, Choice):
+            return self._choice(x, x.name, env)
         if isinstance(x.name, BuiltIn | Element):
             return self._merged((self.scope.value(x.name, at), [y]) for at, y in self.arguments(x.args, env))
         self.sorts[x.name] = tuple([a.sort for a in x.args])
@@ -329,6 +324,20 @@ class Grounder:
             for values, guard in self.arguments(x.args, env)
             for v, y in self.unknown(x.name, values, x.sort).items()
         )
+
+    def _choice(self, x: Term, choice: Choice, env: dict[Name, int]) -> Cases:
+        """The first candidate. If there is none, it is the first element, or a representative outside of the scope."""
+        assert choice.variable is not None
+        variables, is_candidate = candidates(x)
+        names, none_yet = [v.name for v in variables], YES
+        cases: list[tuple[int, list[int]]] = []
+        for values in itertools.product(*(self.scope.elements(v.sort) for v in variables)):
+            here = self.formula(is_candidate, env | dict(zip(names, values, strict=True)))
+            cases.append((values[choice.variable], [none_yet, here]))
+            none_yet = self.circuit.all_of([none_yet, -here])
+        if not is_representative(x):
+            cases.append((self.scope.elements(x.sort)[0], [none_yet]))
+        return self._merged(iter(cases))
 
     def _count(self, x: Term, env: dict[Name, int]) -> Cases:
         found, names = {0: YES}, [v.name for v in x.bound]

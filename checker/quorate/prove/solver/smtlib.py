@@ -8,7 +8,6 @@ marked terms.
 
 from __future__ import annotations
 
-import hashlib
 import itertools
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -16,24 +15,22 @@ from typing import Literal
 
 from quorate.language import types as ty
 from quorate.prove.counting.first_order import first_order
-from quorate.prove.logic import normal_forms
+from quorate.prove.logic import choices, normal_forms
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import Axiom
 from quorate.prove.logic.symbols import (
     Auxiliary,
     BuiltIn,
     Element,
     Fact,
-    Free,
     LogicVariable,
     NegatedGoal,
     Origin,
     Sort,
-    Symbol,
     Vocabulary,
     show_sort,
 )
-from quorate.prove.logic.terms import Name, Term
-from quorate.prove.logic.witnesses import Chosen, with_choices
+from quorate.prove.logic.terms import Name, Symbol, Term
 from quorate.prove.solver.smtlib_names import name, sort_name
 from quorate.support.frozen import frozen
 
@@ -109,9 +106,9 @@ class Writer:
         return "\n".join([line for piece in self.pieces_of(facts, goal) for line in piece.lines])
 
     def pieces_of(self, facts: Sequence[tuple[str, Term]], goal: Term) -> list[_Piece]:
-        closed = _closed([*(formula for _, formula in facts), t.not_(goal)])
+        formulas = [*(formula for _, formula in facts), t.not_(goal)]
         origins: list[Origin] = [*_numbered(source for source, _ in facts), NegatedGoal()]
-        return [self.piece(*item) for item in zip(origins, closed, strict=True)]
+        return [self.piece(*item) for item in zip(origins, formulas, strict=True)]
 
     def piece(self, origin: Origin, formula: Term) -> _Piece:
         """The text of one fact. The origin makes its witnesses different from those of other facts."""
@@ -154,29 +151,29 @@ class _Text:
     written: dict[Term, str] = field(default_factory=dict)
 
     def piece(self, origin: Origin, formula: Term) -> _Piece:
-        formula = first_order(formula, self.vocabulary, self.style.generous)
-        formula, choices = with_choices(formula, self.identity)
-        closed = [t.implies(c.exists, c.definition) for c in choices if not c.variables]
-        parts = normal_forms.clauses(t.and_(formula, *closed), origin)
+        t.require_closed(formula)
+        axioms = choices.axioms(formula)
+        closed = [self.first_order(axiom.body) for axiom in axioms if not axiom.variables]
+        parts = normal_forms.clauses(t.and_(self.first_order(formula), *closed), origin)
         terms = {x: self.term(x) for x in self.interesting(parts)}
         copies = []
         if self.style.marks:
             copies = [p for p in parts if self.style.generous and _is_short(origin, p)]
             parts = tuple(map(self.marked, parts))
         lines = (*(self.term(t.renamed(p)) for p in parts), *(self.everywhere(t.renamed(p)) for p in copies))
-        meanings = [self.meaning(choice) for choice in choices if choice.variables]
+        meanings = [self.meaning(axiom) for axiom in axioms if axiom.variables]
         return _Piece((*lines, *meanings), terms, self.symbols, self.sorts)
 
-    def identity(self, formula: Term) -> str:
-        return hashlib.sha256(self.term(formula).encode()).hexdigest()[:32]
-
-    def meaning(self, choice: Chosen) -> str:
-        """The definition of a choice, which the solver takes up for the terms with which the choice is mentioned."""
-        body = normal_forms.negation_normal(choice.definition)
+    def meaning(self, axiom: Axiom) -> str:
+        """The axiom of a choice, which the solver takes up for the terms with which the choice is mentioned."""
+        body = normal_forms.negation_normal(self.first_order(axiom.body))
         if self.style.marks:
-            marked = [x for x in choice.values if self.style.witnesses and not isinstance(x.sort, _Interpreted)]
+            marked = [x for x in axiom.triggers if self.style.witnesses and not isinstance(x.sort, _Interpreted)]
             body = t.and_(self.marked(body), *map(self.mark, marked))
-        return self._quantifier(t.forall(choice.variables, t.renamed(t.implies(choice.exists, body))), [choice.exists])
+        return self._quantifier("forall", axiom.variables, t.renamed(body), *([x] for x in axiom.triggers))
+
+    def first_order(self, formula: Term) -> Term:
+        return first_order(formula, self.vocabulary, self.style.generous)
 
     def comparable(self, a: Term, b: Term) -> bool:
         return a.sort == b.sort and a.sort in self.vocabulary.orders and not (a.args or b.args)
@@ -201,7 +198,7 @@ class _Text:
 
     def everywhere(self, f: Term) -> str:
         """A universal formula whose variables are instantiated with all marked terms, and with no others."""
-        return self._quantifier(f, [self.mark(v) for v in f.bound])
+        return self._quantifier("forall", f.bound, f.args[0], [self.mark(v) for v in f.bound])
 
     def interesting(self, parts: Iterable[Term]) -> Iterable[Term]:
         """The closed terms of the step, the goal and witnesses, which get marks."""
@@ -222,7 +219,7 @@ class _Text:
             covered = _covered(f, args[0])
             open_ = [v for v in f.bound if v.name not in covered and not isinstance(v.sort, _Interpreted)]
             return t.forall(f.bound, t.implies(t.and_(*map(self.mark, open_)), args[0]))
-        if f.op in ("exists", "the") and self.style.witnesses:
+        if f.op == "exists" and self.style.witnesses:
             marks = [self.mark(v) for v in f.bound if not isinstance(v.sort, _Interpreted)]
             return t.exists(f.bound, t.and_(*marks, *args))
         return t.rebuild(f, args)
@@ -255,8 +252,8 @@ class _Text:
                 return str(x.number) if x.number >= 0 else f"(- {-x.number})"
             case "true" | "false":
                 return x.op
-            case "forall" | "exists" | "the":
-                return self._quantifier(x, _trigger(x) if self.style.thorough else ())
+            case "forall" | "exists":
+                return self._quantifier(x.op, x.bound, x.args[0], _trigger(x) if self.style.thorough else ())
             case "le":
                 return self._comparison(x)
             case _:
@@ -293,16 +290,14 @@ class _Text:
         a, b = map(self.term, x.args)
         return f"({'<=' if isinstance(sort, ty.Int) or self.is_int(sort) else _le(sort)} {a} {b})"
 
-    def _quantifier(self, x: Term, trigger: Sequence[Term]) -> str:
-        kind = "forall" if x.op == "forall" else "exists"
-        variables = self._binders(x.bound)
-        body = self.term(t.and_(*x.args)) if x.op == "the" else self.term(x.args[0])
-        inside = " ".join(d for v in x.bound if (d := self.domain(self.term(v), v.sort)))
+    def _quantifier(self, kind: str, variables: Sequence[Term], formula: Term, *triggers: Sequence[Term]) -> str:
+        binders, body = self._binders(variables), self.term(formula)
+        inside = " ".join(d for v in variables if (d := self.domain(self.term(v), v.sort)))
         if inside:
             body = f"(=> (and {inside}) {body})" if kind == "forall" else f"(and {inside} {body})"
-        if trigger:
-            body = f"(! {body} :pattern ({' '.join(map(self.term, trigger))}))"
-        return f"({kind} ({variables}) {body})"
+        if patterns := [f":pattern ({' '.join(map(self.term, trigger))})" for trigger in triggers if trigger]:
+            body = f"(! {body} {' '.join(patterns)})"
+        return f"({kind} ({binders}) {body})"
 
     def _binders(self, variables: Iterable[Term]) -> str:
         return " ".join(f"({self.term(v)} {self.sort(v.sort)})" for v in variables)
@@ -443,16 +438,6 @@ def _numbered(names: Iterable[str]) -> Iterator[Fact]:
     for each in names:
         seen[each] = seen.get(each, 0) + 1
         yield Fact(each, seen[each])
-
-
-def _closed(formulas: list[Term]) -> list[Term]:
-    """The formulas with constants in place of free variables. The same variable gets the same constant in all."""
-    found: dict[Name, Term] = {}
-    for formula in formulas:
-        for x in t.subterms(formula) if formula.free else ():
-            if x.op == "var" and x.name in formula.free and x.name not in found:
-                found[x.name] = t.app(Free(len(found)), (), x.sort)
-    return [t.substitute(formula, found) if formula.free else formula for formula in formulas]
 
 
 def _covered(quantifier: Term, body: Term) -> set[Name]:

@@ -12,12 +12,14 @@ from urllib.parse import quote_plus
 
 from quorate.language import types as ty
 from quorate.prove.logic import symbols as s
+from quorate.prove.logic.terms import Choice, Selection, Symbol, Term
+from quorate.support.digests import digest
 
 _Words = tuple[str | int | None, ...]
 
 
 @lru_cache(maxsize=4096)
-def name(symbol: s.Symbol | s.LogicVariable) -> str:
+def name(symbol: Symbol | s.LogicVariable) -> str:
     """The quoted name of a symbol or variable."""
     return _quoted(_symbol(symbol))
 
@@ -26,6 +28,19 @@ def name(symbol: s.Symbol | s.LogicVariable) -> str:
 def sort_name(sort: s.Sort) -> str:
     """The name of a sort, which is quoted unless SMT-LIB defines the sort."""
     return ty.show(sort) if isinstance(sort, ty.Bool | ty.Int) else _quoted(_sort(sort))
+
+
+def identity(x: Term) -> str:
+    """A text that no other term has."""
+    head = "" if x.name is None else str(x.name) if isinstance(x.name, int) else name(x.name)
+    return f"({x.op} {head} {sort_name(x.sort)} {len(x.bound)} {' '.join(map(identity, (*x.bound, *x.args)))})"
+
+
+def _selection(selection: Selection) -> str:
+    rank = selection.rank
+    order = () if rank is None else (rank.kind, identity(rank.present), identity(rank.key))
+    variables = (" ".join(map(identity, each)) for each in (selection.parameters, selection.variables))
+    return digest(*variables, identity(selection.member), *order)
 
 
 def _quoted(words: _Words) -> str:
@@ -50,7 +65,7 @@ def _sort(sort: s.Sort) -> _Words:
             assert_never(sort)
 
 
-def _symbol(symbol: s.Symbol | s.LogicVariable) -> _Words:
+def _symbol(symbol: Symbol | s.LogicVariable) -> _Words:
     match symbol:
         case s.LogicVariable():
             return symbol
@@ -66,10 +81,8 @@ def _symbol(symbol: s.Symbol | s.LogicVariable) -> _Words:
             return "counted", kind, of, level
         case s.Skolem(origin, number):
             return ("fact", origin.name, origin.occurrence, number) if isinstance(origin, s.Fact) else ("goal", number)
-        case s.Choice(definition, width, variable):
-            return "choice", definition, width, variable
-        case s.Free(number):
-            return "witness", number
+        case Choice(selection, variable):
+            return "choice", _selection(selection), variable
         case _:
             assert_never(symbol)
 

@@ -1,0 +1,226 @@
+"""Choice functions: `max`, `min`, and the element that represents a set, map or sequence.
+
+Each is a total function of the terms in its definition, so mentions that differ only in these terms share a symbol.
+The symbol carries the definition (`terms.Selection`). Its axiom is a conservative extension: whatever the state is,
+some function satisfies it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import lru_cache
+
+from quorate.language import types as ty
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import BuiltIn, Element, LogicVariable, Objects
+from quorate.prove.logic.terms import Choice, Name, Rank, Selection, Term
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Chosen:
+    """A selection applied to arguments."""
+
+    selection: Selection
+    arguments: tuple[Term, ...]
+
+    @property
+    def values(self) -> tuple[Term, ...]:
+        """The term for each variable of the selection."""
+        numbered = enumerate(self.selection.variables)
+        return tuple(t.app(Choice(self.selection, i), self.arguments, v.sort) for i, v in numbered)
+
+    @property
+    def exists(self) -> Term:
+        """The formula stating that there is a member to choose."""
+        s = self.selection
+        if s.rank is None or _is_inhabited(s):
+            return t.TRUE
+        return t.app(Choice(s, None), self.arguments, t.BOOL)
+
+
+def choice(variables: Sequence[Term], member: Term, rank: Rank | None = None) -> Chosen:
+    """The choice of values for the variables. Without a rank, a member must exist in every state."""
+    found = Selection((), tuple(variables), member, rank)
+    lifting = _Lifting(any(x.op == "count" for part in _parts(found) for x in t.subterms(part)))
+    inner = frozenset(v.name for v in variables)
+    lifted = _with_parts(found, found.variables, [lifting.lifted(part, inner) for part in _parts(found)])
+    selection = replace(_renamed(lifted, 0), parameters=tuple(lifting.parameters.values()))
+    return Chosen(_shared(selection), tuple(lifting.parameters))
+
+
+def is_representative(x: Term) -> bool:
+    """Whether the term is the element that represents a computed set, map or sequence. A finite scope may lack it."""
+    return isinstance(x.name, Choice) and x.name.selection.rank is None
+
+
+def may_be_unbounded(s: Selection) -> bool:
+    """Whether there can be members, but none with an extreme key. Sorts and orders are finite in every instance."""
+    is_infinite = any(isinstance(v.sort, ty.Int | Objects) for v in s.variables)
+    return s.rank is not None and s.rank.key.sort == t.INT and is_infinite
+
+
+# --- lambda lifting ---------------------------------------------------------------------------------
+
+
+class _Lifting:
+    """Replaces the greatest scalars that do not depend on bound variables by parameters."""
+
+    def __init__(self, counts: bool) -> None:
+        self.counts = counts
+        self.parameters: dict[Term, Term] = {}
+        self.known: dict[Term, Term] = {}
+
+    def lifted(self, x: Term, inner: frozenset[Name]) -> Term:
+        if x not in self.known:
+            if x.free.isdisjoint(inner) and self.is_argument(x):
+                self.known[x] = self.parameters[x] = t.var(LogicVariable("p", len(self.parameters)), x.sort)
+            else:
+                inner |= {v.name for v in x.bound}
+                self.known[x] = t.rebuild(x, tuple(self.lifted(a, inner) for a in x.args))
+        return self.known[x]
+
+    def is_argument(self, x: Term) -> bool:
+        if x.op == "var":
+            return True
+        if x.op == "ite" and isinstance(x.sort, ty.Enum):
+            return False  # the case of an enum must agree with its fields, or no element represents the value
+        if x.sort == t.INT and self.counts:
+            return False  # counting has to see which bounds are constant
+        is_literal = x.op == "int" or (isinstance(x.name, BuiltIn | Element) and not x.args)
+        return x.sort != t.BOOL and not x.quantified and not is_literal
+
+
+@lru_cache(maxsize=1024)
+def _shared(selection: Selection) -> Selection:
+    """One object for equal selections, which makes it cheap to compare their symbols."""
+    return selection
+
+
+def _parts(s: Selection) -> tuple[Term, ...]:
+    return (s.member,) if s.rank is None else (s.member, s.rank.present, s.rank.key)
+
+
+def _with_parts(s: Selection, variables: tuple[Term, ...], parts: Sequence[Term]) -> Selection:
+    return Selection(s.parameters, variables, parts[0], s.rank and Rank(s.rank.kind, *parts[1:]))
+
+
+def _renamed(s: Selection, start: int) -> Selection:
+    """The selection with its own variables and all bound ones numbered from `start`."""
+    own = tuple(t.var(LogicVariable("x", start + i), v.sort) for i, v in enumerate(s.variables))
+    names = {v.name: x for v, x in zip(s.variables, own, strict=True)}
+    return _with_parts(s, own, [t.renamed(part, "x", start + len(own), names) for part in _parts(s)])
+
+
+def _at(s: Selection, values: Sequence[Term]) -> Selection:
+    """The member and the rank for these values of the variables."""
+    names = {v.name: x for v, x in zip(s.variables, values, strict=True)}
+    return _with_parts(s, (), [t.substitute(part, names) for part in _parts(s)])
+
+
+def _applied(chosen: Chosen) -> Selection:
+    """The selection with the arguments in place of its parameters. No variable of an argument is captured."""
+    free = (name for a in chosen.arguments for name in a.free)
+    s = _renamed(chosen.selection, 1 + max((n.number for n in free if isinstance(n, LogicVariable)), default=-1))
+    names = {p.name: a for p, a in zip(s.parameters, chosen.arguments, strict=True)}
+    return replace(_with_parts(s, s.variables, [t.substitute(part, names) for part in _parts(s)]), parameters=())
+
+
+# --- meaning in a finite structure ------------------------------------------------------------------
+
+
+@lru_cache(maxsize=1024)
+def candidates(application: Term) -> tuple[tuple[Term, ...], Term]:
+    """Variables, and the formula stating that the choice in this application may take their values.
+
+    In a finite structure, it takes the first such values. The relation of a selection says that there are some.
+    """
+    assert isinstance(application.name, Choice)
+    s = _applied(Chosen(application.name.selection, application.args))
+    if s.rank is None or application.name.variable is None:
+        return s.variables, s.member
+    bound = (v.name for part in _parts(s) for x in t.subterms(part) for v in x.bound)
+    last = max((n.number for n in (*bound, *(v.name for v in s.variables)) if isinstance(n, LogicVariable)), default=0)
+    return s.variables, t.and_(s.member, _is_extreme(_renamed(s, last + 1), s.rank))
+
+
+def _is_extreme(s: Selection, limit: Rank) -> Term:
+    """The formula stating that no member has a key beyond the limit."""
+    assert s.rank is not None
+    low, high = (s.rank, limit) if limit.kind == "max" else (limit, s.rank)
+    at_most = t.implies(low.present, t.and_(high.present, t.le(low.key, high.key)))
+    return t.forall(s.variables, t.implies(s.member, at_most))
+
+
+# --- axioms -----------------------------------------------------------------------------------------
+
+
+@frozen
+class Axiom:
+    """The body is true for all values of the variables. A solver needs it where one of the triggers occurs."""
+
+    variables: tuple[Term, ...]
+    triggers: tuple[Term, ...]
+    body: Term
+
+    @property
+    def formula(self) -> Term:
+        return t.forall(self.variables, self.body)
+
+
+def axioms(formula: Term) -> tuple[Axiom, ...]:
+    """The axioms of the choices in a formula, and of those in these axioms.
+
+    Closed arguments get an instance, since a quantifier could lead the query out of a decidable fragment.
+    """
+    found: dict[Chosen, Axiom] = {}
+    todo = [formula]
+    while todo:
+        for chosen in _mentions(todo.pop()):
+            if chosen not in found:
+                found[chosen] = _axiom(chosen)
+                todo.append(found[chosen].body)
+    return tuple(found.values())
+
+
+def with_axioms(formula: Term) -> Term:
+    """An equivalent formula that shows all that its choices depend on."""
+    own = axioms(formula)
+    return t.and_(formula, *(axiom.formula for axiom in own)) if own else formula
+
+
+def _mentions(formula: Term) -> Iterator[Chosen]:
+    for x in t.subterms(formula):
+        if isinstance(x.name, Choice):
+            yield Chosen(x.name.selection, x.name.selection.parameters if x.free else x.args)
+
+
+@lru_cache(maxsize=1024)
+def _axiom(chosen: Chosen) -> Axiom:
+    """If there is a member, the choice is one, and no member has a more extreme key."""
+    s, values, exists = _applied(chosen), chosen.values, chosen.exists
+    best = _at(s, values)
+    body = best.member
+    if s.rank is not None and best.rank is not None:
+        extreme = _is_extreme(s, best.rank)
+        if may_be_unbounded(s):
+            extreme = t.implies(_is_bounded(s, s.rank), extreme)
+        any_member = t.forall(s.variables, t.implies(s.member, exists))
+        body = t.and_(any_member, t.implies(exists, t.and_(body, extreme)))
+    variables = tuple(a for a in chosen.arguments if a.free)
+    return Axiom(variables, values if exists.op == "true" else (*values, exists), body)
+
+
+def _is_bounded(s: Selection, rank: Rank) -> Term:
+    """The formula stating that the integers among the keys do not go beyond some limit."""
+    limit = t.var(LogicVariable("a", 0), t.INT)
+    within = t.le(rank.key, limit) if rank.kind == "max" else t.le(limit, rank.key)
+    return t.exists((limit,), t.forall(s.variables, t.implies(t.and_(s.member, rank.present), within)))
+
+
+def _is_inhabited(s: Selection) -> bool:
+    """Whether the form of the selection shows a member, as in `j == zero or …`."""
+    cases = s.member.args if s.member.op == "or" else (s.member,)
+    sides = [pair for case in cases if case.op == "eq" for pair in (case.args, case.args[::-1])]
+    return s.member.op == "true" or any((a,) == s.variables and a.name not in b.free for a, b in sides)

@@ -1,0 +1,158 @@
+"""`max` and `min` are total functions with a conservative axiom, so a formula has one meaning."""
+
+import re
+
+import pytest
+import z3
+from quorate.language import types as ty
+from quorate.prove.logic import symbols as s
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import choice
+from quorate.prove.prove import planned
+from quorate.prove.solver.grounding import FiniteScope, Grounder
+from quorate.prove.solver.smtlib import Style, Writer
+from quorate.verdict import Assurance
+
+from tests.fuzz.solvers import solving_here, without_cross_check
+from tests.prove.proving import failed, spec, verdict
+
+
+@pytest.fixture(autouse=True)
+def solvers():
+    with solving_here(), without_cross_check():
+        yield
+
+
+MARKS = """spec Marks
+sort Node
+order Index from zero
+state marked: Map[Node, Set[Index]] = [n in Node -> {}]
+state seen: Map[Node, Index] = [n in Node -> zero]
+define latest(n in Node, i in Index) = max j in Index where j == zero or j <= i and j in marked[n]
+action mark(n in Node, i in Index)
+    marked[n] := marked[n] union {i}
+action look(n in Node, i in Index)
+    require latest(n, i) != zero and latest(n, i) <= i
+    seen[n] := latest(n, i)
+invariant Claim
+    CLAIM
+"""
+
+
+def test_the_mentions_of_a_max_are_one_term_and_need_no_condition_about_ties():
+    plan = planned(spec(MARKS.replace("CLAIM", "forall n in Node: latest(n, seen[n]) == seen[n]")))
+    (kept,) = (o for o in plan.obligations if o.kind == "kept" and o.action == "look")
+    script = Writer(plan.vocabulary, Style()).script([(f.name, f.formula) for f in kept.facts], kept.goal)
+    assert len(re.findall(r"declare-fun \|choice \w+ 0\|", script.declarations)) == 1
+    assert "|fact " not in script.declarations
+    assert all(o.decided for o in plan.obligations if o.kind == "defined")
+
+
+@pytest.mark.parametrize(
+    ("claim", "holds"),
+    [
+        ("forall n in Node: latest(n, seen[n]) == seen[n]", True),
+        ("forall n in Node, i in Index: latest(n, latest(n, i)) == latest(n, i)", True),
+        ("forall n in Node, i in Index: latest(n, i) == zero <=> not (exists j in marked[n]: zero < j <= i)", True),
+        ("forall n in Node, i in Index: latest(n, i) == zero <=> marked[n] == {}", False),
+        ("forall m, n in Node, i in Index: latest(m, i) == latest(n, i)", False),
+        ("forall n in Node: marked[n] != {} => (max j in marked[n]) == (min j in marked[n])", False),
+        ("forall n in Node: (if marked[n] == {} then zero else (max j in marked[n])) != zero", False),
+    ],
+)
+def test_claims_about_greatest_elements(claim, holds):
+    assert (verdict(MARKS.replace("CLAIM", claim)).assurance is Assurance.PROVED) is holds
+
+
+CLOCKS = """spec Clocks
+sort Node
+order Time from zero
+state told: Set[Map[Node, Time]] = {}
+state seen: Map[Node, Set[Time]] = [n in Node -> {zero}]
+state top: Map[Node, Time] = [n in Node -> zero]
+state best: Node? = none
+define newest(n in Node) = max t in seen[n]
+action learn(n in Node, t in Time)
+    seen[n] := seen[n] union {t}
+    top[n] := max(top[n], t)
+action announce
+    told := told union {[n in Node -> newest(n)]}
+lemma NotEmpty
+    forall n in Node: zero in seen[n]
+"""
+
+
+def test_the_entries_of_a_map_of_maxima_can_differ():
+    found = verdict(CLOCKS + "invariant Flat\n    forall m in told, a, b in Node: m[a] == m[b]\n")
+    assert failed(found) == ["Flat by announce"]
+    assert next(o.failure for o in found.obligations if o.failure).sizes == (("Node", "2"), ("Time", "2"))
+
+
+@pytest.mark.parametrize(
+    "more",
+    [
+        "invariant Top\n    top == [n in Node -> newest(n)]\n",
+        "step Grows\n    forall n in Node: [m in Node -> newest(m)][n] >= old([m in Node -> newest(m)])[n]\n",
+        "action elect\n    require forall a, b in Node: newest(a) == newest(b) => a == b\n"
+        "    best := max n in Node by newest(n)\n",
+    ],
+    ids=["map", "step", "key"],
+)
+def test_a_max_that_depends_on_a_key_is_a_function_of_it(more):
+    assert verdict(CLOCKS + more).assurance is Assurance.PROVED
+
+
+def test_a_tie_of_keys_is_undefined():
+    found = verdict(CLOCKS + "action elect\n    best := max n in Node by newest(n)\n")
+    assert failed(found) == ["elect: line 17 is defined"]
+
+
+COUNTS = """spec Counts
+sort Node
+state seen: Map[Node, Set[0..3]] = [n in Node -> {0}]
+state top: Map[Node, 0..LIMIT] = [n in Node -> 0]
+action learn(n in Node, i in 0..3)
+    seen[n] := seen[n] union {i}
+action sum_up
+    top := [n in Node -> max i in seen[n]]
+invariant NotEmpty
+    forall n in Node: 0 in seen[n]
+"""
+
+
+@pytest.mark.parametrize(("limit", "failures"), [("3", []), ("2", ["sum_up: line 8 is in range"])])
+def test_each_entry_of_a_map_of_maxima_must_be_in_range(limit, failures):
+    assert failed(verdict(COUNTS.replace("LIMIT", limit))) == failures
+
+
+X, Y = (t.var(s.LogicVariable("v", i), t.INT) for i in range(2))
+NOTHING = s.Vocabulary({}, {}, frozenset())
+
+
+def answer(facts, goal):
+    solver = z3.Solver()
+    solver.set("rlimit", 300_000)
+    solver.from_string(Writer(NOTHING, Style(marks=False)).script([("fact", f) for f in facts], goal).text)
+    return solver.check()
+
+
+@pytest.mark.parametrize(
+    ("member", "key"),
+    [(t.and_(t.le(t.integer(1), X), t.le(X, t.integer(0))), X), (t.le(t.integer(0), X), X), (t.TRUE, t.integer(0))],
+    ids=["empty", "without a greatest element", "ties"],
+)
+def test_the_axiom_of_an_undefined_max_contradicts_nothing(member, key):
+    (greatest,) = choice((X,), member, t.Rank("max", t.TRUE, key)).values
+    assert answer([t.eq(greatest, t.integer(7))], t.FALSE) != z3.unsat
+
+
+def test_a_bounded_set_of_integers_has_its_greatest_element():
+    (greatest,) = choice((X,), t.le(X, t.integer(7)), t.Rank("max", t.TRUE, X)).values
+    assert answer([], t.eq(greatest, t.integer(7))) == z3.unsat
+
+
+def test_a_free_variable_is_an_internal_error():
+    with pytest.raises(AssertionError, match="free variables"):
+        answer([t.le(X, Y)], t.FALSE)
+    with pytest.raises(AssertionError, match="free variables"):
+        Grounder(FiniteScope({ty.Sort("Node"): 2}, range(2))).literal(t.le(X, Y))
