@@ -93,6 +93,15 @@ def test_the_next_element_is_greater_in_every_style(style: Style) -> None:
     assert answer(vocabulary, style, goes_on, t.lt(after, x)) != z3.unsat
 
 
+@pytest.mark.parametrize("style", [Style("free"), Style("int")], ids=["free", "int"])
+@pytest.mark.parametrize("kind", ["next", "previous"])
+def test_an_end_of_an_order_can_be_its_own_neighbour_in_every_style(style: Style, kind: str) -> None:
+    index = ty.Order("Index")
+    x = t.app(s.Uninterpreted(s.Stored("x")), (), index)
+    vocabulary = s.Vocabulary({index: True}, {}, frozenset({index}))
+    assert answer(vocabulary, style, [], t.not_(t.eq(t.built_in(kind, index, x), x))) != z3.unsat
+
+
 @pytest.mark.parametrize("label", ["guard 1", "goal"])
 def test_facts_with_the_same_name_have_different_witnesses(label: str) -> None:
     x = t.var(s.LogicVariable("v", 0), ty.Sort("Node"))

@@ -155,7 +155,10 @@ BuiltInKind: TypeAlias = Literal["zero", "next", "previous", "continues", "size"
 
 @frozen
 class BuiltIn:
-    """A symbol whose meaning follows from the size of a sort. `continues`: whether an element has a next one."""
+    """A symbol whose meaning follows from the size of a sort. `continues`: whether an element has a next one.
+
+    The `next` of a last element, and the `previous` of the first, are these elements themselves.
+    """
 
     kind: BuiltInKind
     sort: Sort

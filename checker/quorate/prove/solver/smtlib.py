@@ -272,18 +272,22 @@ class _Text:
         return f"({text} {' '.join(map(self.term, x.args))})" if x.args else text
 
     def _step(self, symbol: BuiltIn, args: tuple[Term, ...]) -> str:
-        """The least, next or previous element of an order."""
+        """The least, next or previous element of an order. An end of the order is its own neighbour."""
         self.sort(symbol.sort)
-        if self.is_int(symbol.sort):
-            return f"({'+' if symbol.kind == 'next' else '-'} {self.term(args[0])} 1)" if args else "0"
-        return f"({name(symbol)} {self.term(args[0])})" if args else name(symbol)
+        if not self.is_int(symbol.sort):
+            return f"({name(symbol)} {self.term(args[0])})" if args else name(symbol)
+        if not args:
+            return "0"
+        x = self.term(args[0])
+        if symbol.kind == "next":
+            return f"(let ((|a| {x})) (ite (< (+ |a| 1) {_top(symbol.sort)}) (+ |a| 1) |a|))"
+        return f"(let ((|a| {x})) (ite (< 0 |a|) (- |a| 1) |a|))"
 
     def _continues(self, x: Term) -> str:
         """The formula stating that an element has a next one."""
-        after = self.term(t.built_in("next", x.sort, x))
         if self.is_int(x.sort):
-            return f"(< {after} {_top(x.sort)})"
-        return f"(not ({_le(x.sort)} {after} {self.term(x)}))"
+            return f"(< (+ {self.term(x)} 1) {_top(x.sort)})"
+        return f"(not ({_le(x.sort)} {self.term(t.built_in('next', x.sort, x))} {self.term(x)}))"
 
     def _comparison(self, x: Term) -> str:
         sort = x.args[0].sort
@@ -388,7 +392,7 @@ class _Text:
         return axioms
 
     def _step_axioms(self, sort: Sort, s: str, le: str) -> list[str]:
-        """Axioms of the next and previous element, for all elements except a last one."""
+        """Axioms of the next and previous element. They leave the values at the ends open, which only weakens them."""
         after, before = name(BuiltIn("next", sort)), name(BuiltIn("previous", sort))
         zero = name(BuiltIn("zero", sort))
         return [
