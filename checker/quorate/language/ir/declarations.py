@@ -220,6 +220,11 @@ class ActionDecl(Declared):
         return self.kind == "action" and self.message is not None
 
     @property
+    def prevents_deadlock(self) -> bool:
+        """Whether a state in which the step is enabled is not a deadlock. Faults may never happen, so they do not."""
+        return self.kind in ("action", "timeout", "on", "heal")
+
+    @property
     def is_fair_alone(self) -> bool:
         """Whether each choice of the parameters is fair by itself."""
         return self.fairness is not None and self.fairness.choice is None
