@@ -32,10 +32,10 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.13"
-      - name: Compare the tag with the version of the package
-        run: grep -Fx "__version__ = \"${GITHUB_REF_NAME#v}\"" checker/quorate/support/version.py
       - name: Build
         run: pip install -q build && python -m build
+      - name: Compare the tag with the version of the package
+        run: test -f "dist/quorate_checker-${GITHUB_REF_NAME#v}.tar.gz"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: dist

@@ -395,3 +395,8 @@ def test_results_in_a_document_keep_their_files() -> None:
         ("specs/paxos.spec", Outcome.VIOLATED),
         ("specs/paxos.spec", Outcome.PASSED),
     ]
+
+
+def test_sarif_has_the_version_of_a_commit_as_a_semantic_version() -> None:
+    (run,) = json.loads(sarif(Report((), version="0.1.1.dev12+g0123abc")))["runs"]
+    assert run["tool"]["driver"]["semanticVersion"] == "0.1.1-dev.12+g0123abc"

@@ -13,8 +13,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quorate import __version__
 from ruamel.yaml import YAML
+
+from tests.repository.checkouts import commit, git
 
 ROOT = Path(__file__).parents[2]
 SCRIPTS = Path(sys.executable).parent
@@ -150,7 +151,7 @@ def sources(tmp_path: Path) -> Path:
     shutil.copytree(ROOT / "checker", copy / "checker", ignore=shutil.ignore_patterns("*.egg-info", "__pycache__"))
     for name in ("specs", "docs"):
         shutil.copytree(ROOT / name, copy / name)
-    for name in ("pyproject.toml", "setup.py", "MANIFEST.in", "README.md", "LICENSE"):
+    for name in ("pyproject.toml", "setup.py", "MANIFEST.in", "README.md", "LICENSE", ".gitignore"):
         shutil.copy(ROOT / name, copy)
     return copy
 
@@ -175,13 +176,18 @@ def test_a_release_is_built_and_tried(runner: Runner, sources: Path) -> None:
     python = runner.temp / "python"
     subprocess.run([sys.executable, "-m", "venv", python], check=True)
     path = f"{python / 'bin'}{os.pathsep}{os.environ['PATH']}"
-    runner.variables = {"GITHUB_REF_NAME": f"v{__version__}", "PATH": path}
+    runner.variables = {"GITHUB_REF_NAME": "v1.2.3", "PATH": path}
+    git(sources, "init")
+    commit(sources)
+    git(sources, "tag", "v1.2.3")
     for step in [*shell_steps(RELEASE, "build"), *shell_steps(RELEASE, "try")]:
         ran = runner.run(step)
         assert ran.returncode == 0, ran.stdout + ran.stderr
 
 
-def test_a_release_needs_the_tag_of_its_version(runner: Runner, sources: Path) -> None:
-    runner.workspace, runner.variables = sources, {"GITHUB_REF_NAME": "v999.0"}
-    compare, _ = shell_steps(RELEASE, "build")
+def test_a_release_needs_the_tag_of_its_version(runner: Runner) -> None:
+    (runner.workspace / "dist").mkdir()
+    (runner.workspace / "dist" / "quorate_checker-1.2.4.dev0+g0123abc.d20260101.tar.gz").touch()
+    runner.variables = {"GITHUB_REF_NAME": "v1.2.3"}
+    _, compare = shell_steps(RELEASE, "build")
     assert runner.run(compare).returncode == 1

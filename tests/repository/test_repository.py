@@ -12,6 +12,8 @@ from pathlib import Path
 import pytest
 import quorate
 from mutants import MUTANTS
+from packaging.version import Version
+from quorate.support.version import WITHOUT_GIT
 
 ROOT = Path(__file__).parents[2]
 PAGES = [
@@ -72,11 +74,10 @@ def test_the_site_has_no_broken_links_and_its_navigation_has_every_page(tmp_path
 
 
 def test_all_files_have_the_same_version() -> None:
-    version = quorate.__version__
+    version = re.findall(r"^## (\d\S+)", (ROOT / "CHANGELOG.md").read_text(encoding="utf-8"), re.MULTILINE)[0]
     assert f"\nversion: {version}\n" in (ROOT / "CITATION.cff").read_text(encoding="utf-8")
     assert json.loads((ROOT / "editors/vscode/package.json").read_text(encoding="utf-8"))["version"] == version
-    newest = re.search(r"^## (\S+)", (ROOT / "CHANGELOG.md").read_text(encoding="utf-8"), re.MULTILINE)
-    assert newest is not None and newest[1] == version
+    assert Version(WITHOUT_GIT) > Version(version) and Version(quorate.__version__) >= Version(version)
 
 
 def test_the_mutant_in_the_contributing_guide_exists() -> None:

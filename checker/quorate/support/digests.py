@@ -38,5 +38,5 @@ def _sources(folder: str) -> Iterator[bytes]:
 
 @cache
 def program_digest() -> str:
-    """The digest of this program and of the solver's version. Its own version stays the same during development."""
+    """The digest of this program and of the solver's version. Its own version does not follow edits of a checkout."""
     return digest(solver_version(), source_digest(Path(__file__).parents[1]))

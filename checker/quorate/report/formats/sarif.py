@@ -44,7 +44,7 @@ def sarif(report: Report) -> str:
     hashes = cache(line_hashes)
     driver: JsonObject = {
         "name": "Quorate",
-        "semanticVersion": report.version,
+        "semanticVersion": report.version.replace(".dev", "-dev."),
         "rules": [_rule(name) for name in rules],
     }
     if report.version == "unknown":
