@@ -164,18 +164,20 @@ def _fold(job: PieceJob, names: ElementNames, margins: Mapping[str, int], arrivi
     An entry that is no longer folded can contain further numbers, so this is repeated until none is missing.
     """
 
-    def convert() -> tuple[Arrival | None, dict[str, set[int]]]:
+    def convert() -> tuple[Arrival | None, Importer]:
         importer = Importer(job.spec, job.foldable.growing, names)
-        return arriving and arriving.converted(job.spec, importer), importer.missing
+        return arriving and arriving.converted(job.spec, importer), importer
 
     names.axes = {}
-    first, missing = convert()
-    numbers = {order: {*names.numbers.get(order, ()), *missing.get(order, ())} for order in margins}
+    first, found = convert()
+    numbers = {order: {*names.numbers.get(order, ()), *found.missing.get(order, ())} for order in margins}
+    greatest = {order: max([found.greatest[order], *names.numbers.get(order, ())]) for order in margins}
     single: dict[str, set[int]] = {}
-    while margins and (missing or not names.axes):
-        single = {order: {*single.get(order, ()), *missing.get(order, ())} for order in margins}
-        names.axes = {order: _axis(order, numbers[order], margins[order], single[order]) for order in margins}
-        first, missing = convert()
+    while margins and (found.missing or not names.axes):
+        single = {order: {*single.get(order, ()), *found.missing.get(order, ())} for order in margins}
+        axes = (_axis(order, numbers[order], margins[order], single[order]) for order in margins)
+        names.axes = {axis.order: replace(axis, greatest=greatest[axis.order]) for axis in axes}
+        first, found = convert()
     for sort, elements in names.elements.items():
         if len(elements) + MOST_UNNAMED > MOST_ELEMENTS and sort not in names.closed:
             raise TooLarge(sort)

@@ -6,6 +6,7 @@ maps and sets over folded orders.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
 from typing import TypeAlias, assert_never
@@ -112,16 +113,19 @@ class Importer(_Conversion):
     """Converts portable values for an instance, and adds the elements of sorts that they have to `names`.
 
     The results are valid only if `missing` stays empty. It collects, by order, the numbers that need an own element.
+    `greatest` has, by order, the least possible last element of an instance that has these values.
     """
 
     def __init__(self, spec: ir.Spec, growing: Collection[str], names: ElementNames) -> None:
         super().__init__(spec, growing)
         self._names = names
         self.missing: dict[str, set[int]] = {}
+        self.greatest: Counter[str] = Counter()
 
     def _element(self, type_: ty.Sort | ty.Order, value: Value) -> Value:
         if isinstance(type_, ty.Sort):
             return self._names.element(type_.name, value)
+        self.greatest[type_.name] = max(self.greatest[type_.name], value)
         return self._position(type_.name, value)
 
     def _position(self, order: str, number: int) -> int:
@@ -135,6 +139,7 @@ class Importer(_Conversion):
         axis, found = self._names.axes.get(order), []
         for run in value:
             first = self._position(order, run.low)
+            self.greatest[order] = max(self.greatest[order], run.low - 1)  # the last run can be past the end
             elements = range(0) if axis is None else range(first, axis.at(run.end))
             if axis is None or is_constant(run):
                 found += [item(run.value)] * len(elements)
