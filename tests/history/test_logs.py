@@ -106,10 +106,19 @@ def test_the_order_of_lines_counts_if_the_clock_steps_back(history: Command) -> 
     assert code == 1 and "`time` decreases in line 3 of h0" in output
 
 
+@pytest.mark.parametrize("end", ["0 :fail {}", "0 :info {}", ""])
 @pytest.mark.parametrize(("model", "operation"), [("register", ":write 1"), ("rw-register", ":txn [[:w 1 1]]")])
-def test_a_history_without_a_success_holds_with_a_note(history: Command, model: str, operation: str) -> None:
-    code, output = history(model, f"0 :invoke {operation}\n0 :fail {operation}")
-    assert code == 0 and "no operation succeeded" in output
+def test_a_history_without_a_success_has_nothing_to_check(
+    history: Command, model: str, operation: str, end: str
+) -> None:
+    code, output = history(model, f"0 :invoke {operation}\n{end.format(operation)}")
+    assert code == 5 and output.startswith("nothing to check: no operation succeeded")
+
+
+def test_a_bank_that_was_never_read_has_nothing_to_check(history: Command) -> None:
+    transfer = ":transfer {:from 0, :to 1, :amount 2}"
+    code, output = history("bank", f"0 :invoke {transfer}\n0 :ok {transfer}\n0 :invoke :read nil\n0 :fail :read nil")
+    assert code == 5 and output.startswith("nothing to check: no read succeeded")
 
 
 @pytest.mark.parametrize(("begin", "code"), [(19, 0), (20, 0), (21, 1)])

@@ -117,10 +117,9 @@ def _read(log: Log, workload: Workload, about: Consistency) -> tuple[Consistency
         of = _started(of, workload.initial, notation)
         operations = operations_of(log, workload.model, of)
         about, decide = _sized(about, operations), partial(_of_operations, operations, of, notation)
-    if log.types <= {"info"}:
-        about, decide = replace(about, is_empty=True, reason="the history has no operations"), lambda empty, _: empty
-    elif "ok" not in log.types:
-        log.notes.append("no operation succeeded, so this history cannot show a fault")
+    if "ok" not in log.types:
+        reason = "the history has no operations" if log.types <= {"info"} else "no operation succeeded"
+        about, decide = replace(about, is_empty=True, reason=reason), lambda empty, _: empty
     return replace(about, notes=tuple(log.notes)), decide
 
 
@@ -143,6 +142,8 @@ def _of_operations(
     operations: Sequence[Operation], of: Object, notation: Notation, about: Consistency, deadline: float | None
 ) -> Consistency:
     fault = find_fault(operations, of, about.level, deadline)
+    if fault is None and (reason := of.nothing_to_check(operations)):
+        return replace(about, is_empty=True, reason=reason)
     if fault is None:
         return replace(about, answer="consistent", notes=(*about.notes, *of.notes(operations)))
     if of.initial == type(of).initial and not fault.cut:

@@ -42,7 +42,7 @@ class Consistency:
     If it is inconsistent, `part` is a small inconsistent subset of its operations, one of them marked as at fault, and
     `message` describes the error. Transactions have `anomalies` instead of a part. `reason` explains an inconclusive
     answer, and `notes` say what was skipped or assumed. `cut` says what stopped the check, or the search for a small
-    part. A history without operations `is_empty`.
+    part. A history `is_empty` if there is nothing to check, as when no operation succeeded.
     """
 
     file: str

@@ -70,11 +70,14 @@ class Bank(Object):
             return ""
         return f"gives {{{', '.join(f'{account}: {literal(amount)}' for account, amount in _read(operation))}}}"
 
+    def nothing_to_check(self, operations: Sequence[Operation]) -> str:
+        return "no read succeeded" if first_read(operations) is None else ""
+
     def notes(self, operations: Sequence[Operation]) -> tuple[str, ...]:
         first = first_read(operations)
-        if first is None:
-            return ("no read succeeded, so this history cannot show a fault",)
-        return (f"the total, {_total(first)}, is that of the first read; `--initial` sets it",) * (self.total is None)
+        if first is None or self.total is not None:
+            return ()
+        return (f"the total, {_total(first)}, is that of the first read; `--initial` sets it",)
 
     def step(self, state: ObjectState, operation: Operation) -> tuple[ObjectState] | None:
         assert isinstance(state, _Balances)

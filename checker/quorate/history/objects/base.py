@@ -91,6 +91,10 @@ class Object(ABC):
             return f"gives {shown(operation.result)}" if operation.known else ""
         return shown(operation.value)
 
+    def nothing_to_check(self, operations: Sequence[Operation]) -> str:
+        """Why a history without a fault says nothing about the service; empty if it does."""
+        return ""
+
     def notes(self, operations: Sequence[Operation]) -> tuple[str, ...]:
         """The limits of the answer "holds" for this history."""
         return ()

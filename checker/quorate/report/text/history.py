@@ -73,6 +73,8 @@ def sentence(found: Consistency) -> tuple[str, str]:
         case "inconsistent":
             return "violated", f"{found.file} is not {adjective}: {found.message}"
         case "inconclusive":
+            if found.is_empty:
+                return "nothing to check", f"{found.reason}, so {found.file} cannot show a fault"
             return "inconclusive", f"{found.reason}; {found.file} may or may not be {adjective}"
 
 
