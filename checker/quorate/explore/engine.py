@@ -8,13 +8,25 @@ from dataclasses import replace
 from quorate.explore.capabilities import Accepts, Preserves
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns
-from quorate.explore.problem import Options, Problem
+from quorate.explore.problem import Goal, Options, Problem
 from quorate.explore.search import Answer, OnProgress, Progress
+from quorate.language.constructs.allowlist import Allowlist, named
 from quorate.support.frozen import frozen
 
 
 class Unavailable(Exception):
     """An engine cannot solve a problem. The message gives the reason in one clause."""
+
+
+GOALS = named(Goal, "name clauses", kind="invariant lemma step reachable probe waypoint")
+"""The group of constructs for the goals of a problem."""
+
+
+def require(allowed: Allowlist, problem: Problem) -> None:
+    """Raise Unavailable unless all constructs in the spec, the instance and the goals are on the list."""
+    instance = problem.interpreter.instance
+    if obstacle := allowed.obstacle(instance.spec, instance.decl, *problem.goals):
+        raise Unavailable(obstacle)
 
 
 @frozen

@@ -10,7 +10,10 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.constructs import groups
 from quorate.language.traverse import bottom_up, free, freshened, substitute, subterms
+
+_ALWAYS_DEFINED = groups.TOTAL | groups.CONTROL | groups.SENT | groups.IN_TRANSIT
 
 
 class Analysis:
@@ -48,9 +51,7 @@ class Analysis:
 
     def _total_root(self, expr: ir.Expr) -> bool:
         match expr:
-            case ir.Unwrap() | ir.Extreme() | ir.Next() | ir.Previous() | ir.Append() | ir.Prefix() | ir.SeqLiteral():
-                return False
-            case ir.Suffix() | ir.Concat() | ir.Subsets() | ir.Recur():
+            case ir.Extreme() | ir.Recur():
                 return False
             case ir.Divide(right=divisor):
                 return isinstance(divisor, ir.Const) and divisor.value > 0
@@ -61,7 +62,7 @@ class Analysis:
                     self._total[expr.name] = self.total(self.definitions[expr.name].body)
                 return self._total[expr.name]
             case _:
-                return True
+                return _ALWAYS_DEFINED.has_root(expr)
 
     def unfolded(self, call: ir.Call, uids: Iterator[int]) -> ir.Expr:
         """The body of the definition with these arguments, and new uids for bound names."""

@@ -1,0 +1,141 @@
+"""Sets of constructs, and the search for a part of a spec that is not in such a set."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import MISSING, fields, is_dataclass
+from functools import cache
+from typing import Any, NamedTuple
+
+from quorate.language import ir
+from quorate.source import Source, Span
+from quorate.support.frozen import frozen
+
+
+class Form(NamedTuple):
+    """A construct: a class of the typed form, one of its fields, or one value of a field such as `kind`."""
+
+    owner: type
+    field: str = ""
+    value: str = ""
+
+    def __str__(self) -> str:
+        whole = f"`{self.owner.__name__}`"
+        if self.value:
+            return f"the {self.field} `{self.value}` of {whole}"
+        return f"the field `{self.field}` of {whole}" if self.field else whole
+
+
+@frozen
+class Constructs:
+    """A set of constructs. The content of an `ignored` field has no effect on the result, so it can be anything."""
+
+    handled: frozenset[Form] = frozenset()
+    ignored: frozenset[Form] = frozenset()
+
+    def __or__(self, other: Constructs) -> Constructs:
+        handled = self.handled | other.handled
+        return Constructs(handled, (self.ignored | other.ignored) - handled)
+
+    def has_root(self, expr: ir.Expr) -> bool:
+        """Whether the class of an expression is in the set, with its operator or kind if it has one."""
+        owner: Any = type(expr)
+        return Form(owner) in self.handled and all(
+            Form(owner, name, getattr(expr, name)) in self.handled for name in _choices(owner)
+        )
+
+
+def named(owners: type | tuple[type, ...], names: str = "", /, *, ignored: str = "", **values: str) -> Constructs:
+    """Classes with some of their fields. A field with a `Literal` type is named with its values. Names are separated by
+    spaces, or by commas if one has a space. The position, the name of a declaration and the type of an expression are
+    always included."""
+    handled, skipped = set[Form](), set[Form]()
+    for owner in owners if isinstance(owners, tuple) else (owners,):
+        known = {field.name for field in fields(owner)}
+        if unknown := {*names.split(), *ignored.split(), *values} - known:
+            raise TypeError(f"`{owner.__name__}` has no field `{min(unknown)}`")
+        common = ["name"] if issubclass(owner, ir.Declared) else ["type"] if issubclass(owner, ir.Node) else []
+        handled |= {Form(owner, name) for name in ("", *common, *names.split())}
+        handled |= {Form(owner, name, value) for name in values for value in _words(values[name])}
+        skipped |= {Form(owner, name) for name in ignored.split()}
+    return Constructs(frozenset(handled), frozenset(skipped))
+
+
+def _words(text: str) -> list[str]:
+    return text.split(", ") if "," in text else text.split()
+
+
+@frozen
+class Allowlist:
+    """The constructs that an engine or an analysis handles. `name` is the subject of a sentence about it."""
+
+    name: str
+    constructs: Constructs
+
+    def obstacle(self, *parts: object) -> str | None:
+        """One clause about the first other construct in these parts of a spec, or None if there is none.
+
+        A field is not in use if it has its default value, or has no default and is empty. A `Literal` always is.
+        """
+        for part in parts:
+            for form, span in _used(part, self.constructs.ignored).items():
+                if form not in self.constructs.handled:
+                    place = "" if span is None else f" ({span.source.name}:{span.line})"
+                    return f"{self.name} does not support {form}{place}"
+        return None
+
+
+_PLAIN = frozenset((str, int, bool, type(None), Span, Source))
+
+
+def _used(root: object, ignored: frozenset[Form]) -> Mapping[Form, Span | None]:
+    """The constructs in a part of a spec, each with its first position. Parts never change, so they keep the result."""
+    known: dict[frozenset[Form], dict[Form, Span | None]] = getattr(root, "__dict__", {}).setdefault("_used", {})
+    if ignored not in known:
+        known[ignored] = _collected(root, ignored)
+    return known[ignored]
+
+
+def _collected(root: object, ignored: frozenset[Form]) -> dict[Form, Span | None]:
+    found: dict[Form, Span | None] = {}
+    todo: list[tuple[Any, Span | None]] = [(root, None)]
+    seen: set[int] = set()
+    while todo:
+        part, span = todo.pop()
+        owner: Any = type(part)
+        if owner in _PLAIN or id(part) in seen:
+            continue
+        seen.add(id(part))
+        if owner is tuple:
+            todo += [(item, span) for item in reversed(part)]
+            continue
+        if part is not root and isinstance(part, ir.Declared):  # versions of a spec share most declarations
+            for form, place in _used(part, ignored).items():
+                found.setdefault(form, place)
+            continue
+        span = getattr(part, "span", span)
+        found.setdefault(Form(owner), span)
+        for name in _choices(owner):
+            if Form(owner, name) not in ignored:
+                found.setdefault(Form(owner, name, str(getattr(part, name))), span)
+        for form, default in _contents(owner):
+            value = getattr(part, form.field)
+            if form not in ignored and (type(value) is not type(default) or value != default):
+                found.setdefault(form, span)
+                todo.append((value, span))
+    return found
+
+
+@cache
+def _choices(owner: Any) -> tuple[str, ...]:
+    """The fields of a class whose type is a `Literal`, directly or through an alias in `ir`."""
+    annotations = {field.name: str(field.type) for field in fields(owner)} if is_dataclass(owner) else {}
+    return tuple(name for name, text in annotations.items() if "Literal[" in f"{text} {getattr(ir, text, '')}")
+
+
+@cache
+def _contents(owner: Any) -> tuple[tuple[Form, object], ...]:
+    """The other fields of a class with their defaults, the last first, without the position."""
+    excluded = ("span", *_choices(owner))
+    others = (f for f in fields(owner) if f.name not in excluded) if is_dataclass(owner) else ()
+    return tuple((Form(owner, f.name), () if f.default is MISSING else f.default) for f in others)[::-1]

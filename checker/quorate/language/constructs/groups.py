@@ -1,0 +1,161 @@
+"""The constructs of the typed form, in the groups of which allowlists are made.
+
+A new operation joins `TOTAL` or `PARTIAL` if it keeps their contract. Any other new construct gets a group of its own,
+and each engine and analysis adds this group to its list when it handles it.
+"""
+
+from __future__ import annotations
+
+from quorate.bounds import Constraint, Limit
+from quorate.language import ir
+from quorate.language.constructs.allowlist import named
+
+TYPES = (
+    named((ir.Bool, ir.Int))
+    | named(ir.Range, "low high")
+    | named((ir.Sort, ir.Order, ir.Quorum, ir.Enum, ir.Record), "name")
+    | named((ir.Option, ir.Set), "item")
+    | named(ir.Map, "key value")
+    | named(ir.Seq, "index item")
+)
+
+TOTAL = (
+    named(ir.Const, "value")
+    | named(ir.NoneValue)
+    | named((ir.Lift, ir.Not, ir.Size, ir.Length), "operand")
+    | named(ir.FieldOf, "operand field")
+    | named(ir.WithField, "operand field value")
+    | named(ir.Construct, "fields")
+    | named(ir.SetLiteral, "items")
+    | named(ir.SizeOf, "of")
+    | named(ir.Interval, "low high")
+    | named(ir.Binary, "left right", operator="<=> == != < <= > >= + - *")
+    | named(ir.Binary, operator="in subset union intersect minus")
+)
+"""Functions of their operands that are always defined. They evaluate all operands, read nothing else, bind no name, and
+treat all elements of a sort alike."""
+
+PARTIAL = (
+    named((ir.Unwrap, ir.Next, ir.Previous, ir.Subsets), "operand")
+    | named(ir.At, "operand key")
+    | named(ir.WithAt, "operand key value")
+    | named(ir.SeqLiteral, "items")
+    | named(ir.Append, "operand item")
+    | named(ir.Prefix, "operand end")
+    | named(ir.Suffix, "operand start")
+    | named(ir.Concat, "left right")
+    | named(ir.Divide, "left right", operator="/ %")
+)
+"""Like `TOTAL`, but undefined for some operands. Only `Next` and those that make a sequence can disable a step."""
+
+CONTROL = (
+    named(ir.Binder, "name uid type domain")
+    | named(ir.Local, "name uid")
+    | named(ir.Read, "name")
+    | named(ir.Old, "operand")
+    | named(ir.Call, "name arguments")
+    | named((ir.And, ir.Or), "items")
+    | named(ir.Binary, operator="=>")
+    | named(ir.If, "condition then otherwise")
+    | named(ir.Quantified, "binders where body", kind="forall exists")
+    | named(ir.SetOf, "binders where item")
+    | named(ir.MapOf, "binder body")
+    | named(ir.Extreme, "binder where key", kind="max min")
+    | named(ir.Fold, "binders initial where body", kind="fold sum for forall")
+    | named(ir.Closure, "binder successors")
+    | named(ir.Recursive, "arguments binders measure body")
+    | named(ir.Recur, "arguments limit")
+)
+"""Expressions that bind or read names, or decide which of their operands are evaluated."""
+
+EXPRESSIONS = TYPES | TOTAL | PARTIAL | CONTROL
+
+STATEMENTS = (
+    named(ir.Require, "condition")
+    | named(ir.Within, "condition bound")
+    | named(Limit, "name most")
+    | named(Constraint, "text")
+    | named(ir.Let, "binder value")
+    | named(ir.Pick, "binder where")
+    | named(ir.Assign, "variable value")
+    | named(ir.Choice, "branches otherwise")
+    | named(ir.Invoke, "procedure arguments")
+)
+
+DECLARATIONS = (
+    named(ir.Spec, "sorts orders quorums enums records roles constants variables initially")
+    | named(ir.Spec, "actions procedures definitions properties", ignored="source bases instances")
+    | named(ir.Spec, ignored="liveness refinements proofs step_proofs rankings folded")
+    | named(ir.SortDecl)
+    | named(ir.OrderDecl, "from_zero")
+    | named(ir.QuorumDecl, "of meets")
+    | named(ir.EnumDecl, "values")
+    | named(ir.RecordDecl, "fields")
+    | named(ir.UnionDecl, "fields cases")
+    | named((ir.RoleDecl, ir.ConstantDecl), "type")
+    | named(ir.VariableDecl, "type initial role", kind="state durable volatile ghost limit")
+    | named(ir.ActionDecl, "role parameters body history", kind="action timeout", ignored="fairness")
+    | named(ir.ProcedureDecl, "parameters body")
+    | named(ir.DefinitionDecl, "parameters type body")
+    | named(ir.Property, "clauses asserted", kind="invariant lemma step reachable terminal assume", ignored="explicit")
+    | named(ir.InstanceDecl, "sizes quorums constants limits constraints")
+    | named(ir.InstanceDecl, ignored="expected only allow_deadlock engine")
+    | named(ir.Majorities)
+    | named(ir.OfSize, "size")
+    | named(ir.Listed, "members")
+    | named(ir.Entries, "items")
+)
+"""The declarations that a search for safety needs. A refinement is checked by the properties that it generates."""
+
+CORE = EXPRESSIONS | STATEMENTS | DECLARATIONS
+"""A spec without messages, faults and liveness."""
+
+SENT = (
+    named(ir.Spec, "messages network")
+    | named(ir.MessageDecl, "fields sender receiver")
+    | named(ir.Message, "name")
+    | named(ir.Network, "lossy breaking abstract", kind="set", ignored="fair")
+    | named(ir.VariableDecl, "message", kind="sent")
+    | named(ir.ActionDecl, "message", kind="on lose")
+    | named(ir.SentMatch, "messages fields")
+)
+"""Messages, their handlers, and the set of all that were sent. On this set, a loss is a step that changes nothing."""
+
+IN_TRANSIT = (
+    named(ir.Network, kind="bag fifo")
+    | named(ir.VariableDecl, kind="flying channels")
+    | named(ir.Bag, "item")
+    | named(ir.Queue, "kinds")
+    | named((ir.BagWith, ir.BagWithout), "bag message")
+    | named(ir.BagWithAll, "bag messages")
+    | named(ir.BagItems, "bag")
+    | named(ir.InTransit, "store fields")
+    | named(ir.Heads, "channels kind receiver")
+    | named(ir.Enqueue, "queue message")
+    | named(ir.Dequeue, "queue")
+    | named(ir.QueueLength, "operand")
+    | named(ir.Empty)
+)
+"""Bags and queues of messages."""
+
+ROUNDS = named(ir.Network, "synchronous") | named(ir.VariableDecl, kind="moved")
+"""A synchronous network."""
+
+FAULTS = named(ir.VariableDecl, kind="fault cut") | named(ir.ActionDecl, kind="crash stop lie partition heal")
+"""Faults of nodes and links."""
+
+DISKS = named(ir.VariableDecl, "copy_of", kind="synced queued") | named(ir.ActionDecl, "interrupts")
+"""Buffered fields, messages that wait for a sync, and crashes within a step."""
+
+LIVENESS = (
+    named(ir.Spec, "liveness")
+    | named(ir.Liveness, "clauses assumed excluded")
+    | named(ir.LeadsTo, "binders premise goal initially taken", form="eventually, eventually always, always")
+    | named(ir.StepMatch, "action where")
+    | named(ir.ActionDecl, "fairness")
+    | named(ir.Fairness, "where choice", strength="weak strong")
+    | named(ir.FairChoice, "actions parameters")
+    | named(ir.Network, "fair")
+    | named(ir.VariableDecl, kind="observer")
+)
+"""Liveness properties and fairness. A list without this group ignores them."""
