@@ -11,6 +11,7 @@ from typing import assert_never
 from quorate.explore.capabilities import Preserves
 from quorate.interpret.replay import place
 from quorate.language import ir
+from quorate.language.specialise import why_history_is_kept
 from quorate.verdict import Expectation, PropertyResult, Status
 
 
@@ -90,7 +91,11 @@ def _unreachable(result: PropertyResult | None) -> tuple[bool | None, str]:
 
 
 def notes(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[str, ...]:
-    """Notes about state counts that are not compared because sizes or values were set from outside the file."""
+    """Notes about state counts that are not compared because sizes or values were set from outside the file, and
+    about ghost state that is counted although nothing may need it."""
     written = next((each for each in spec.instances if each.name == decl.name), decl)
     dropped = [e for e in written.expected if isinstance(e, ir.ExpectStates) and e not in decl.expected]
-    return tuple(f"`expect {_count(e)}` is not compared: sizes were set from outside the file" for e in dropped)
+    found = [f"`expect {_count(e)}` is not compared: sizes were set from outside the file" for e in dropped]
+    if obstacle := why_history_is_kept(spec, decl.constraints):
+        found.append(f"all ghost state is kept: {obstacle}")
+    return tuple(found)

@@ -15,6 +15,8 @@ from quorate.bounds import Constraint, Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.endless import reached
 from quorate.language.liveness import formulas, without_liveness
 from quorate.language.traverse import everything, free, freshened, statements, subterms
@@ -37,10 +39,23 @@ def for_instance(spec: ir.Spec, instance: ir.InstanceDecl) -> ir.Spec:
 # --- history ----------------------------------------------------------------------------------------
 
 
-def without_history(spec: ir.Spec, constraints: Iterable[ir.Expr] = ()) -> ir.Spec:
+ALLOWED = Allowlist(
+    "the removal of unused ghost state",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
+)
+
+
+def without_history(spec: ir.Spec, constraints: tuple[ir.Expr, ...] = ()) -> ir.Spec:
     """The spec without ghost state and sets of sent messages on which no property, step or constraint depends."""
+    if why_history_is_kept(spec, constraints):
+        return spec
     history = _History(spec, constraints)
     return _without_variables(spec, history, history.names - history.needed())
+
+
+def why_history_is_kept(spec: ir.Spec, constraints: tuple[ir.Expr, ...]) -> str | None:
+    """The reason why `without_history` removes nothing, if the spec has such state and a construct is not `ALLOWED`."""
+    return ALLOWED.obstacle(spec, constraints) if any(_is_history(spec, v) for v in spec.variables) else None
 
 
 def without_assertions(spec: ir.Spec) -> ir.Spec:
