@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, replace
 
-from quorate.explore.engine import Unavailable
+from quorate.explore.engine import GOALS, Unavailable, require
 from quorate.explore.liveness.questions import FoundRun, OutOfBudget, Question
 from quorate.explore.problem import Goal, Options, Problem
 from quorate.explore.search import Progress
@@ -21,6 +21,8 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.elaborate.build import compare, quantified, use
 from quorate.language.endless import parts
 from quorate.native.build import FAIR_RUNS, BuildError, Work, build
@@ -45,6 +47,18 @@ from quorate.verdict import Cut
 
 MOST_GOALS = 62
 """A state has a word with a bit for each finding."""
+
+ALLOWED = Allowlist(
+    "the compiled graph of fair runs",
+    groups.CORE
+    | groups.SENT
+    | groups.IN_TRANSIT
+    | groups.ROUNDS
+    | groups.FAULTS
+    | groups.DISKS
+    | groups.LIVENESS
+    | GOALS,
+)
 
 LARGE = 200_000
 """From this number of states on, optimised code is compiled."""
@@ -196,6 +210,7 @@ def native_runs(
         try:
             goals = _Goals(interpreter)
             problem = Problem(interpreter, tuple(goals.goals), False, frozenset(), frozenset(), True)
+            require(ALLOWED, problem)
             program = generate(problem, room, options.symmetry is not False, fairness=True)
             library = Library(build(Work(program.text, (), THOROUGH if states > LARGE else QUICK, FAIR_RUNS)))
         except (Unsupported, BuildError) as reason:
