@@ -151,8 +151,10 @@ class Wiring:
             return gates.gate(_ARITHMETIC[operator], left, right)
         if operator in ("==", "<=>", "!="):
             test = gates.equal(expr.left.type, left, right)
-        else:
+        elif operator in ("<", ">=", ">", "<="):
             test = gates.less(left, right) if operator in ("<", ">=") else gates.less(right, left)
+        else:
+            raise Untabulated
         return gates.negated(test) if operator in ("!=", "<=", ">=") else test
 
     def _on_sets(self, operator: str, a: SetWires, b: SetWires) -> Wires:
