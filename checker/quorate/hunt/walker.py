@@ -9,7 +9,7 @@ from ctypes import POINTER, byref, c_uint8, c_uint32, c_uint64
 from functools import cached_property
 
 from quorate.bounds import Bound
-from quorate.explore.engine import Unavailable
+from quorate.explore.engine import GOALS, Unavailable, require
 from quorate.explore.problem import Problem
 from quorate.explore.search import DEADLOCK, FAULT
 from quorate.hunt.features import StateLeaf, leaves
@@ -30,12 +30,18 @@ from quorate.hunt.tactics import Tactic, Terrain, terrain_of
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun
 from quorate.language import ir
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import WALKER, BuildError, Compilation, Work, build, kept
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.shapes import Unsupported
 from quorate.native.compiler.state_packing import TooLong
 from quorate.native.engine import MOST_ROOM, QUICK, state_of
 from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist(
+    "the walker", groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | GOALS
+)
 
 _MOST = 1 << 60  # steps, walks or bytes
 
@@ -86,6 +92,7 @@ def first_room(spec: ir.Spec) -> int:
 
 def compiled(problem: Problem, room: int, starts: Sequence[State]) -> Walker:
     """The walker with the least `room`, doubled as needed, for these states. Raises Unavailable and SpecError."""
+    require(ALLOWED, problem)
     while room <= MOST_ROOM:
         try:
             with ExitStack() as stack:

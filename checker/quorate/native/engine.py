@@ -13,16 +13,23 @@ from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Protocol
 
-from quorate.explore.engine import Unavailable
+from quorate.explore.engine import GOALS, Unavailable, require
 from quorate.explore.problem import Options, Problem
 from quorate.explore.search import DEADLOCK, FAULT, LEVELS, Answer, End, Found, Growth, Progress, memory_used
 from quorate.interpret.interpreter import State
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import BuildError, Compilation, Work, build, compiler_notes, kept
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.shapes import Unsupported
 from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
 from quorate.native.symmetric_runs import unfold
 from quorate.support import machine
+
+ALLOWED = Allowlist(
+    "compiled code",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | GOALS,
+)
 
 FIRST_ROOM, MOST_ROOM = 16, 4096
 """The capacity of lists in the first program, and the maximum capacity."""
@@ -84,6 +91,7 @@ def explore(
     Raises Unavailable if there is no compiler or the engine does not support something, and SpecError if an initial
     value is undefined.
     """
+    require(ALLOWED, problem)
     start = start or time.monotonic()
     room, symmetry = FIRST_ROOM, options.symmetry is not False and not problem.exact
     while room <= MOST_ROOM:
@@ -100,7 +108,7 @@ def explore(
         answer = (searcher or _search)(problem, options, program, library, SearchWatch(progress, start, better))
         if answer is not None:
             unreduced = program.unreduced if options.symmetry else ()
-            notes = (*answer.notes, *unreduced, *compiler_notes())
+            notes = (*answer.notes, *unreduced, *program.unoptimised, *compiler_notes())
             return replace(answer, seconds=time.monotonic() - start, notes=notes, up_to_symmetry=symmetry)
         room *= 2
     raise Unavailable(f"a collection may have more than {MOST_ROOM} items")

@@ -10,22 +10,27 @@ from dataclasses import fields, is_dataclass, replace
 from itertools import compress
 from typing import Any, TypeVar, cast
 
+from quorate.explore.engine import GOALS
 from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.endless import parts, reached
 from quorate.language.traverse import binders, children
 from quorate.source import Source, Span
+
+ALLOWED = Allowlist("the removal of ghost fields", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS)
 
 _T = TypeVar("_T")
 
 
 def without_unread_fields(spec: ir.Spec, goals: tuple[Goal, ...]) -> tuple[ir.Spec, tuple[Goal, ...]] | None:
-    """The spec and the goals without such fields, or None if there are none."""
+    """The spec and the goals without such fields, or None if there are none or a construct is not `ALLOWED`."""
     plain = (record for record in spec.records if not isinstance(record, ir.UnionDecl))
     ghostly = [record for record in plain if _is_ghostly(spec, ty.Record(record.name))]
-    if not ghostly:
+    if not ghostly or ALLOWED.obstacle(spec, *goals):
         return None
     roots = (spec.actions, spec.variables, spec.initially, spec.properties, tuple(goal.clauses for goal in goals))
     used = list(reached(spec, roots))

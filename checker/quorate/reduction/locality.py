@@ -5,13 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TypeAlias
 
+from quorate.explore.engine import GOALS
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.endless import reached
 from quorate.language.traverse import children
 from quorate.source import Span
 from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist("the analysis of locality", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS)
 
 
 @frozen

@@ -12,14 +12,19 @@ from dataclasses import replace
 from enum import Enum, auto
 from typing import cast
 
+from quorate.explore.engine import GOALS
 from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.endless import reached
 from quorate.language.traverse import children
 from quorate.source import Span
 from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist("the analysis of `sent`", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS)
 
 
 class Cause(Enum):

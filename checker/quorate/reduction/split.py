@@ -4,19 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from quorate.explore.engine import require
 from quorate.explore.problem import Goal, Problem
 from quorate.interpret.replay import text
 from quorate.language import ir
-from quorate.reduction.locality import locality
+from quorate.reduction import ghost_fields, locality, polarity
 from quorate.reduction.native.task import Observed, Split
 from quorate.reduction.polarity import Cause, SentUse, exact_kinds, uses_of_sent
 from quorate.source import Span
 
 
 def split(problem: Problem) -> Split:
-    """What the kernel needs to know about a problem on the set network."""
+    """What the kernel needs to know about a problem on the set network. Raises Unavailable."""
+    require(polarity.ALLOWED, problem)
+    require(locality.ALLOWED, problem)
     spec = problem.interpreter.spec
-    places = locality(spec)
+    places = locality.locality(spec)
     observed = (Observed(use.kind, use.pattern, use.cause is not None) for use in uses_of_sent(spec, problem.goals))
     return Split(places.local, places.owners, tuple(dict.fromkeys(observed)))
 
@@ -28,7 +31,7 @@ def is_promising(problem: Problem) -> bool:
     """
     spec = problem.interpreter.spec
     reduced = {action.message for action in spec.actions if action.handles} - exact_kinds(uses_of_sent(spec, ())).keys()
-    shared = any(access.variable.role is not None for access in locality(spec).foreign)
+    shared = any(access.variable.role is not None for access in locality.locality(spec).foreign)
     return 2 * len(reduced) > len(spec.messages) and not shared
 
 
@@ -47,8 +50,14 @@ _ADVICE = {
 def obstacles(problem: Problem) -> Iterator[str]:
     """A note for each kind of messages that is exact, and for each step that makes a field of a role shared."""
     spec = problem.interpreter.spec
+    if unknown := ghost_fields.ALLOWED.obstacle(spec, *problem.goals):
+        yield f"all fields of ghost records are kept: {unknown}"
     yield from map(_exact, exact_kinds(uses_of_sent(spec, problem.goals)).values())
-    steps = {access.action.qualified: access for access in locality(spec).foreign if access.variable.role is not None}
+    steps = {
+        access.action.qualified: access
+        for access in locality.locality(spec).foreign
+        if access.variable.role is not None
+    }
     for name, access in steps.items():
         yield (
             f"`{access.variable.name}` is not reduced: `{name}` uses it at a second node ({_at(access.span)}). "

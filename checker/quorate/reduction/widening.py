@@ -9,18 +9,25 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.bounds import Limit
-from quorate.explore.engine import Unavailable
+from quorate.explore.engine import GOALS, Unavailable, require
 from quorate.explore.problem import Options, Problem
 from quorate.explore.problem import problem as problem_of
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.analysis import Analysis
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.liveness import without_liveness
 from quorate.language.load import reload
 from quorate.language.specialise import for_instance
 from quorate.reduction.ghost_fields import without_unread_fields
 from quorate.source import SpecError
+
+ALLOWED = Allowlist(
+    "the reduced search", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | groups.IN_TRANSIT | GOALS
+)
+"""The constructs with which the widened problem has all runs of the declared one."""
 
 
 def differences(problem: Problem) -> tuple[str, ...]:
@@ -34,13 +41,14 @@ def differences(problem: Problem) -> tuple[str, ...]:
 
 def widened(problem: Problem) -> Problem:
     """The problem on the set network, without `messages <= n`. Raises Unavailable if there is none."""
+    spec = problem.interpreter.spec
+    if spec.network is not None and spec.network.synchronous:
+        raise Unavailable("it does not support a `synchronous` network")
+    require(ALLOWED, problem)
     if not differences(problem):
         return problem
-    if _has_set(spec := problem.interpreter.spec):
+    if _has_set(spec):
         return _with_actions(problem, tuple(map(_unlimited, spec.actions)))
-    assert spec.network is not None
-    if spec.network.synchronous:
-        raise Unavailable("it does not support a `synchronous` network")
     decl = problem.interpreter.instance.decl
     in_transit = {v.name for v in spec.variables if v.holds_messages and v.kind != "sent"}
     analysis = Analysis(spec)

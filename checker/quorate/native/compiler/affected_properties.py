@@ -13,13 +13,22 @@ from __future__ import annotations
 import itertools
 from collections.abc import Sequence, Set
 
+from quorate.explore.engine import GOALS
 from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.control_paths import Path
 from quorate.language.traverse import bottom_up
+from quorate.native.compiler import local_properties
 from quorate.native.compiler.local_properties import Local, local_form, written_at
+
+ALLOWED = Allowlist(
+    "the analysis of affected properties",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | GOALS,
+)
 
 NODE_AT = 56
 """The first bit of the number of the node that takes the step, counted from 1; 0 means that all nodes are affected.
@@ -38,7 +47,7 @@ class Touch:
 
     `still`: the step properties that can be violated even if a step changes nothing that they read. `local`: for each
     goal that is a property of each node its form, unless `whole` is set: then all steps affect all nodes.
-    `reads`: the variables of each goal.
+    `reads`: the variables of each goal. `obstacles`: why an analysis is not used, so that more is evaluated.
 
     `past_faults`: the search goes on from a state in which a goal is undefined. There the goal is not known to be true
     for the other nodes, so only a goal that is always defined is local.
@@ -48,10 +57,14 @@ class Touch:
         self, analysis: Analysis, goals: Sequence[Goal], *, whole: bool = False, past_faults: bool = False
     ) -> None:
         self._analysis = analysis
-        self.reads = [frozenset[str]().union(*map(analysis.reads, goal.clauses)) for goal in goals]
-        self.still = sum(
-            {self.bit(i) for i, goal in enumerate(goals) if goal.kind == "step" and not _stays(analysis, goal)}
+        unknown, unknown_to_local = (
+            each.obstacle(analysis.spec, *goals) for each in (ALLOWED, local_properties.ALLOWED)
         )
+        self.obstacles = tuple(filter(None, (unknown, unknown_to_local)))
+        self.reads = [analysis.variables if unknown else _reads(analysis, goal) for goal in goals]
+        steps = ((i, goal) for i, goal in enumerate(goals) if goal.kind == "step")
+        self.still = sum({self.bit(i) for i, goal in steps if unknown or not _stays(analysis, goal)})
+        whole = whole or bool(self.obstacles)
         forms = () if whole else ((i, local_form(analysis, goal)) for i, goal in enumerate(goals[:SHARED_BIT]))
         self.local: dict[int, Local] = {
             i: form for i, form in forms if form and (not past_faults or all(map(analysis.total, goals[i].clauses)))
@@ -75,6 +88,10 @@ class Touch:
         if all(each <= there - self.local[i].elsewhere for i, each in written.items()):
             return path.parameters[0]
         return None
+
+
+def _reads(analysis: Analysis, goal: Goal) -> frozenset[str]:
+    return frozenset[str]().union(*map(analysis.reads, goal.clauses))
 
 
 def _stays(analysis: Analysis, goal: Goal) -> bool:

@@ -8,7 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Set
 
+from quorate.explore.engine import GOALS
 from quorate.language import types as ty
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.affected_properties import MOST_NODES, SHARED_BIT, Touch
 from quorate.native.compiler.local_properties import SENDER
@@ -16,6 +19,11 @@ from quorate.native.compiler.lower.encoding import WORLD, Encoding
 from quorate.native.compiler.lower.values import stride
 from quorate.native.compiler.state_packing import Field
 from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist(
+    "the analysis of footprints",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | GOALS,
+)
 
 WORDS_PER_GOAL = 4
 """To look up the footprint in a state of this many words takes about as long as to evaluate a simple property."""

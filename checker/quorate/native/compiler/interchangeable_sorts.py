@@ -7,17 +7,26 @@ instance lists can distinguish elements. For such sorts, only the permutations t
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from math import factorial
 from typing import assert_never
 
+from quorate.explore.engine import GOALS
+from quorate.explore.problem import Goal
 from quorate.interpret.domains import Value
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.shapes import Finite, Shape, parts
 from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist(
+    "it", groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | GOALS
+)
+"""The constructs that treat all elements of a sort alike."""
 
 MOST_SORTS, MOST_ELEMENTS, MOST_LISTED = 8, 16, 7
 """Two limits of model.h, and the maximum size of a sort whose permutations are listed because only some are
@@ -37,8 +46,10 @@ class Permuted:
     fixed: int = 0
 
 
-def permuted_sorts(encoding: Encoding) -> tuple[Permuted, ...]:
+def permuted_sorts(encoding: Encoding, goals: Sequence[Goal] = ()) -> tuple[Permuted, ...]:
     """The sorts that symmetry reduction permutes, in order of declaration."""
+    if _obstacle(encoding, goals):
+        return ()
     found = []
     for name, size in _in_states(encoding):
         if not _distinguishing(encoding, name) and size <= MOST_ELEMENTS:
@@ -50,8 +61,11 @@ def permuted_sorts(encoding: Encoding) -> tuple[Permuted, ...]:
     return tuple(found[:MOST_SORTS])
 
 
-def why_unreduced(encoding: Encoding, sorts: Iterable[Permuted]) -> Iterator[str]:
+def why_unreduced(encoding: Encoding, goals: Sequence[Goal], sorts: Iterable[Permuted]) -> Iterator[str]:
     """A sentence for each sort that is not among the permuted ones, although it could make a difference."""
+    if obstacle := _obstacle(encoding, goals):
+        yield f"symmetry reduction is not used: {obstacle}"
+        return
     permuted, relevant = [sort.name for sort in sorts], [*_in_states(encoding)]
     if not relevant:
         yield "symmetry reduction is not used: no sort with several elements is part of the state"
@@ -69,6 +83,10 @@ def why_unreduced(encoding: Encoding, sorts: Iterable[Permuted]) -> Iterator[str
         else:
             why = f"every renaming changes {lists}"
         yield f"symmetry reduction is not used for `{name}`: {why}"
+
+
+def _obstacle(encoding: Encoding, goals: Sequence[Goal]) -> str | None:
+    return ALLOWED.obstacle(encoding.instance.spec, encoding.instance.decl, *goals)
 
 
 def _in_states(encoding: Encoding) -> Iterator[tuple[str, int]]:

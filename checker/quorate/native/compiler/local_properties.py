@@ -10,13 +10,21 @@ import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from quorate.explore.engine import GOALS
 from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.control_paths import Path
 from quorate.language.traverse import children
 from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist(
+    "the analysis of local properties",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | GOALS,
+)
 
 SENDER = "from"
 """The field of a message with the node that sent it."""

@@ -9,8 +9,8 @@ from quorate.bounds import Bound
 from quorate.explore.problem import Problem
 from quorate.explore.search import FAULT
 from quorate.native.compiler import code_tree as c
+from quorate.native.compiler import footprints
 from quorate.native.compiler.affected_properties import NODE_AT, SHARED_BIT, Touch
-from quorate.native.compiler.footprints import footprints
 from quorate.native.compiler.interchangeable_sorts import Permuted, for_liveness, permuted_sorts, why_unreduced
 from quorate.native.compiler.lower.encoding import WORLD, Encoding, encoding_of
 from quorate.native.compiler.lower.functions import symmetry
@@ -46,7 +46,7 @@ TOUCHED = c.Name("touched", c.WORD)
 class Program:
     """C source text, with the layout of its states, its bounds, the sorts that it permutes, and the
     capacity of its lists. `unreduced` explains why other sorts are not permuted, if symmetry was asked for.
-    Only a program for walks has `nodes`."""
+    Only a program for walks has `nodes`. `unoptimised` has a sentence for each analysis that stepped aside."""
 
     text: str
     layout: Layout
@@ -55,6 +55,7 @@ class Program:
     room: int
     unreduced: tuple[str, ...]
     nodes: Nodes | None = None
+    unoptimised: tuple[str, ...] = ()
 
     @property
     def has_world(self) -> bool:
@@ -78,7 +79,7 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     """
     spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
     encoding = encoding_of(problem.interpreter.instance, room)
-    sorts = permuted_sorts(encoding) if symmetric else ()
+    sorts = permuted_sorts(encoding, problem.goals) if symmetric else ()
     if fairness:
         sorts = tuple(for_liveness(sorts, spec))
     # A canonical state has other names for the nodes, so each step affects all of them.
@@ -96,12 +97,17 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     }
     title = f"{spec.name}, instance {decl.name}: generated, do not edit."
     lasting = [i for i, goal in enumerate(problem.goals) if goal.kind in ("invariant", "lemma")]
-    prints, parts = footprints(encoding, touch, lasting), symmetry.memoised_parts(encoding, sorts)
+    unknown = footprints.ALLOWED.obstacle(spec, *problem.goals)
+    prints, parts = (
+        footprints.footprints(encoding, touch, () if unknown else lasting),
+        symmetry.memoised_parts(encoding, sorts),
+    )
     text, bounds = program_text([title, *fields], macros, functions, sorts, prints, parts)
     if len(bounds) > MOST_BOUNDS:
         raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
-    unreduced = tuple(why_unreduced(encoding, sorts)) if symmetric and not fairness else ()
-    return Program(text, encoding.layout, bounds, sorts, room, unreduced, nodes)
+    unreduced = tuple(why_unreduced(encoding, problem.goals, sorts)) if symmetric and not fairness else ()
+    unoptimised = tuple(f"the search is slower: {each}" for each in (*touch.obstacles, unknown) if each)
+    return Program(text, encoding.layout, bounds, sorts, room, unreduced, nodes, unoptimised)
 
 
 def _functions(

@@ -8,9 +8,11 @@ from collections.abc import Callable
 from contextlib import ExitStack, closing, nullcontext
 from dataclasses import dataclass, field, replace
 
-from quorate.explore.engine import Unavailable
+from quorate.explore.engine import GOALS, Unavailable, require
 from quorate.explore.problem import Options, Problem
 from quorate.explore.search import Answer, Progress
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.native import engine as native
 from quorate.native.build import BuildError
 from quorate.native.disk import cluster
@@ -22,6 +24,12 @@ from quorate.native.disk.shards import Member, Shards
 from quorate.native.disk.storage import Storage
 from quorate.source import Diagnostic, SpecError
 from quorate.support.machine import cores
+
+ALLOWED = Allowlist(
+    "the search on disk",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | GOALS,
+)
+"""The constructs that the identity of a checkpoint covers (`resuming.identify`)."""
 
 MOST_LOSSES = 5
 """How often a search continues after the loss of a shard, without getting any further."""
@@ -43,6 +51,7 @@ def explore(
     try:
         if options.hash_compact:
             raise DiskError("Q0713", "`--disk` does not work with `--hash-compact`", "remove `--hash-compact`")
+        require(ALLOWED, problem)
         with nullcontext() if storage.cluster is None else cluster.connected(storage.cluster):
             return _Attempts(problem, options, progress, storage, shortcut).answer()
     except Suspended as reason:

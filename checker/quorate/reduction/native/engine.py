@@ -7,21 +7,26 @@ from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace
 
-from quorate.explore.engine import Unavailable
+from quorate.explore.engine import GOALS, Unavailable, require
 from quorate.explore.problem import Options, Problem
 from quorate.explore.search import End, Found, OnProgress, Progress, memory_used
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import BuildError
 from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.shapes import Unsupported
 from quorate.native.engine import FIRST_ROOM, MOST_ROOM
 from quorate.native.library import OutOfMemory
+from quorate.reduction.native import parts
 from quorate.reduction.native.description import Description, subjects
 from quorate.reduction.native.library import ReducedEnd, ReducedSearch, Treatment, compiled
 from quorate.reduction.native.program import generate
 from quorate.reduction.native.task import Reductions, Searched, Split
 from quorate.support import machine
+
+ALLOWED = Allowlist("the reduced search", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS)
 
 
 def search(
@@ -40,6 +45,8 @@ def search(
     the `combinations`. Raises Unavailable if there is no compiler or the engine does not support something, and
     SpecError if an initial value is undefined.
     """
+    require(ALLOWED, problem)
+    require(parts.ALLOWED, problem)
     began, room, careful = start or time.monotonic(), FIRST_ROOM, False
     nothing = Searched(End.INTERRUPTED, 0, 0, 0, (), (False,) * len(problem.interpreter.spec.actions), frozenset())
     while room <= MOST_ROOM:

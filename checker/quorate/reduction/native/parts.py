@@ -6,12 +6,19 @@ import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
+from quorate.explore.engine import GOALS
 from quorate.explore.problem import Goal
 from quorate.language import ir
 from quorate.language.analysis import Analysis
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.elaborate import build
 from quorate.language.traverse import children, free
 from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist(
+    "the division of properties into parts", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS
+)
 
 
 @frozen

@@ -97,7 +97,7 @@ def generate(problem: Problem, split: Split, room: int, *, symmetric: bool) -> R
     steps = {number: action_function(encoding, number, action, touch) for number, action in numbered.items()}
     tests = (test for variable in sent_variables(spec) for test in _tests(spec, variable, split.observed))
     goals = {number: goal_function(encoding, number, goal) for number, goal in enumerate((*problem.goals, *tests))}
-    sorts = permuted_sorts(plain) if symmetric else ()
+    sorts = permuted_sorts(plain, problem.goals) if symmetric else ()
     functions = [
         initial_function(encoding, problem.interpreter),
         *steps.values(),
