@@ -128,6 +128,7 @@ class _Refinement:
             hint = "declare its messages as a `state` variable that is a set of records"
             symbols.report.error("Q0464", message, item.abstract.span, hint, ("here", abstract.messages[0].span))
         self.abstract = abstract = _visible(abstract, {target(line) for line in item.lines})
+        self._keep_the_name_of_the_start()
         self.mapping = RefinementMapping(item, abstract, symbols)
         self.mapping.enter()
         self.translation, self.head = self.mapping.translation, item.name.span.to(item.abstract.span)
@@ -144,6 +145,14 @@ class _Refinement:
         self.definitions = (*images, *self.translation.definitions)
         inherited = (*(p.name for p in invariants), *(p.name for p in liveness))
         self.parts = ir.Refinement(self.name, self.head, abstract.source, tuple(self.now.items()), steps, inherited)
+
+    def _keep_the_name_of_the_start(self) -> None:
+        start = start_of(self.name)
+        for p in (*self._invariants(), *self.abstract.liveness):
+            if within_refinement(self.name, p.name) == start:
+                message = f"`{start}` is already the property about the initial states of the refinement"
+                note = ("the file is refined here", self.item.abstract.span)
+                self.symbols.report.error("Q0202", message, p.span, f"rename the property `{p.name}`", note)
 
     def _copy(self, part: Part) -> Part:
         return self.translation.copy(part, self.now)
