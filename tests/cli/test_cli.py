@@ -762,15 +762,13 @@ def test_version(quorate: Run) -> None:
     assert code == 0 and re.fullmatch(r"quorate (\d+\.\d+\.\d+|unknown)\n", out)
 
 
-def test_proof_is_repeated_only_after_a_change(quorate: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_proof_notices_a_change(quorate: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("QUORATE_CACHE", str(tmp_path / "cache"))
     path = tmp_path / "up.spec"
     text = "spec Up\nstate x: Bool = false\naction a\n    x := {}\ninvariant I\n    x => x\nlemma L\n    not x\n"
     path.write_text(text.format("false"))
-    first, second = quorate("prove", str(path)), quorate("prove", str(path))
+    first, second = quorate("prove", str(path)), quorate("prove", str(path), "--profile")
     assert (first[0], second[0]) == (0, 0)
-    assert "not repeated" not in first[1] and "not repeated" in second[1]
-    profiled = quorate("prove", str(path), "--profile")[1]
-    assert "not repeated" not in profiled and "CPU s" in profiled
+    assert "CPU s" in second[1] and "kernel" in second[1]
     path.write_text(text.format("true"))
     assert quorate("prove", str(path))[0] != 0

@@ -1,15 +1,13 @@
-"""The work of `quorate prove`: proves specs or takes their verdicts from the cache, and prints them."""
+"""The work of `quorate prove`: proves specs, and prints their verdicts."""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from quorate.ci.cache import VerdictCache
-from quorate.ci.digests import digests
 from quorate.cli.errors import exceeded
 from quorate.cli.load_specs import LoadedSpecs
 from quorate.cli.output.console import Console
@@ -23,7 +21,7 @@ from quorate.report.text.style import sentence
 from quorate.report.text.trace import View
 from quorate.support.frozen import frozen
 from quorate.support.machine import cores
-from quorate.verdict import Assurance, Outcome, Verdict
+from quorate.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
     from quorate.prove.solver.discharge import ProofOptions
@@ -77,21 +75,8 @@ class ProofRequest:
 
 
 def _prove(loaded: Loaded, request: ProofRequest, console: Console) -> Verdict:
-    """Proves a spec and prints the verdict. If the same files were proved before, the verdict comes from the cache."""
-    solver = request.solver
-    special = request.instance or solver["only"] or solver["smt2"] or solver["recheck"] or solver["profile"]
-    reusable = solver["cache"] and not special
-    cache = VerdictCache.default() if reusable else VerdictCache(None)
-    key = cache.key("prove", digests(loaded.sources), solver["seed"]) if reusable else ""
-    verdict = cache.verdict(key)
-    if verdict is not None:
-        verdict = replace(
-            verdict, notes=(*verdict.notes, "nothing has changed since this proof, so it was not repeated")
-        )
-    else:
-        verdict = _new_verdict(loaded, request, console)
-        if verdict.assurance is Assurance.PROVED:
-            cache.keep_verdict(key, verdict)
+    """Proves a spec and prints the verdict."""
+    verdict = _new_verdict(loaded, request, console)
     if request.printed and console.quiet:
         console.out(f"{verdict.spec}: {sentence(answer(verdict), console.look)}")
     elif request.printed:
