@@ -157,7 +157,8 @@ def test_an_explicit_lemma_is_given_only_where_it_is_named() -> None:
     text = CHAIN + "explicit " + ALL_BELOW + CLOSED + "lemma Third\n    zero in done\n"
     text += "proof Third by every step from AllBelow\n"
     assert sources(obligation(text, "Closed by finish")) == {"Step", "Closed", "Third"}
-    assert sources(obligation(text, "Step is defined")) == {"Closed", "Third"}
+    partial = text + "lemma Top\n    (max t in done) in done\n"
+    assert sources(obligation(partial, "Top is defined after finish")) == {"Step", "Closed", "Third", "Top"}
     assert sources(obligation(text, "AllBelow by finish")) == {"Step", "AllBelow", "Closed", "Third"}
     assert sources(obligation(text, "Third by finish")) == {"AllBelow"}
     assert sources(obligation(text + "proof Third by finish from Step\n", "Third by finish")) == {"Step"}
@@ -237,7 +238,7 @@ def test_a_clause_is_not_defined_because_of_what_follows_from_it() -> None:
     text = "spec Empty\norder Term from zero\nstate done: Set[Term] = {zero}\naction clear\n    done := {}\n"
     text += "lemma HasMax\n    (max t in done) in done\ninvariant Some\n    done != {}\nproof Some from HasMax\n"
     found = verdict(text, timeout=0.5)
-    assert "HasMax is defined" in failed(found) and holding(found) == set()
+    assert "HasMax is defined after clear" in failed(found) and holding(found) == set()
 
 
 @pytest.mark.parametrize("mapping", ["", "    ghost_done = done\n"])

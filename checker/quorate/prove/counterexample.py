@@ -58,9 +58,8 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
         instance = decoder.instance()
         interpreter = Interpreter(instance)
         assumed = [clause for p in plan.spec.properties if p.kind == "assume" for clause in p.clauses]
-        at_start = o.kind == "initially" or (not o.action and o.kind == "range")
-        state = decoder.state(instance, plan.start if at_start else plan.state)
-        assumed += plan.spec.initially if o.kind == "initially" else ()
+        state = decoder.state(instance, plan.start if o.initial else plan.state)
+        assumed += plan.spec.initially if o.initial and _clauses(plan, o) else ()
         if not interpreter.holds(assumed, state):
             return None
         claim = claims(plan.spec).get(o.about)

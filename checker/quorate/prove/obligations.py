@@ -21,7 +21,6 @@ from quorate.prove.guidance import ClauseGoal, Guide
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
-from quorate.prove.logic.settled import usable_from
 from quorate.prove.logic.symbols import Stored, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue, has_range
@@ -91,7 +90,7 @@ class ProofPlan:
 
     `assumed` has the formulas that liveness properties assume, by the name of the property. `refused` has the
     reason for all that cannot be proved because of an unsupported construct. `offered` has the `invariants` that a
-    proof can use without naming them.
+    proof can use without naming them. The paths that are `left_out` have no transition.
     """
 
     spec: ir.Spec
@@ -108,6 +107,7 @@ class ProofPlan:
     start: Mapping[str, SymbolicValue] = field(repr=False)
     assumed: tuple[tuple[str, tuple[Assumption, ...]], ...] = ()
     refused: Mapping[str, str] = field(default_factory=dict)
+    left_out: tuple[Path, ...] = ()
 
 
 def stated(spec: ir.Spec) -> tuple[ir.Property, ...]:
@@ -176,6 +176,8 @@ class _Planner:
             self.e.signature.sort(kind)
         self.here = Environment({}, self.state.__getitem__)
         self.found: list[Obligation] = []
+        self.partial: dict[tuple[str, int], Assumption] = {}
+        """For each clause that some state leaves undefined: the fact that it is defined."""
         self.reads = {id(clause): self.e.analysis.reads(clause) for p in spec.properties for clause in p.clauses}
 
     def plan(self) -> ProofPlan:
@@ -188,11 +190,11 @@ class _Planner:
         self.offered = self.offering(self.invariants) if self.explicit else self.invariants
         steps = [self.step(path) for action in self.spec.actions for path in paths(self.spec, action)]
         self.initial_state()
+        self.clause_definedness()
         self.initial_obligations()
         for step in steps:
             self.step_obligations(step)
         self.derivations()
-        self.clause_definedness()
         self.without_solver()
         return ProofPlan(
             spec=self.spec,
@@ -208,6 +210,7 @@ class _Planner:
             state=self.state,
             start=self.start,
             refused={name: explained(name, refusal) for name, refusal in self.refused.items()},
+            left_out=tuple(step.path for step in steps if not self.has(step.path)),
         )
 
     def has(self, part: Part) -> bool:
@@ -231,10 +234,12 @@ class _Planner:
                 yield Assumption(f"{family.name} meets {other}", t.forall((p, q), t.exists((a,), both)))
 
     def sizes(self) -> Iterable[Assumption]:
-        """Every type whose size the spec mentions has an element."""
+        """Every type whose size the spec mentions has an element. The size of an enum is known."""
         for of in dict.fromkeys(part.of for part in everything(self.spec) if isinstance(part, ir.SizeOf)):
             size = t.built_in("size", self.e.signature.sort(of))
-            yield Assumption(f"size of {ty.show(of)}", t.le(t.integer(1), size))
+            cases = [len(enum.values) for enum in self.spec.enums if ty.Enum(enum.name) == of]
+            known = t.eq(size, t.integer(cases[0])) if cases else t.le(t.integer(1), size)
+            yield Assumption(f"size of {ty.show(of)}", known)
 
     def constant_ranges(self) -> Iterable[Assumption]:
         for c in self.spec.constants:
@@ -341,16 +346,19 @@ class _Planner:
             for i, clause in enumerate(p.clauses if self.is_inductive(p) or p.name in self.starts else ()):
                 with translating(p), placed(clause.span):
                     goal = self.e.truth(clause, env)
-                    if p.name in self.starts:
-                        goal = t.and_(has_value(clause, env, self.e), goal)
                 name = clause_name(p, i) + ("" if p.name in self.starts else " initially")
                 self.add(Obligation(name, "initially", clause.span, goal, self.initial, (), p.name, i, initial=True))
+            for i, clause in enumerate(p.clauses):
+                if (p.name, i) in self.partial or (p.name in self.starts and not self.e.analysis.total(clause)):
+                    self.defined(p, i, "initially", env, self.initial, ())
 
     def step_obligations(self, step: Transition) -> None:
         path = step.path
         where = path.action + (f" [{path.label}]" if path.label else "")
         givens = (*self.ranges, *step.guards)
         proofs = {p.name: p for by in (ir.EVERY_STEP, path.action) for p in self.spec.step_proofs if p.action == by}
+        if not self.has(path):  # its parameters have no values, which hints could use
+            proofs = {name: replace(proof, hints=ir.Hints()) for name, proof in proofs.items()}
         named = [name for p, _ in self.guide.asserted(step) if p.name in proofs for name in proofs[p.name].premises]
         known = self.offering(self.invariants, *named) if self.explicit.intersection(named) else self.offered
         for c in step.checks:
@@ -366,6 +374,7 @@ class _Planner:
             if p.kind == "step" or self.is_inductive(p):
                 earlier = asserted[: order.index(p.name)] if p.name in order else asserted
                 self.preservation(p, step, where, (*givens, *earlier), proofs.get(p.name))
+            self.step_definedness(p, step, where, givens)
 
     def preservation(
         self, p: ir.Property, step: Transition, where: str, givens: tuple[Assumption, ...], proof: ir.Proof | None
@@ -383,11 +392,9 @@ class _Planner:
                 if condition is None
                 else ClauseGoal(p, i, condition, step.inside, step)
             )
+            untouched = self.is_untouched(p, clause, path)
             with translating(p), placed(clause.span):
-                untouched = p.kind != "step" and path.writes.isdisjoint(self.reads[id(clause)])
                 formula = t.TRUE if untouched else self.e.truth(goal.formula, goal.env)
-                if p.kind == "step":
-                    self.step_definedness(p, i, clause, env, step, where)
             o = Obligation(
                 f"{clause_name(p, i)} by {where}", "step" if p.kind == "step" else "kept", clause.span, formula,
                 givens, known, p.name, i, path, "frame" if untouched else "", rests_on=start,
@@ -416,15 +423,6 @@ class _Planner:
                             formula = self.e.truth(clause, step.after)
                         yield Assumption(f"{clause_name(p, i)} afterwards", formula, p.name, Basis.NEXT, i)
 
-    def step_definedness(
-        self, p: ir.Property, i: int, clause: ir.Expr, env: Environment, step: Transition, where: str
-    ) -> None:
-        condition = has_value(clause, env, self.e)
-        if condition.op != "true":
-            name = f"{clause_name(p, i)} is defined after {where}"
-            givens = (*self.ranges, *step.guards)
-            self.add(Obligation(name, "defined", clause.span, condition, givens, self.offered, p.name, i, step.path))
-
     def derivations(self) -> None:
         by_name = {p.name: p for p in self.stated}
         for proof in self.spec.proofs:
@@ -438,20 +436,49 @@ class _Planner:
                 self.add_named(o, proof, ClauseGoal(p, i, p.clauses[i], self.here))
 
     def clause_definedness(self) -> None:
-        """Add the obligations that clauses are defined in every state that satisfies the properties."""
-        premises = {proof.name: proof.premises for proof in self.spec.proofs if proof.name in self.derived}
-        starts = usable_from([(f.source, f.formula) for f in self.invariants], premises)
-        facts = sorted(zip(starts, self.invariants, strict=True), key=lambda each: each[0])
-        clauses = ((p, i, clause) for p in self.stated for i, clause in enumerate(p.clauses))
-        for position, (p, i, clause) in enumerate(clauses):
-            if self.wanted(p) and not self.e.analysis.total(clause):
-                with translating(p), placed(clause.span):
-                    condition = has_value(clause, self.here, self.e)
+        """Find the clauses that can be undefined. Each other one needs a single obligation, which is trivial."""
+        for p in self.stated:
+            for i, clause in enumerate(p.clauses if self.wanted(p) else ()):
+                if not self.e.analysis.total(clause):
+                    with translating(p), placed(clause.span):
+                        condition = has_value(clause, self.here, self.e)
+                    name = f"{clause_name(p, i)} is defined"
+                    if condition.op == "true":
+                        self.add(Obligation(name, "defined", clause.span, condition, about=p.name, clause=i))
+                    else:
+                        self.partial[p.name, i] = Assumption(name, condition, p.name, Basis.CURRENT, i)
+
+    def step_definedness(self, p: ir.Property, step: Transition, where: str, givens: tuple[Assumption, ...]) -> None:
+        """Add the obligations that a step keeps the clauses of a property defined, however their truth is proved."""
+        env = Environment({}, step.after.state, self.here.state if p.kind == "step" else None)
+        for i, clause in enumerate(p.clauses):
+            before = self.partial.get((p.name, i))
+            if before is not None or (p.kind == "step" and not self.e.analysis.total(clause)):
                 proofs = (each for each in (*self.spec.proofs, *self.spec.step_proofs) if each.name == p.name)
-                named = (name for each in proofs for name in each.premises)
-                known = self.offering((f for start, f in facts if start <= position), p.name, *named)
-                name = f"{clause_name(p, i)} is defined"
-                self.add(Obligation(name, "defined", clause.span, condition, self.ranges, known, p.name, i))
+                named = self.explicit & {p.name, *(name for each in proofs for name in each.premises)}
+                known = self.offering(self.invariants, *named) if named else self.offered
+                self.defined(p, i, f"after {where}", env, (*givens, *filter(None, [before])), known, step.path)
+
+    def defined(
+        self,
+        p: ir.Property,
+        i: int,
+        when: str,
+        env: Environment,
+        givens: tuple[Assumption, ...],
+        known: tuple[Assumption, ...],
+        path: Path | None = None,
+    ) -> None:
+        """Add the obligation that a clause is defined after a path, or else initially."""
+        clause, name = p.clauses[i], f"{clause_name(p, i)} is defined {when}"
+        untouched = path is not None and self.is_untouched(p, clause, path)
+        with translating(p), placed(clause.span):
+            goal = t.TRUE if untouched else has_value(clause, env, self.e)
+        o = Obligation(name, "defined", clause.span, goal, givens, known, p.name, i, path, initial=path is None)
+        self.add(replace(o, decided="frame") if untouched else o)
+
+    def is_untouched(self, p: ir.Property, clause: ir.Expr, path: Path) -> bool:
+        return p.kind != "step" and path.writes.isdisjoint(self.reads[id(clause)])
 
     def without_solver(self) -> None:
         """Add an obligation for each inherited invariant, which holds if its refinement does, and for each refusal."""

@@ -40,13 +40,16 @@ def selected(plan: ProofPlan, patterns: Sequence[str]) -> ProofPlan:
 
 
 def _matches(pattern: str, o: Obligation) -> bool:
-    """Whether the pattern is the label of the obligation, or has the form `PROPERTY` or `PROPERTY by STEP`."""
+    """Whether the pattern is the label of the obligation, or has the form `PROPERTY` or `PROPERTY by STEP`.
+
+    `CLAUSE is defined` selects this claim about the initial states and about each step.
+    """
     name, by, step = pattern.partition(" by ")
     names = (o.about, f"{o.about}.{o.clause + 1}")
     steps = (o.action, o.action.rpartition(".")[2]) if o.action else ()
     if any(fnmatchcase(each, name) for each in names) and (not by or any(fnmatchcase(s, step) for s in steps)):
         return True
-    return pattern == o.name
+    return pattern == o.name or (pattern.endswith(" is defined") and o.name.startswith(f"{pattern} "))
 
 
 def _no_match(plan: ProofPlan, pattern: str) -> Diagnostic:

@@ -60,9 +60,8 @@ class Goals:
     def _of_obligation(self, o: Obligation) -> InductionGoal:
         clauses = [p.clauses[o.clause] for p in self.plan.spec.properties if p.name == o.about]
         about = (*clauses, *([self.actions[o.action]] if o.action in self.actions else ()))
-        initial = o.kind == "initially" or (o.kind == "range" and o.path is None)
         return InductionGoal(
-            o.name, o, o.goal, tuple(fact.formula for fact in o.facts), about, initial=initial, action=o.action
+            o.name, o, o.goal, tuple(fact.formula for fact in o.facts), about, initial=o.initial, action=o.action
         )
 
     def _of_clause(self, clause: Conjecture) -> Iterator[InductionGoal]:

@@ -150,6 +150,8 @@ def headline(o: ObligationResult) -> str:
             return f"{o.property}: {o.action} interferes with a helpful step"
         case "helpful":
             return f"{o.property}: no fair step makes the ranking smaller"
+        case "defined":
+            return o.name.replace(" is defined", " can be undefined")
         case _:
             return f"{o.name} is false"
 
