@@ -3,25 +3,24 @@
 from __future__ import annotations
 
 import time
-from dataclasses import replace
 
 import pytest
 from proving import spec, verdict
 from quorate.prove import prove as prover
 from quorate.prove.cross_check import FalseProof, _time_limit, cross_check
+from quorate.prove.solver.results import Discharged
+from quorate.prove.solver.smtlib import Script
 from quorate.verdict import Assurance
 
 
 @pytest.fixture
 def unsound(monkeypatch):
-    """Plant a false proof: every obligation counts as trivially true."""
-    planned = prover.planned
+    """Plant a false proof: the solver proves every obligation."""
 
-    def trivial(*given):
-        plan = planned(*given)
-        return replace(plan, obligations=tuple(replace(o, decided="form") for o in plan.obligations))
+    def lying(self, obligations, *_):
+        return tuple(Discharged(o, "proved", script=Script((), ())) for o in obligations)
 
-    monkeypatch.setattr(prover, "planned", trivial)
+    monkeypatch.setattr(prover.Discharger, "run", lying)
 
 
 COUNTER = "spec S\nstate x: 0..5 = 0\naction up\n    require x < 5\n    x := x + 1\n"

@@ -21,7 +21,6 @@ from quorate.verdict import Assurance, ProofGraph, PropertyResult, Status, Verdi
 from quorate.verdict.repair import ProofRepair, TextChange
 
 _FIRST_UID = 1 << 28  # above those of any spec
-_PROVABLE = ("invariant", "lemma", "step", "liveness")
 
 
 def find_lemmas(
@@ -86,9 +85,7 @@ def _as_it_is(spec: ir.Spec, found: Repair) -> Verdict:
     return replace(
         verdict,
         assurance=Assurance.INCONCLUSIVE,
-        properties=tuple(
-            PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span)) for p in spec.claims if p.kind in _PROVABLE
-        ),
+        properties=tuple(PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span)) for p in spec.provable),
         reason=cut if change is None else "a repair was found, but it is not in the file",
         seconds=found.seconds,
         obligations=(),

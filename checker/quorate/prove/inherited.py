@@ -2,28 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language.liveness import without_liveness
 from quorate.language.load import abstract_of
 from quorate.language.refinement.names import within_refinement
+from quorate.prove.kernel import Accepted
 from quorate.prove.transitions import Untranslatable
 from quorate.support.frozen import frozen
-from quorate.verdict import Status, Verdict
 
 
 @frozen
 class Inherited:
-    """The names here of the invariants that are `proved` in their abstract spec, and notes about the others."""
+    """The `proofs` of the abstract specs by refinement, the names here of the invariants that they have `proved`, and
+    notes about the others."""
 
-    proved: frozenset[str] = frozenset()
-    notes: tuple[str, ...] = ()
+    proofs: Mapping[str, Accepted]
+    proved: frozenset[str]
+    notes: tuple[str, ...]
 
 
-def inherited(spec: ir.Spec, prove: Callable[[ir.Spec], Verdict]) -> Inherited:
+def inherited(spec: ir.Spec, prove: Callable[[ir.Spec], Accepted]) -> Inherited:
     """The result of proving the abstract specs. An invariant that fails there needs a proof like any other."""
+    proofs: dict[str, Accepted] = {}
     proved: set[str] = set()
     notes: list[str] = []
     invariants = {p.name for p in spec.properties}
@@ -33,11 +36,14 @@ def inherited(spec: ir.Spec, prove: Callable[[ir.Spec], Verdict]) -> Inherited:
             continue
         abstract = replace(without_liveness(abstract_of(spec, refinement)), instances=())
         try:
-            holding = {p.name for p in prove(abstract).properties if p.status is Status.HOLDS}
+            proofs[refinement.name] = prove(abstract)
         except Untranslatable:
-            holding = set()
+            proofs[refinement.name] = Accepted()
+        holding = proofs[refinement.name].inheritable
         proved |= {within_refinement(refinement.name, name) for name in wanted if name in holding}
         if lacking := [name for name in wanted if name not in holding]:
-            file = refinement.abstract.name
-            notes.append(f"`quorate prove {file}` does not prove {', '.join(lacking)}, so this proof cannot rely on it")
-    return Inherited(frozenset(proved), tuple(notes))
+            file, what = refinement.abstract.name, ", ".join(lacking)
+            if proofs[refinement.name].proved.intersection(lacking):
+                what = "that its steps are defined and within their ranges"
+            notes.append(f"`quorate prove {file}` does not prove {what}, so this proof cannot rely on it")
+    return Inherited(proofs, frozenset(proved), tuple(notes))

@@ -1,7 +1,4 @@
-"""Dependencies between properties, taken from the unsat cores of the successful queries.
-
-A property is proved only if all properties that it depends on are proved, directly or indirectly.
-"""
+"""Dependencies between properties, taken from the unsat cores of the successful queries."""
 
 from __future__ import annotations
 
@@ -26,20 +23,6 @@ def needs(results: Iterable[Discharged]) -> dict[str, tuple[str, ...]]:
     return {name: tuple(used) for name, used in found.items()}
 
 
-def proved(spec: ir.Spec, results: Iterable[Discharged]) -> frozenset[str]:
-    """The properties whose obligations are all proved, and that depend only on such properties.
-
-    Some have no obligations: definedness without partial operations, and step properties without actions.
-    """
-    results = tuple(results)
-    rests = needs(results)
-    everything = {DEFINEDNESS, *rests, *(p.name for p in spec.properties)}
-    good = everything - {r.obligation.about for r in results if r.status != "proved"}
-    while lost := {name for name in good if not good.issuperset(rests.get(name, ()))}:
-        good -= lost
-    return frozenset(good)
-
-
 def proof_graph(spec: ir.Spec, results: Iterable[Discharged]) -> ProofGraph:
     """The dependencies between the properties of the spec, and the unused lemmas.
 
@@ -48,7 +31,7 @@ def proof_graph(spec: ir.Spec, results: Iterable[Discharged]) -> ProofGraph:
     """
     results = tuple(results)
     rests = needs(results)
-    names = [p.name for p in spec.claims if p.kind in ("invariant", "lemma", "step", "liveness")]
+    names = [p.name for p in spec.provable]
     edges = tuple((name, tuple(n for n in names if n in rests.get(name, ()))) for name in names)
     kept: set[str] = set()
     todo = [p.name for p in spec.claims if p.kind in ("invariant", "step", "liveness")] + [DEFINEDNESS]

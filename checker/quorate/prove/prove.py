@@ -1,6 +1,6 @@
 """Proof of a spec for every size: generates the proof obligations, discharges them, and combines the results.
 
-Only this module turns results into a verdict.
+The `kernel` decides what the results prove.
 """
 
 from __future__ import annotations
@@ -19,20 +19,20 @@ from quorate.prove.counting.plan import counting_notes, with_counting
 from quorate.prove.cross_check import cross_check
 from quorate.prove.failures.from_lists import reconsidered
 from quorate.prove.inherited import inherited
+from quorate.prove.kernel import Accepted, accept
 from quorate.prove.liveness.plan import with_liveness
-from quorate.prove.liveness.results import liveness_notes, liveness_results
 from quorate.prove.logic import terms as t
-from quorate.prove.obligations import Obligation, ProofPlan, numbered, plan, stated
-from quorate.prove.proof_graph import proof_graph, proved
+from quorate.prove.obligations import Obligation, ProofPlan, numbered, plan
 from quorate.prove.refusals import Refusal, UntranslatablePart
 from quorate.prove.selection import as_part, may_select, selected
 from quorate.prove.solver.cache import Hint, HintCache, seal
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.results import Discharged, result
-from quorate.prove.solver.second_solver import files, opinions
+from quorate.prove.solver.second_solver import files, rechecked
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.transitions import Untranslatable
 from quorate.prove.vacuity import Vacuity, vacuity
+from quorate.prove.verdicts import verdict
 from quorate.source import Diagnostic, SpecError
 from quorate.support.cache_directory import directory
 from quorate.support.frozen import frozen
@@ -51,8 +51,6 @@ class ProofProgress:
 _CROSS_CHECK = 0.2  # the seconds of CPU time for the cross-check of a short proof
 _SECOND_LOOK = 3.0  # the seconds of work for an obligation with all properties in place of its `from`
 
-_PROVABLE = ("invariant", "lemma", "step", "liveness")
-
 
 def prove(
     spec: ir.Spec,
@@ -65,8 +63,16 @@ def prove(
     The instances are explored, for a limited time, as soon as an obligation may be false. The
     proof itself models the network as a monotonic message set, or the messages of a round as a set. This allows all
     behaviours of the declared network. Raises SpecError (Q0901, Q0902) if no property can be turned into obligations,
-    and FalseProof if the interpreter contradicts the proof. `hints` replaces the cache of proofs on disk.
+    and InvalidProof or FalseProof if the kernel or the interpreter rejects the proof.
+    `hints` replaces the cache of proofs on disk.
     """
+    return _proof(spec, options, progress, hints)[0]
+
+
+def _proof(
+    spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgress], None], hints: HintCache | None
+) -> tuple[Verdict, Accepted]:
+    """The verdict of `prove`, and the kernel's result from which it is made."""
     start = time.monotonic()
     known = inherited(spec, partial(_abstract_proof, options, progress, start))
     options = _with_time_left(options, start) if spec.refinements else options
@@ -74,28 +80,36 @@ def prove(
         obligations = planned(spec, known.proved, options.only)
     cache = hints or HintCache(directory() if options.cache else None)
     if options.only:
-        return _part(obligations, options, cache, progress, start)
+        return _part(obligations, options, cache, progress, start), Accepted()
     discharger = Discharger(obligations, options, cache)
     try:
         premises = _premises(obligations, discharger, cache)
         results = _run(discharger, obligations, progress, partial(_explore, spec, options))
     except _False as false:
-        return _violated(spec, false.properties, options, time.monotonic() - start)
+        return _violated(spec, false.properties, options, time.monotonic() - start), Accepted()
     finally:
         discharger.close()
         cache.save()
-    found = _cut_short(verdict(obligations, premises, results, options, time.monotonic() - start), discharger.cut)
-    if not options.portfolio and found.assurance is not Assurance.PROVED:
-        return found
+    results, remarks = _for_other_solvers(results, options)
+    with options.profile.phase("kernel"):
+        accepted = accept(obligations, results, known.proofs, _vacuous(spec, premises))
+    found = verdict(obligations, premises, results, accepted)
+    found = _cut_short(replace(found, seconds=time.monotonic() - start, seed=options.seed), discharger.cut)
+    if not options.portfolio and not accepted.complete:
+        return found, accepted
     with options.profile.phase("cross-check"):
         found = _cross_checked(spec, found)
         if spec.rankings:
             from quorate.prove.liveness.vacuity import with_vacuity  # most proofs do not need the search
 
             found = with_vacuity(spec, found)
-    found = _for_other_solvers(found, results, options)
-    notes = (*known.notes, *_network_notes(spec), *_ranking_notes(spec, found, options, obligations.refused.keys()))
-    return replace(found, notes=(*found.notes, *notes))
+    advice = _ranking_notes(spec, found, options, obligations.refused.keys())
+    return replace(found, notes=(*found.notes, *remarks, *known.notes, *_network_notes(spec), *advice)), accepted
+
+
+def _vacuous(spec: ir.Spec, premises: Vacuity) -> set[str]:
+    """The properties whose proofs would be vacuous."""
+    return {p.name for p in spec.provable if premises.reason or (p.kind == "liveness" and p.name in premises.idle)}
 
 
 def _part(
@@ -108,27 +122,31 @@ def _part(
         results = _run(discharger, plan, progress, lambda: None)
     finally:
         cache.save()
-    found = as_part(verdict(plan, Vacuity(), results, options, time.monotonic() - start), options.only)
-    found = replace(found, notes=(*found.notes, *counting_notes(plan, results)))
-    return _for_other_solvers(_cut_short(found, discharger.cut), results, options)
+    results, remarks = _for_other_solvers(results, options)
+    found = as_part(verdict(plan, Vacuity(), results, Accepted()), options.only)
+    notes = (*found.notes, *counting_notes(plan, results), *remarks)
+    return _cut_short(replace(found, seconds=time.monotonic() - start, seed=options.seed, notes=notes), discharger.cut)
 
 
-def _for_other_solvers(found: Verdict, results: tuple[Discharged, ...], options: ProofOptions) -> Verdict:
-    """The verdict, after the proved obligations are written to files and checked again, if the options say so."""
+def _for_other_solvers(
+    results: tuple[Discharged, ...], options: ProofOptions
+) -> tuple[tuple[Discharged, ...], tuple[str, ...]]:
+    """The results and notes after the proved obligations are written and checked again, if the options say so."""
     if options.smt2 is not None:
         _write(options.smt2, results)
-    return _rechecked(found, results, options) if options.recheck else found
+    return rechecked(results, options.timeout, options.jobs) if options.recheck else (results, ())
 
 
 def _abstract_proof(
     options: ProofOptions, progress: Callable[[ProofProgress], None], start: float, abstract: ir.Spec
-) -> Verdict:
-    """The verdict about an abstract spec, without the properties if a second solver may have contradicted them."""
+) -> Accepted:
+    """What is proved about an abstract spec."""
     smt2 = None if options.smt2 is None else options.smt2 / abstract.name
-    found = prove(abstract, replace(_with_time_left(options, start), smt2=smt2, only=(), portfolio=True), progress)
+    options = replace(_with_time_left(options, start), smt2=smt2, only=(), portfolio=True)
+    found, accepted = _proof(abstract, options, progress, None)
     if found.cut == "interrupted":
         raise KeyboardInterrupt
-    return replace(found, properties=()) if options.recheck and found.assurance is not Assurance.PROVED else found
+    return accepted
 
 
 def _with_time_left(options: ProofOptions, start: float) -> ProofOptions:
@@ -153,7 +171,7 @@ def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset(), only: Sequ
             if error.refusal in refusals:
                 raise
             refusals.append(error.refusal)
-    if all(p.name in found.refused for p in spec.claims if p.kind in _PROVABLE):
+    if all(p.name in found.refused for p in spec.provable):
         raise Untranslatable(dict.fromkeys(refusal.why for refusal in refusals))
     return selected(numbered(found), only) if only else numbered(found)
 
@@ -268,22 +286,6 @@ def _write(target: Path, results: tuple[Discharged, ...]) -> None:
         raise SpecError([Diagnostic("Q0903", message, hint="choose a directory that you can write to")]) from None
 
 
-def _rechecked(found: Verdict, results: tuple[Discharged, ...], options: ProofOptions) -> Verdict:
-    """The verdict after a check with cvc5. If cvc5 contradicts an obligation, the verdict is inconclusive."""
-    checked = opinions(results, options.timeout, options.jobs)
-    if checked is None:
-        return replace(found, notes=(*found.notes, "the proof was not checked with cvc5, which is not installed"))
-    against = [o.obligation for o in checked if o.answer == "sat"]
-    if against:
-        reason = f"cvc5 contradicts: {', '.join(against)}"
-        return replace(found, assurance=Assurance.INCONCLUSIVE, reason=reason)
-    undecided = [o.obligation for o in checked if o.answer != "unsat"]
-    note = f"cvc5 agrees on {len(checked) - len(undecided)} of {len(checked)} obligations"
-    return replace(
-        found, notes=(*found.notes, note + (f"; undecided by cvc5: {', '.join(undecided)}" if undecided else ""))
-    )
-
-
 def _network_notes(spec: ir.Spec) -> tuple[str, ...]:
     """Notes on how the proof models the network, if that differs from the declaration."""
     if _exact(spec):
@@ -308,7 +310,7 @@ def violated(spec: ir.Spec, seconds: float) -> tuple[tuple[str, PropertyResult],
     from quorate.explore.check import check  # most proofs do not need it
     from quorate.explore.problem import Options
 
-    end = time.monotonic() + seconds
+    end, provable = time.monotonic() + seconds, {p.name for p in spec.provable}
     for decl in spec.instances:
         left = end - time.monotonic()
         if left <= 0:
@@ -319,7 +321,7 @@ def violated(spec: ir.Spec, seconds: float) -> tuple[tuple[str, PropertyResult],
             continue  # `check` reports errors of instances; proofs do not depend on them
         if answer.cut == "interrupted":
             raise KeyboardInterrupt
-        false = tuple((decl.name, p) for p in answer.violations if p.kind in _PROVABLE and p.trace is not None)
+        false = tuple((decl.name, p) for p in answer.violations if p.name in provable and p.trace is not None)
         if false:
             return false
     return ()
@@ -332,8 +334,7 @@ def _violated(
     properties = tuple(
         results.get(p.name)
         or PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span), message="no proof was attempted")
-        for p in spec.claims
-        if p.kind in _PROVABLE
+        for p in spec.provable
     )
     return Verdict(
         spec.name,
@@ -346,82 +347,3 @@ def _violated(
         graph=ProofGraph(),
         notes=(f"found by exploring the instance {false[0][0]}; no proof was attempted",),
     )
-
-
-def verdict(
-    plan: ProofPlan, premises: Vacuity, results: tuple[Discharged, ...], options: ProofOptions, seconds: float
-) -> Verdict:
-    """The verdict that follows from the results. A planned obligation without a result of its own is undecided."""
-    known = {r.obligation: r for r in results}
-    results = tuple(
-        known.get(o) or Discharged(o, "unknown", reason=plan.refused.get(o.about, "it has no result"))
-        for o in plan.obligations
-    )
-    good = proved(plan.spec, results)
-    properties = tuple(
-        _property(p, results, p.name in good and not premises.reason)
-        for p in plan.spec.properties
-        if p.kind in ("invariant", "lemma", "step")
-    )
-    usable = frozenset() if premises.reason else good
-    liveness = tuple(liveness_results(plan, results, usable, premises.idle))
-    open_ = [r for r in results if r.status != "proved"]
-    unproved = [p.name for p in liveness if p.status is not Status.HOLDS]
-    complete = not open_ and not premises.reason and not unproved
-    scope = Assurance.PROVED if complete else Assurance.INCONCLUSIVE
-    if any(p.status is Status.VIOLATED for p in properties):
-        scope = Assurance.VIOLATED
-    return Verdict(
-        plan.spec.name,
-        "every size",
-        "prover",
-        scope,
-        tuple(replace(p, message=plan.refused.get(p.name, p.message)) for p in (*properties, *liveness)),
-        reason="" if complete else premises.reason or _reason(open_) or f"no proof of {', '.join(unproved)}",
-        seconds=seconds,
-        seed=options.seed,
-        obligations=tuple(map(result, results)),
-        graph=proof_graph(plan.spec, results),
-        notes=(*_notes(plan, premises), *liveness_notes(plan, liveness), *counting_notes(plan, results)),
-    )
-
-
-def _property(p: ir.Property, results: Iterable[Discharged], holds: bool) -> PropertyResult:
-    mine = [r for r in results if r.obligation.about == p.name]
-    failed = [r for r in mine if r.status != "proved"]
-    if holds:
-        message = ""
-    elif failed:
-        what = "was not decided" if failed[0].status == "unknown" else "has a counterexample to induction"
-        message = f"{failed[0].obligation.name} {what}"
-    else:
-        message = "its own obligations are proved, but it depends on properties that are not proved"
-    run = next((r.failure for r in failed if r.failure is not None and r.failure.reachable), None)
-    if run is not None and run.run is not None:
-        clauses = () if run.clause is None else (run.clause,)
-        return PropertyResult(p.name, p.kind, Status.VIOLATED, place(p.span), run.run, clauses)
-    return PropertyResult(p.name, p.kind, Status.HOLDS if holds else Status.UNKNOWN, place(p.span), message=message)
-
-
-def _reason(failed: list[Discharged]) -> str:
-    broken = sum(r.status == "refuted" for r in failed)
-    refused = [r.obligation.about for r in failed if r.obligation.kind == "refused"]
-    unknown = len(failed) - broken - len(refused)
-    parts = []
-    if broken:
-        parts.append(f"{broken} obligation{'s have' if broken > 1 else ' has'} a counterexample to induction")
-    if unknown:
-        parts.append(f"{unknown} {'were' if unknown > 1 else 'was'} not decided")
-    if refused:
-        parts.append(f"an unsupported construct prevents the proof of {', '.join(refused)}")
-    return " and ".join(parts)
-
-
-def _notes(plan: ProofPlan, premises: Vacuity) -> Iterable[str]:
-    if not any(p.kind == "reachable" for p in plan.spec.properties):
-        yield "the spec has no `reachable`, so the proof would also accept a protocol that does nothing"
-    actions = {action.qualified for action in plan.spec.actions}
-    for name in (name for name in premises.idle if name in actions):
-        yield f"{name} is not enabled in any small state that satisfies the properties"
-    if not stated(plan.spec) and not plan.spec.liveness:
-        yield "there are no invariants, only step properties"

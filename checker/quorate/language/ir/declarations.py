@@ -586,6 +586,11 @@ class Spec(Declared):
         return (*self.properties, *self.liveness)
 
     @property
+    def provable(self) -> tuple[Property | Liveness, ...]:
+        """The properties that a proof is about."""
+        return tuple(p for p in self.claims if p.kind in ("invariant", "lemma", "step", "liveness"))
+
+    @property
     def has_proof(self) -> bool:
         """Whether the spec is meant to be proved: it has lemmas, proofs or rankings."""
         return bool(self.proofs or self.rankings) or any(p.kind == "lemma" and not p.asserted for p in self.properties)

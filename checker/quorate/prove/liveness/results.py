@@ -15,36 +15,20 @@ from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.liveness.conditions import obstacle
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.results import Discharged
-from quorate.prove.transitions import DEFINEDNESS
 from quorate.verdict import PropertyResult, Status
 
 
-def proved_liveness(plan: ProofPlan, good: AbstractSet[str]) -> frozenset[str]:
-    """The liveness properties that are proved. `good` has everything whose own obligations and premises are proved.
-
-    A helpful step must be enabled in the spec itself, not only as a formula. So all steps must be defined.
-    """
-    known = claims(plan.spec)
-    named = {p.name for p in plan.spec.claims if p.kind != "assume"}
-    if not good >= {DEFINEDNESS, *(o.about for o in plan.obligations if o.about not in named)}:
-        return frozenset()
-    found = {name for name in known if name in good and not obstacle(plan, known[name].liveness, known)}
-    while lost := {name for name in found if (s := known[name].ranking.strong) is not None and s.source not in found}:
-        found -= lost
-    return frozenset(found)
-
-
 def liveness_results(
-    plan: ProofPlan, results: Sequence[Discharged], good: AbstractSet[str], idle: Sequence[str]
+    plan: ProofPlan, results: Sequence[Discharged], proved: AbstractSet[str], idle: Sequence[str]
 ) -> Iterator[PropertyResult]:
     """The result of each liveness property. `idle` has those whose assumptions are not true in any small state."""
-    known, done = claims(plan.spec), proved_liveness(plan, good - set(idle))
+    known = claims(plan.spec)
     for p in plan.spec.liveness:
-        place = place_of(p.span)
-        message = "" if p.name in done else _why(plan, p, known, results)
+        status = Status.HOLDS if p.name in proved else Status.UNKNOWN
+        message = "" if p.name in proved else _why(plan, p, known, results)
         if p.name in idle:
             message = "no small state satisfies its assumptions and the invariants, so a proof would be vacuous"
-        yield PropertyResult(p.name, p.kind, Status.UNKNOWN if message else Status.HOLDS, place, message=message)
+        yield PropertyResult(p.name, p.kind, status, place_of(p.span), message=message)
 
 
 def _why(plan: ProofPlan, p: ir.Liveness, known: Mapping[str, Claim], results: Sequence[Discharged]) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
 from functools import partial
 
@@ -37,6 +37,20 @@ def opinions(results: Iterable[Discharged], seconds: float, jobs: int) -> tuple[
     with closing(threads):
         found = tuple(future.result() for future in [threads.submit(partial(_ask, seconds), r) for r in proved])
     return None if any(o.answer == "missing" for o in found) else found
+
+
+def rechecked(results: Sequence[Discharged], seconds: float, jobs: int) -> tuple[tuple[Discharged, ...], tuple[str]]:
+    """The results after a check with cvc5, and a note about it. An obligation that cvc5 contradicts is undecided."""
+    checked = opinions(results, seconds, jobs)
+    if checked is None:
+        return tuple(results), ("the proof was not checked with cvc5, which is not installed",)
+    if against := [o.obligation for o in checked if o.answer == "sat"]:
+        why = "cvc5 contradicts its proof"
+        kept = (Discharged(r.obligation, "unknown", reason=why) if r.obligation.name in against else r for r in results)
+        return tuple(kept), (f"cvc5 contradicts: {', '.join(against)}",)
+    undecided = [o.obligation for o in checked if o.answer != "unsat"]
+    note = f"cvc5 agrees on {len(checked) - len(undecided)} of {len(checked)} obligations"
+    return tuple(results), (note + (f"; undecided by cvc5: {', '.join(undecided)}" if undecided else ""),)
 
 
 def _ask(seconds: float, r: Discharged) -> Opinion:

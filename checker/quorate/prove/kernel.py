@@ -1,0 +1,275 @@
+"""The kernel: decides which properties follow from the results of a plan. Nothing else calls a property proved.
+
+The argument is an induction over the length of a run, for all clauses at once. Each clause is defined and true in the
+initial states, and after each control path. An obligation may assume any clause about the state before its step. What
+it assumes about the state of its own goal must not rest on that goal.
+
+The kernel trusts the solver's answers, and that each formula means what its labels say, which `validation` tests. It
+trusts nothing else about the plan. The checks cover all facts that an obligation offers, so a complete proof does not
+depend on unsat cores.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Set as AbstractSet
+from enum import Enum, auto
+from graphlib import CycleError, TopologicalSorter
+from typing import TypeAlias, assert_never
+
+from quorate.language import ir
+from quorate.language.analysis import Analysis
+from quorate.language.control_paths import Path, paths
+from quorate.language.refinement.names import start_of, within_refinement
+from quorate.prove.assumptions import Assumption, Basis
+from quorate.prove.liveness.claim import claims
+from quorate.prove.liveness.rule import Demand, demanded
+from quorate.prove.logic import terms as t
+from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.solver.results import Discharged
+from quorate.prove.transitions import DEFINEDNESS
+from quorate.support.frozen import frozen
+
+
+class InvalidProof(Exception):
+    """The obligations do not add up to a proof. This is a bug in Quorate, so there is no verdict."""
+
+
+@frozen
+class Accepted:
+    """The properties that are `proved`. `complete`: these are all, and each obligation is proved.
+
+    `safe`: each step is defined and stays within the ranges. A refinement inherits nothing without that.
+    """
+
+    proved: frozenset[str] = frozenset()
+    safe: bool = False
+    complete: bool = False
+
+    @property
+    def inheritable(self) -> frozenset[str]:
+        return self.proved if self.safe else frozenset()
+
+
+def accept(
+    plan: ProofPlan, results: Sequence[Discharged], abstract: Mapping[str, Accepted], doubted: AbstractSet[str]
+) -> Accepted:
+    """What the results prove, except for the `doubted` properties. Raises InvalidProof.
+
+    `abstract` has the proof of the abstract spec for each refinement.
+    """
+    _PlanCheck(plan, abstract).run()
+    properties = {p.name for p in plan.spec.provable}
+    conditions = {DEFINEDNESS} | ({o.about for o in plan.obligations} - properties)
+    unattempted = {p.name for p in plan.spec.liveness} - {o.about for o in plan.obligations}
+    answered = {r.obligation: r for r in results if r.status == "proved"}
+    needs = {o: _premises(o, answered[o]) for o in plan.obligations if o in answered}
+    strong = {r.name: {r.strong.source} for r in plan.spec.rankings if r.strong is not None}
+    liveness = {p.name: conditions | strong.get(p.name, set()) for p in plan.spec.liveness}
+    for o, premises in needs.items():
+        premises |= liveness.get(o.about, set())  # a helpful step must be enabled in the spec, not only as a formula
+    failed = _failed([o for o in plan.obligations if o not in needs], needs, unattempted | doubted)
+    return Accepted(frozenset(properties - failed), safe=failed.isdisjoint(conditions), complete=not failed)
+
+
+def _premises(o: Obligation, answer: Discharged) -> set[str]:
+    """The subjects of the obligations on which the proof of this one rests."""
+    used = set(answer.used)
+    facts = [f for f in o.facts if f.name in used] if used else []
+    _require(bool(o.decided) or answer.script is not None, "no solver has answered it", o.name)
+    _require(used <= {f.name for f in facts}, "its proof uses a fact that it does not have", o.name)
+    return {*o.rests_on, *(f.source for f in facts if f.source)}
+
+
+def _failed(lost: list[Obligation], needs: Mapping[Obligation, set[str]], doubted: AbstractSet[str]) -> set[str]:
+    """The subjects of the `lost` obligations, and of all that rest on one. A goal rests on its step being defined."""
+    failed, undefined, left = set(doubted), set[_Moment](), list(needs)
+
+    def stands(o: Obligation) -> bool:
+        return needs[o].isdisjoint(failed) and (o.decided == "frame" or _moment(o) not in undefined)
+
+    while True:
+        failed |= {o.about for o in lost}
+        undefined |= {_moment(o) for o in lost if o.about == DEFINEDNESS}
+        lost, left = [o for o in left if not stands(o)], list(filter(stands, left))
+        if not lost:
+            return failed
+
+
+class _State(Enum):
+    """What an obligation without a step is about."""
+
+    INITIAL = auto()
+    ANY = auto()
+
+
+_Moment: TypeAlias = _State | int
+"""The states of a goal. An integer is the identity of a control path, and stands for the states after it."""
+
+_Clause: TypeAlias = tuple[str, int]
+
+
+def _moment(o: Obligation) -> _Moment:
+    return id(o.path) if o.path is not None else _State.INITIAL if o.initial else _State.ANY
+
+
+def _require(condition: bool, fault: str, subject: str) -> None:
+    if not condition:
+        raise InvalidProof(f"the kernel rejects `{subject}`: {fault}")
+
+
+class _PlanCheck:
+    """Checks that the obligations of a plan, if they are all true, prove the properties that are not refused."""
+
+    def __init__(self, plan: ProofPlan, abstract: Mapping[str, Accepted]) -> None:
+        self.plan, self.spec, self.abstract, self.analysis = plan, plan.spec, abstract, Analysis(plan.spec)
+        self.paths = (*(step.path for step in plan.transitions), *plan.left_out)
+        self.checks = {id(step.path): {id(c.formula) for c in step.checks} for step in plan.transitions}
+        self.starts = {start_of(r.name) for r in self.spec.refinements}  # they are only about the initial states
+        refused = {o.about for o in plan.obligations if o.kind == "refused"}
+        self.safety = {p.name: p for p in self.spec.provable if isinstance(p, ir.Property) and p.name not in refused}
+        self.clauses = {(p.name, i): c for p in self.safety.values() for i, c in enumerate(p.clauses)}
+        self.reads = {key: self.analysis.reads(clause) for key, clause in self.clauses.items()}
+        self.citable = {c for c in self.clauses if self.safety[c[0]].kind != "step" and c[0] not in self.starts}
+        self.about: dict[_Clause, list[Obligation]] = defaultdict(list)
+        for o in plan.obligations:
+            self.about[o.about, o.clause].append(o)
+
+    def run(self) -> None:
+        for name, count in Counter(p.name for p in self.spec.provable).items():
+            _require(count == 1, "two properties have this name", name)
+        self.steps_are_covered()
+        for (name, i), clause in self.clauses.items():
+            self.clause_is_covered(self.safety[name], i, clause)
+        self.liveness_is_covered()
+        for o in self.plan.obligations:
+            _require(self.has_reason(o), "it needs a solver", o.name)
+            _require(not o.goal.free, "its goal has a free variable", o.name)
+            for fact in () if o.decided else o.facts:
+                if fact.formula.free or not self.may_assume(o, fact):
+                    _require(False, f"it may not assume `{fact.name}`", o.name)
+        self.has_no_cycle()
+
+    # --- coverage
+
+    def steps_are_covered(self) -> None:
+        """The plan has each control path, and an obligation for each of its conditions."""
+        planned = Counter(path.action for path in {id(path): path for path in self.paths}.values())
+        for action in self.spec.actions:
+            _require(planned[action.qualified] == len(paths(self.spec, action)), "a path is missing", action.qualified)
+        goals = {(o.about, _moment(o), id(o.goal)) for o in self.plan.obligations if o.kind in ("defined", "range")}
+        for step in self.plan.transitions:
+            for c in step.checks:
+                is_goal = (c.owner, id(step.path), id(c.formula)) in goals
+                _require(is_goal, f"nothing shows that {c.text}", step.path.action)
+        is_partial = any(o.kind == "refused" and o.about not in self.safety for o in self.plan.obligations)
+        _require(is_partial or not self.plan.left_out, "a path is left out without a refusal", self.spec.name)
+
+    def clause_is_covered(self, p: ir.Property, i: int, clause: ir.Expr) -> None:
+        """The clause is defined and true at each moment, or it is inherited."""
+        steps: set[_Moment] = {id(path) for path in self.paths}
+        needed = steps if p.kind == "step" else {_State.INITIAL} | (set() if p.name in self.starts else steps)
+
+        def covers(*kinds: str) -> bool:
+            moments = {_moment(o) for o in self.about[p.name, i] if o.kind in kinds}
+            return needed <= moments or (_State.ANY in moments and (p.name, i) in self.citable)
+
+        is_inherited = any(o.kind == "inherited" for o in self.about[p.name, 0])
+        _require(is_inherited or covers("initially", "kept", "step", "derived"), "a goal is missing", p.name)
+        _require(self.analysis.total(clause) or covers("defined"), "nothing shows that it is defined", p.name)
+        for path in self.plan.left_out:
+            _require(self.is_frame(path, (p.name, i)), f"{path.action} is left out, but can change it", p.name)
+
+    def liveness_is_covered(self) -> None:
+        """Each liveness property has no obligation at all, or is refused, or has all that the proof rule demands."""
+        for p in self.spec.liveness:
+            own = Counter(Demand(o.kind, o.path) for o in self.plan.obligations if o.about == p.name)
+            if own and Demand("refused") not in own:
+                _require(demanded(self.spec, claims(self.spec)[p.name]) <= own, "a goal is missing", p.name)
+        attempted = (r for r in self.spec.rankings if self.about[r.name, 0])
+        _is_acyclic({(r.name, 0): {(r.strong.source, 0)} for r in attempted if r.strong is not None})
+
+    def is_frame(self, path: Path, clause: _Clause) -> bool:
+        return path.writes.isdisjoint(self.reads[clause])
+
+    # --- single obligations
+
+    def has_reason(self, o: Obligation) -> bool:
+        """Whether the obligation is true, if it is not to be given to a solver."""
+        match o.decided:
+            case "":
+                return o.kind != "inherited"
+            case "form":
+                return o.goal is t.TRUE and o.kind not in ("inherited", "refused")
+            case "frame":
+                clause = o.about, o.clause
+                return o.path is not None and clause in self.citable and self.is_frame(o.path, clause)
+            case "refinement":
+                return o.kind == "inherited" and any(self.inherits(o, r) for r in self.spec.refinements)
+            case _:
+                assert_never(o.decided)
+
+    def inherits(self, o: Obligation, refinement: ir.Refinement) -> bool:
+        """Whether the abstract spec proves the invariant, and the obligation rests on the whole refinement."""
+        name = refinement.name
+        proved = self.abstract.get(name, Accepted()).inheritable.intersection(refinement.inherited)
+        return o.about in {within_refinement(name, each) for each in proved} and {name, start_of(name)} <= {*o.rests_on}
+
+    def may_assume(self, o: Obligation, fact: Assumption) -> bool:
+        """Whether other obligations establish the fact at the moment at which this one assumes it."""
+        clause, checks = (fact.source, fact.clause), self.checks.get(id(o.path), ())
+        if o.kind == "counting":
+            return False  # every other obligation may use these facts
+        match fact.basis:
+            case Basis.GIVEN:
+                return fact.source not in self.safety
+            case Basis.ASSUMED:
+                return any(each.kind == "defined" for each in self.about[clause])
+            case Basis.COUNTING:
+                return any(each.kind == "counting" for each in self.about[clause])
+            case Basis.RANGE:
+                return fact in self.plan.ranges and not o.initial
+            case Basis.CHECKED:
+                return id(fact.formula) in checks and id(o.goal) not in checks
+            case Basis.CURRENT:
+                return clause in self.citable and not o.initial
+            case Basis.NEXT:
+                return clause in self.citable and o.kind in ("kept", "step")
+            case Basis.INDUCTION:
+                return clause == (o.about, o.clause) and o.unguided is not None
+            case _:
+                assert_never(fact.basis)
+
+    # --- cycles
+
+    def has_no_cycle(self) -> None:
+        """At each moment, the clauses can be ordered so that each rests only on earlier ones."""
+        graphs: dict[_Moment, dict[_Clause, set[_Clause]]] = defaultdict(lambda: defaultdict(set))
+        for o in self.plan.obligations:
+            if o.about in self.safety and (needs := set(self.same_state(o))):
+                own = self.clauses_of((o.about,)) if o.kind == "inherited" else [(o.about, o.clause)]
+                for clause in own:
+                    graphs[_moment(o)][clause] |= needs
+        always = graphs[_State.ANY]
+        for graph in graphs.values():
+            _is_acyclic({clause: graph.get(clause, set()) | always.get(clause, set()) for clause in (*graph, *always)})
+
+    def same_state(self, o: Obligation) -> Iterator[_Clause]:
+        """The clauses that an obligation assumes about the state of its goal."""
+        if o.kind == "inherited":
+            yield from self.clauses_of(o.rests_on)
+        if not o.decided:
+            same = Basis.CURRENT if o.path is None else Basis.NEXT
+            yield from ((f.source, f.clause) for f in o.facts if f.basis is same)
+
+    def clauses_of(self, names: Sequence[str]) -> list[_Clause]:
+        return [clause for clause in self.clauses if clause[0] in names]
+
+
+def _is_acyclic(graph: Mapping[_Clause, set[_Clause]]) -> None:
+    try:
+        TopologicalSorter(graph).prepare()
+    except CycleError as error:
+        names = [name for name, _ in reversed(error.args[1])]
+        _require(False, f"its proof is circular ({' needs '.join(names)})", names[0])
