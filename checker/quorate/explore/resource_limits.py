@@ -6,6 +6,7 @@ Engines check their own limits and return partial results. The limits here apply
 from __future__ import annotations
 
 import errno
+import re
 import signal
 import threading
 import time
@@ -48,7 +49,7 @@ def is_shortage(error: BaseException | None) -> bool:
 class ResourceGuard:
     """Interrupts the body of a `with` statement, as Ctrl-C does, if it far exceeds a limit.
 
-    An engine answers an interrupt with a partial result, in which `corrected` changes the reason. Anything else ends
+    An engine answers an interrupt with a partial result, in which `with_reason` changes the reason. Anything else ends
     with Exceeded. Only the main thread can be interrupted, so the limits do not apply in other threads.
 
     The limits are `strict` for work that needs no extra time or memory to end with a result. `tick` is called at each
@@ -97,13 +98,17 @@ class ResourceGuard:
             self.end = time.monotonic() + (self.seconds + _EVERY if self.strict else 1.5 * self.seconds + GRACE)
 
     def with_reason(self, answer: _Answer) -> _Answer:
-        """The answer, with the exceeded limit as its reason instead of an interrupt."""
-        if not self.limit or not answer.reason.startswith("interrupted"):
+        """The answer with the exceeded limit in place of the interrupt that ended its work."""
+        if not self.limit or answer.cut != "interrupted":
             return answer
-        changes: dict[str, Any] = {"reason": answer.reason.replace("interrupted", f"out of {self.limit}", 1)}
+        changes: dict[str, Any] = {"cut": self.limit, "reason": self._reworded(answer.reason)}
         if isinstance(answer, Verdict):
-            changes["cut"] = self.limit
+            changes["properties"] = tuple(replace(p, message=self._reworded(p.message)) for p in answer.properties)
         return replace(answer, **changes)
+
+    def _reworded(self, text: str) -> str:
+        """The text with the name of the limit. Quotations from the spec stay as they are."""
+        return re.sub(r"(`[^`]*`)|\binterrupted\b", lambda found: found[1] or f"out of {self.limit}", text)
 
     def _look(self, _: int, __: FrameType | None) -> None:
         self.tick()
