@@ -32,7 +32,7 @@ def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
 
 def _with_losses(spec: ir.Spec, *, counted: bool) -> ir.Spec:
     """The spec with a set of the messages in transit. All sent ones are kept only if they are read or `counted`."""
-    handled = {action.message for action in spec.actions if action.kind == "on"}
+    handled = {action.message for action in spec.actions if action.handles}
     sets = (v for v in spec.variables if v.kind == "sent" and v.message in handled)
     flying = {v.name: replace(v, name=f"flying {v.message}", kind="flying") for v in sets}
     uids = itertools.count(1 + max((part.uid for part in everything(spec) if isinstance(part, ir.Binder)), default=0))
@@ -43,7 +43,7 @@ def _with_losses(spec: ir.Spec, *, counted: bool) -> ir.Spec:
 
 @frozen
 class _InTransit:
-    """Makes handlers receive from sets of messages in transit.
+    """Makes handlers, and the crashes within them, receive from sets of messages in transit.
 
     `flying` has such a set for the name of each set of sent messages. `kept` names the latter sets that remain.
     """
@@ -74,7 +74,7 @@ class _InTransit:
 
     def _action(self, action: ir.ActionDecl) -> ir.ActionDecl:
         parameters = action.parameters
-        if action.kind == "on":
+        if action.handles:
             *node, message = parameters
             assert isinstance(message.domain, ir.Read)
             parameters = (*node, replace(message, domain=_read(self.flying[message.domain.name])))
