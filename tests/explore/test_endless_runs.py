@@ -5,9 +5,8 @@ from __future__ import annotations
 import pytest
 from quorate.engines import engine
 from quorate.explore.liveness.endless import find
-from quorate.report.findings import remarks
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
-from quorate.report.results import PLAIN, of_verdict
+from quorate.report.results import PLAIN
 from quorate.report.text.verdicts import answer, report
 from quorate.verdict import Outcome, Repetition, Status
 
@@ -143,8 +142,86 @@ def test_a_flood_of_messages_is_undecided() -> None:
     assert "more messages" in result(verdict_of(text), "L").message
 
 
+IN_TURNS = """
+sort Proposer
+order Ballot from zero
+state highest: Ballot = zero
+state own: Map[Proposer, Ballot] = [p in Proposer -> zero]
+state chosen: Bool = false
+action prepare(p in Proposer)
+    fair
+    require not chosen and forall o in Proposer: own[p] <= own[o]
+    highest := highest.next
+    own[p] := highest
+action accept(p in Proposer)
+    fair
+    require own[p] == highest and highest != zero
+    chosen := true
+liveness L
+    eventually chosen
+instance four
+    Proposer = 4
+    Ballot = 2
+    allow deadlock
+"""
+
+STALE = """
+sort Node
+order Epoch from zero
+message Alarm(epoch: Epoch) from Node to Node
+network lossy, duplicating, reordering
+role Node
+    durable epoch: Epoch = zero
+    durable calm: Bool = true
+    durable done: Bool = false
+    action advance
+        epoch := epoch.next
+    action wind
+        send Alarm(epoch) to self
+    on Alarm(m)
+        require m.epoch < epoch
+        epoch := epoch.next
+        calm := false
+    action settle
+        fair
+        calm := true
+    action finish
+        fair
+        require calm
+        done := true
+liveness L
+    forall n in Node: eventually n.done
+instance one
+    Node = 1
+    Epoch = 3
+    allow deadlock
+"""
+
+LATE_START = DUEL.replace("owner != p", "owner != p and (owner == none or highest > zero.next.next.next)")
+COUNTED = "define full = size({b in Ballot | b <= highest}) == size(Ballot)\nreachable Full\n    full\n"
+
+HIDDEN = {
+    "more proposers than ballots": IN_TURNS,
+    "an old message": STALE,
+    "a late start": LATE_START + f"action tick\n    {NEXT}\n",
+    "a count in another property": DUEL + COUNTED,
+    "a count and a choice": BY_PICK + COUNTED,
+}
+
+
+@pytest.mark.parametrize("text", HIDDEN.values(), ids=HIDDEN)
+def test_a_livelock_is_found_although_the_first_search_does_not_show_it(text: str) -> None:
+    found = result(verdict_of(text, stop_at_first=False), "L")
+    assert found.status is Status.VIOLATED and found.trace.repeats.forever
+
+
+@pytest.mark.parametrize("text", [DUEL, BY_PICK, BY_TIMEOUTS, *HIDDEN.values()])
+def test_a_search_that_finds_nothing_does_not_clear_a_property(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(find.EndlessRuns, "find", lambda *_: None)
+    assert result(verdict_of(text, stop_at_first=False), "L").only_within_bounds
+
+
 ENDING = {
-    "one proposer": DUEL.replace("Proposer = 2", "Proposer = 1"),
     "strong fairness": DUEL.replace("accept(p in Proposer)\n    fair", "accept(p in Proposer)\n    strongly fair"),
     "a last ballot": BY_PICK.replace("liveness L\n", "liveness L\n    assuming highest <= last\n")
     + "constant last: Ballot\n",
@@ -154,16 +231,34 @@ ENDING = {
 
 
 @pytest.mark.parametrize("text", ENDING.values(), ids=ENDING)
-def test_a_property_holds_if_no_fair_run_uses_up_the_bound(text: str) -> None:
+def test_a_property_holds_within_the_bounds_if_no_fair_run_uses_them_up(text: str) -> None:
     verdict = verdict_of(text)
-    assert verdict.outcome is Outcome.PASSED and not verdict.qualified
+    assert verdict.outcome is Outcome.PASSED and result(verdict, "L").message == "only within the bounds of Ballot"
 
 
-def test_a_search_that_is_not_complete_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(find, "WORK", 2)
-    verdict = verdict_of(ENDING["a clock beside the goal"])
-    assert "L: only within the bounds" in answer(verdict)[0] and result(verdict, "L").only_within_bounds
-    assert not remarks([of_verdict(verdict, "a.spec")])  # its author cannot mend this, so `deny-warnings` passes
+def test_a_limit_of_0_excludes_a_crash_within_its_steps() -> None:
+    text = """
+        sort Node
+        role Node
+            durable stuck: Bool = false
+            durable done: Bool = false
+            timeout flush
+                stuck := true
+                sync
+                stuck := false
+            action finish
+                fair
+                require not stuck
+                done := true
+        liveness L
+            forall n in Node: eventually n.done
+        instance one
+            Node = 1
+            timeouts <= 0
+            crashes <= 1
+            allow deadlock
+        """
+    assert result(verdict_of(text), "L").only_within_bounds
 
 
 @pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])

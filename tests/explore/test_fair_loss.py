@@ -15,6 +15,8 @@ from quorate.explore.problem import Options
 from quorate.export.tla import export
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.replay import NotARun
+from quorate.language import fair_loss
 from quorate.language.fair_loss import for_fair_runs
 from quorate.language.load import load_source
 from quorate.prove.prove import prove
@@ -101,13 +103,54 @@ def test_a_retry_with_the_same_number_arrives_while_other_numbers_grow() -> None
     text = text.replace("asked: Bool = false", "asked: Try = zero").replace("asked := true", "asked := asked.next")
     text = text.replace("role Node\n", "role Node\n    durable first: Try = zero\n")
     found = result(verdict(text.replace("send Ask ", "send Ask(first) ")))
-    assert (found.status, found.only_within_bounds) == (Status.HOLDS, False)
+    assert (found.status, found.only_within_bounds) == (Status.HOLDS, True)
 
 
 def test_a_saved_run_is_repeated_without_its_losses() -> None:
     loaded = spec(ASKS_ONCE)
     run = run_of(result(verdict(ASKS_ONCE)).trace).for_spec(loaded)
     assert Session(loaded, loaded.instances[0]).repeat(run) == len(run.steps) == 1
+
+
+IN_A_HANDLER = f"""spec Flush
+sort Node
+message Store from Node to Node
+network {FAIR}
+role Node
+    durable begun: Bool = false
+    durable torn: Bool = false
+    durable stored: Bool = false
+    action begin
+        require not begun
+        begun := true
+        send Store to self
+    on Store(m)
+        require not stored
+        torn := true
+        sync
+        stored := true
+    action mend
+        fair
+        torn := false
+liveness Whole
+    forall n in Node: eventually always not n.torn
+instance one
+    Node = 1
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+def test_a_node_does_not_crash_in_the_handler_of_a_lost_message(name) -> None:
+    found = result(verdict(IN_A_HANDLER, name))
+    assert (found.status, found.only_within_bounds) == (Status.HOLDS, False)
+
+
+def test_the_replay_refuses_a_step_that_takes_a_lost_message(monkeypatch) -> None:
+    rewritten = fair_loss._InTransit._action
+    monkeypatch.setattr(fair_loss._InTransit, "_action", lambda self, a: a if a.interrupts else rewritten(self, a))
+    with pytest.raises(NotARun, match="not in transit"):
+        verdict(IN_A_HANDLER)
 
 
 def test_retries_without_effect_are_explained() -> None:

@@ -7,6 +7,7 @@ other orders are like sorts, which are finite at any size.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -43,10 +44,15 @@ def stepped_orders(spec: ir.Spec) -> frozenset[str]:
 
 
 def names_nodes(spec: ir.Spec, order: str) -> bool:
-    """Whether the elements have a role, form quorums, send or receive messages, or are counted."""
+    """Whether the elements are nodes, or are counted."""
+    return ty.Order(order) in [*node_types(spec), *(p.of for p in everything(spec) if isinstance(p, ir.SizeOf))]
+
+
+def node_types(spec: ir.Spec) -> frozenset[ty.Type]:
+    """The types whose elements have a role, form quorums, or send or receive messages."""
     found = [role.type for role in spec.roles] + [quorum.of for quorum in spec.quorums]
     found += [end for message in spec.messages for end in (message.sender, message.receiver) if end is not None]
-    return ty.Order(order) in found + [part.of for part in everything(spec) if isinstance(part, ir.SizeOf)]
+    return frozenset(found)
 
 
 def parts(spec: ir.Spec, type_: ty.Type, *, members: bool = True) -> Iterator[ty.Type]:
@@ -72,6 +78,15 @@ def reached(spec: ir.Spec, root: object) -> Iterator[object]:
                 name = part.name if isinstance(part, ir.Call) else part.procedure
                 if name in bodies:
                     todo.append(bodies.pop(name))
+
+
+def in_use(spec: ir.Spec) -> ir.Spec:
+    """The spec without proofs and instances, and without the definitions and procedures that the rest does not use."""
+    bare = replace(spec, proofs=(), step_proofs=(), rankings=(), refinements=(), instances=())
+    found = reached(spec, replace(bare, definitions=(), procedures=()))
+    names = {part.name for part in found if isinstance(part, ir.DefinitionDecl | ir.ProcedureDecl)}
+    definitions = tuple(definition for definition in spec.definitions if definition.name in names)
+    return replace(bare, definitions=definitions, procedures=tuple(p for p in spec.procedures if p.name in names))
 
 
 def _chosen(spec: ir.Spec, steps: list[object]) -> set[ty.Type]:

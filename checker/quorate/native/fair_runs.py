@@ -168,8 +168,7 @@ class NativeRuns:
     def find(self, question: Question) -> FoundRun | None:
         spec, property_, clause = self.goals.interpreter.spec, question.property_, question.clause
         excluded = [action.qualified in property_.excluded for action in spec.actions]
-        any_run = _Choice({}, 0, 0)
-        for choice in [any_run] if clause is None else self.goals.choices[id(clause)]:
+        for choice in self._choices(clause):
             initial = clause is not None and clause.premise is None
             assumed = self.goals.assumed[property_.name]
             wanted = NativeQuestion(choice.premise, choice.goal, assumed, initial, question.within_bounds, excluded)
@@ -188,9 +187,19 @@ class NativeRuns:
     def limited(self) -> bool:
         return self.graph.limited()
 
+    def meets_bound(self, clause: ir.LeadsTo | None) -> bool:
+        initial = clause is not None and clause.premise is None
+        regions = (NativeQuestion(each.premise, each.goal, 0, initial, False, ()) for each in self._choices(clause))
+        found = any(map(self.graph.meets_bound, regions))
+        _check(self.graph)
+        return found
+
     def close(self) -> None:
         self.graph.close()
         self.search.close()
+
+    def _choices(self, clause: ir.LeadsTo | None) -> Sequence[_Choice]:
+        return [_Choice({}, 0, 0)] if clause is None else self.goals.choices[id(clause)]
 
 
 def native_runs(

@@ -290,6 +290,12 @@ class NativeQuestion:
     missed: int = 0
 
 
+def _question(wanted: NativeQuestion) -> _Question:
+    excluded = (ctypes.c_uint8 * len(wanted.excluded))(*wanted.excluded)
+    pointer = ctypes.cast(excluded, ctypes.POINTER(ctypes.c_uint8))  # keeps the array alive
+    return _Question(wanted.begin, wanted.avoid, wanted.lasting, wanted.initial, wanted.within, pointer, wanted.missed)
+
+
 class NativeFairGraph:
     """The stored states with their fair steps. Check `status` before other methods are called."""
 
@@ -304,7 +310,7 @@ class NativeFairGraph:
     ) -> None:
         self._c, self._search, self._shape = library, search, shape
         library.fair_graph.restype = ctypes.c_void_p
-        library.fair_occurs.restype = library.fair_limited.restype = ctypes.c_bool
+        library.fair_occurs.restype = library.fair_limited.restype = library.fair_meets_bound.restype = ctypes.c_bool
         words = (shape.state_bytes + 7) // 8
         bits, kinds = (ctypes.c_uint64 * words)(), (ctypes.c_uint8 * len(strong))(*strong)
         ctypes.memmove(bits, observed, len(observed))
@@ -324,16 +330,7 @@ class NativeFairGraph:
     def find(self, wanted: NativeQuestion) -> tuple[list[bytes], int] | None:
         """The packed states of a run, and the place where its loop begins. None if there is none, or if the status has
         changed."""
-        excluded = (ctypes.c_uint8 * len(wanted.excluded))(*wanted.excluded)
-        question = _Question(
-            wanted.begin,
-            wanted.avoid,
-            wanted.lasting,
-            wanted.initial,
-            wanted.within,
-            ctypes.cast(excluded, ctypes.POINTER(ctypes.c_uint8)),
-            wanted.missed,
-        )
+        question = _question(wanted)
         status = self._search.call(lambda: self._c.fair_run(self._graph, ctypes.byref(question)))
         if FairStatus(status) is not FairStatus.RUN:
             return None
@@ -347,6 +344,11 @@ class NativeFairGraph:
     def occurs(self, goals: int) -> bool:
         """Whether all these goals are true in some state."""
         return bool(self._c.fair_occurs(self._graph, ctypes.c_uint64(goals)))
+
+    def meets_bound(self, wanted: NativeQuestion) -> bool:
+        """Whether a bound disables any step of a run of this kind after it has begun. Check `status` afterwards."""
+        question = _question(wanted)
+        return bool(self._search.call(lambda: self._c.fair_meets_bound(self._graph, ctypes.byref(question))))
 
     def limited(self) -> bool:
         """Whether a bound disables a fair step."""

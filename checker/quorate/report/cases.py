@@ -85,7 +85,7 @@ def _cases(result: Result) -> Iterator[Case]:
 def _case(result: Result, verdict: Verdict, p: PropertyResult) -> Case:
     match p.status:
         case Status.HOLDS | Status.REACHED:
-            return Case(p.name)
+            return Case(p.name, message=p.message if p in verdict.qualified else "")
         case Status.UNKNOWN if p in verdict.doubts:
             return Case(p.name, *_open(result), headline(p, verdict), render_result(p, verdict, PLAIN))
         case Status.VIOLATED | Status.UNREACHED:

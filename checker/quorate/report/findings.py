@@ -53,6 +53,7 @@ RULES = {
         Rule("idle-action", "An action is never taken in any instance that was explored."),
         Rule("untested-implication", "The left side of an implication is never true in any instance."),
         Rule("vacuous-liveness", "A liveness property is vacuous."),
+        Rule("only-within-bounds", "A liveness property is checked only on the runs within the bounds of an instance."),
         Rule("unused-lemma", "No proof depends on a lemma."),
         Rule("stale-setting", "The configuration names a file, instance or property that does not exist."),
     )
@@ -119,8 +120,16 @@ class Finding:
 
 def findings(report: Report) -> tuple[Finding, ...]:
     """All findings of all results, in order, then warnings about the files."""
-    found = [f for result in report.results for f in _of_result(result)]
+    found = [f for result in report.results for f in (*_of_result(result), *_within_bounds(result))]
     return tuple(_numbered((*found, *(_of_diagnostic(d, "") for d in report.warnings), *remarks(report.results))))
+
+
+def _within_bounds(result: Result) -> Iterator[Finding]:
+    """Notes on the scope of liveness properties. They are not warnings, because a correct spec can have them."""
+    for p in result.verdict.properties if result.verdict is not None else ():
+        if p.only_within_bounds:
+            title = f"{p.name} in instance {result.name}: {p.message}"
+            yield Finding("only-within-bounds", "note", result.file, title, title, f"{result.name} {p.name}", p.place)
 
 
 def _numbered(found: Iterable[Finding]) -> Iterator[Finding]:
@@ -256,7 +265,8 @@ def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator
         if (clause.text, clause.place) in untested:
             title = f"vacuous: the left side of `{clause.text}` is never true in any instance"
             yield Finding("untested-implication", "warning", file, title, title, clause.text, clause.place)
-    for p in {p.name: p for verdict in verdicts for p in verdict.qualified if not p.only_within_bounds}.values():
+    qualified = [p for verdict in verdicts for p in verdict.qualified]
+    for p in {p.name: p for p in qualified if p.vacuous or not p.only_within_bounds}.values():
         title = f"{p.name}: {p.message}"
         yield Finding("vacuous-liveness", "warning", file, title, title, p.name, p.place)
     for verdict in verdicts:

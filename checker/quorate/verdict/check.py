@@ -16,7 +16,8 @@ class PropertyResult:
 
     `kind` is the kind of declaration, or `deadlock`, or `undefined` for an undefined operation, or `range` for a value
     outside its declared range. `message` is one sentence, and `code` names the page that explains it, if there is
-    one. `only_within_bounds`: a liveness property holds, but the search beyond the bounds was not complete.
+    one. `only_within_bounds`: a liveness property holds, but a run beyond the bounds of the instance may violate it.
+    `vacuous`: it holds because no run of the instance satisfies its premises or assumptions.
     """
 
     name: str
@@ -28,6 +29,7 @@ class PropertyResult:
     message: str = ""
     code: str = ""
     only_within_bounds: bool = False
+    vacuous: bool = False
 
 
 @frozen

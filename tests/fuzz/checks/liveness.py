@@ -11,6 +11,7 @@ from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.reference import up_to
 from quorate.language import ir
+from quorate.language.endless import node_types
 from quorate.verdict import PropertyResult, Status, Verdict
 
 from tests.fuzz.case import ALL_FINDINGS, Case, Explored, Finding, check_few, items
@@ -27,7 +28,10 @@ def fair_runs_agree(case: Case) -> Finding | None:
         return None
     symmetry = Random(case.text).random() < 0.5
     native = check(case.spec, case.decl, replace(ALL_FINDINGS, symmetry=symmetry, threads=1), engine=engine("native"))
-    expected, found = ({name: p.status.value for name, p in _liveness(v).items()} for v in (written.verdict, native))
+    expected, found = (
+        {name: (p.status.value, p.only_within_bounds) for name, p in _liveness(verdict).items()}
+        for verdict in (written.verdict, native)
+    )
     if expected != found:
         return Finding("fair runs", "", f"interpreter: {expected}\nnative, symmetry {symmetry}: {found}")
     return None
@@ -79,17 +83,22 @@ def _all_sizes(case: Case) -> Iterator[Explored]:
 
 
 def larger_bounds_agree(case: Case) -> Finding | None:
-    """A violation remains if a bound grows. So does "holds", unless the verdict says that a bound was reached."""
+    """A violation remains if a bound grows. So does "holds on all fair runs", however the bounds grow."""
     written = case.written.verdict
+    if not case.written.complete:
+        return None
+    unqualified = [name for name in _liveness(written) if _holds_on_all_runs(written, name)]
+    if unqualified and (unbounded := _unbounded(case)) != case.decl:
+        larger = check_few(case.spec, unbounded)
+        for name in (name for name in unqualified if _has(larger, name, Status.VIOLATED)):
+            return Finding("bounds", "holds", f"`{name}` holds on all fair runs, but is violated with larger bounds")
     decl = _grown(case, 1)
-    if decl == case.decl or not case.written.complete:
+    if decl == case.decl or not any(_has(written, name, Status.VIOLATED) for name in _liveness(written)):
         return None
     larger = check_few(case.spec, decl)
     for name in _liveness(written):
         if _has(written, name, Status.VIOLATED) and _has(larger, name, Status.HOLDS):
             return Finding("bounds", "violated", f"`{name}` is violated, but holds if each bound grows by 1")
-        if _has(written, name, Status.HOLDS) and not written.census.bounds and _has(larger, name, Status.VIOLATED):
-            return Finding("bounds", "holds", f"`{name}` holds and no bound is reached, but a larger one violates it")
     return None
 
 
@@ -108,6 +117,8 @@ def bounds_hide_nothing(case: Case) -> Finding | None:
     if any(_has(verdicts[0], name, Status.HOLDS) for name in false):
         verdicts.append(check(case.spec, _grown(case, room), ALL_FINDINGS, engine=up_to(MANY_STATES)))
     for name, p in truth.items():
+        if name in false and _holds_on_all_runs(verdicts[0], name):
+            return Finding("bounds", "holds", f"`{name}` holds on all fair runs, but not without bounds")
         if name in false and _has(verdicts[-1], name, Status.HOLDS):
             return Finding("bounds", "holds", f"`{name}` holds if each bound grows by {room}, but not without bounds")
         if p.status is Status.HOLDS and any(_has(verdict, name, Status.VIOLATED) for verdict in verdicts):
@@ -137,6 +148,17 @@ def _grown(case: Case, by: int) -> ir.InstanceDecl:
     orders = {name for name in orders if name == "Time" or not free}
     sizes = tuple((name, size + by * (name in orders)) for name, size in case.decl.sizes)
     return replace(case.decl, sizes=sizes, limits=tuple((name, most + by) for name, most in case.decl.limits))
+
+
+def _unbounded(case: Case) -> ir.InstanceDecl:
+    """The instance without limits and constraints, and with one more element in each order that is not one of nodes."""
+    orders = {o.name for o in case.spec.orders if ir.Order(o.name) not in node_types(case.spec)}
+    sizes = tuple((name, size + (name in orders)) for name, size in case.decl.sizes)
+    return replace(case.decl, sizes=sizes, limits=(), constraints=())
+
+
+def _holds_on_all_runs(verdict: Verdict, name: str) -> bool:
+    return _has(verdict, name, Status.HOLDS) and not _liveness(verdict)[name].only_within_bounds
 
 
 def _liveness(verdict: Verdict) -> dict[str, PropertyResult]:

@@ -60,7 +60,7 @@ def _names(interpreter: Interpreter, loop: Loop, steps: list[Taken]) -> tuple[st
 def _name(interpreter: Interpreter, loop: Loop, step: Taken) -> str:
     """The step as traces name it: `enter(p0)`, `s0 grant(c0)`, or `c0 on Grant` without the message."""
     action, domains = interpreter.spec.actions[step.action], interpreter.domains(loop.states[0])
-    chosen = step.choices[: len(action.parameters) - (action.kind == "on" or action.releases)]
+    chosen = step.choices[: len(action.parameters) - (action.handles or action.releases)]
     values = [show(to_value(domains, binder.type, value)) for binder, value in chosen]
     node = f"{values.pop(0)} " if action.role and values else ""
     return f"`{node}{action.label}" + (f"({', '.join(values)})`" if values else "`")

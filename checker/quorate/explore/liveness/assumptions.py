@@ -23,9 +23,9 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
     for fair, names in alike.items():
         if fair:
             verb = "relies" if len(names) == 1 else "rely"
-            yield f"{_listed(names)} {verb} on fairness, for each choice of the parameters: {fair}"
+            yield f"{listed(names)} {verb} on fairness, for each choice of the parameters: {fair}"
     handlers = [action for _, actions in holding for action in actions if action.kind == "on" and action.is_fair_alone]
-    kinds = _listed(dict.fromkeys(str(action.message) for action in handlers), "or") if handlers else ""
+    kinds = listed(dict.fromkeys(str(action.message) for action in handlers), "or") if handlers else ""
     if handlers and spec.network is not None and spec.network.fair:
         yield f"links are fair-lossy: any {kinds} can be lost, but one that is sent again and again is received"
     elif handlers and spec.network is not None and spec.network.kind == "set":
@@ -36,7 +36,7 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
     for property_, _ in holding:
         parts = [f"`{' '.join(text(formula.span).split())}`" for formula in property_.assumed]
         if parts := [*parts, *(f"no {name}" for name in property_.excluded)]:
-            yield f"{property_.name} assumes, from some point on: {_listed(parts)}"
+            yield f"{property_.name} assumes, from some point on: {listed(parts)}"
 
 
 def _group(action: ir.ActionDecl) -> str:
@@ -46,6 +46,6 @@ def _group(action: ir.ActionDecl) -> str:
     return f"{action.qualified}({names})" if names else action.qualified
 
 
-def _listed(items: Iterable[str], word: str = "and") -> str:
+def listed(items: Iterable[str], word: str = "and") -> str:
     *others, last = items
     return f"{', '.join(others)} {word} {last}" if others else last

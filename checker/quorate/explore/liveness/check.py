@@ -1,7 +1,7 @@
 """The results for the liveness properties of an instance.
 
-They are about the fair runs of the instance without its other properties, and thus without ghost state. A property
-holds if no fair run violates it, within the bounds or by using them up (`endless`).
+They are about the fair runs of the instance without its other properties, and thus without ghost state. If no such run
+violates a property, `scope` decides whether this covers all runs, and `endless` looks for one beyond the bounds.
 The interpreter replays each violation and checks that it is fair.
 """
 
@@ -14,17 +14,18 @@ from dataclasses import dataclass, field, replace
 from itertools import islice
 
 from quorate.explore.liveness.advice import advice
-from quorate.explore.liveness.assumptions import assumptions, fair_actions
-from quorate.explore.liveness.endless.confirm import EndlessRun
+from quorate.explore.liveness.assumptions import assumptions, fair_actions, listed
 from quorate.explore.liveness.endless.find import EndlessRuns
 from quorate.explore.liveness.endless.larger import initial_states
 from quorate.explore.liveness.endless.search import ClauseChoice
 from quorate.explore.liveness.endless.within import StepsWithin
 from quorate.explore.liveness.fair_steps import FairSteps
+from quorate.explore.liveness.labelling import labelled
 from quorate.explore.liveness.questions import FairRuns, FoundRun, OutOfBudget, Question, Undefined
 from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.explore.liveness.replay import loop_of, violation_of
 from quorate.explore.liveness.results import beyond_bounds, known, of_fault, violated
+from quorate.explore.liveness.scope import bound_names, bounds_only_stop_steps, is_stopped
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
@@ -69,7 +70,8 @@ def check_liveness(
         parts.append(_cut_short(each, cut) if cut else _on_graph(each, decl, runs_of, budget or SearchBudget()))
     results = [result for part in parts for result in part.properties]
     names = dict.fromkeys([*(p.name for p in unlimited.liveness), *(result.name for result in results)])
-    found = tuple(min((result for result in results if result.name == name), key=_weakness) for name in names)
+    bounds = bound_names(unlimited, decl)
+    found = tuple(_combined([result for result in results if result.name == name], bounds) for name in names)
     holding = {result.name for result in found if result.status is Status.HOLDS}
     relied = assumptions(unlimited, [(p, fair_actions(unlimited, p)) for p in unlimited.liveness if p.name in holding])
     vacuous = tuple(clause for part in parts for clause in part.vacuous)
@@ -77,10 +79,18 @@ def check_liveness(
     return LivenessResults(found, vacuous, parts[-1].cut if parts else "", time.monotonic() - start, notes)
 
 
-def _weakness(result: PropertyResult) -> tuple[bool, bool, bool, bool]:
-    """The least result for some clauses of a property is that of the property. It is vacuous only if all are."""
-    status = result.status
-    return status is not Status.VIOLATED, status is Status.HOLDS, not result.only_within_bounds, bool(result.message)
+def _holds(property_: ir.Liveness, vacuous: str, *, all_runs: bool) -> PropertyResult:
+    """The result for some clauses that no run of the instance violates. `vacuous` is a reason, or empty."""
+    return replace(known(property_, Status.HOLDS, vacuous), vacuous=bool(vacuous), only_within_bounds=not all_runs)
+
+
+def _combined(results: Sequence[PropertyResult], bounds: Sequence[str]) -> PropertyResult:
+    """The result for a property from those for its clauses: the weakest one. It is vacuous only if all are."""
+    found = min(results, key=lambda r: (r.status is not Status.VIOLATED, r.status is Status.HOLDS, r.vacuous))
+    if found.status is not Status.HOLDS or not any(result.only_within_bounds for result in results):
+        return found
+    scope = f"only within the bounds of {listed(bounds)}" if bounds else "only within the bounds"
+    return replace(found, message=f"{found.message}; {scope}" if found.vacuous else scope, only_within_bounds=True)
 
 
 def _cut_short(spec: ir.Spec, cut: Cut, found: Sequence[PropertyResult] = ()) -> LivenessResults:
@@ -99,16 +109,16 @@ def _on_graph(
     cut: Cut = ""
     remarks: tuple[str, ...] = ()
     steps = FairSteps(Interpreter(instantiate(small, decl)))
-    endless = EndlessRuns(steps.interpreter, unlimited, budget)
+    endless, exact = EndlessRuns(steps.interpreter, unlimited, budget), bounds_only_stop_steps(small, decl)
     try:
         if next(steps.interpreter.initial(), None) is None:
             why = "vacuous: it is about no initial state"
             unused = (Clause(text(c.span), (), place(c.span)) for p in small.liveness for c in p.clauses)
-            return LivenessResults(tuple(known(p, Status.HOLDS, why) for p in small.liveness), tuple(unused))
+            return LivenessResults(tuple(_holds(p, why, all_runs=exact) for p in small.liveness), tuple(unused))
         with closing(runs_of(steps)) as runs:
             remarks = runs.notes
             for property_ in small.liveness:
-                checker = _Checker(steps, runs, endless, property_)
+                checker = _Checker(steps, runs, endless, property_, exact)
                 found += checker.results()
                 vacuous += checker.vacuous
     except Undefined as undefined:
@@ -135,12 +145,16 @@ def vacuity(runs: FairRuns, property_: ir.Liveness) -> str:
 
 @dataclass
 class _Checker:
-    """Decides one property. `vacuous` has its clauses whose premise is never true."""
+    """Decides one property. `vacuous` has its clauses whose premise is never true.
+
+    `exact`: the bounds of the instance have no effect but to stop steps.
+    """
 
     steps: FairSteps
     runs: FairRuns
     endless: EndlessRuns
     property_: ir.Liveness
+    exact: bool
     vacuous: list[Clause] = field(default_factory=list)
 
     def results(self) -> Iterator[PropertyResult]:
@@ -154,15 +168,20 @@ class _Checker:
     def result(self) -> PropertyResult:
         found = self.violation()
         if self.property_.clauses[0].form == "always":
-            return known(self.property_, Status.HOLDS) if found is None else self.reached(*found)
-        if found is not None and not self.endless.is_fair_with_more(self.steps.interpreter, self.property_, *found):
+            return self.reached(*found) if found else _holds(self.property_, "", all_runs=self.covers_all_runs())
+        if found is not None and not self.endless.is_fair_with_more(self.steps, self.property_, *found):
             self.steps = StepsWithin(self.endless.bounds)
             self.runs = ReferenceRuns(self.steps, self.endless.budget)
             found = self.violation()
         if found is not None:
             return self.violated(*found)
-        beyond = self.endless.find(self.targets())
-        return beyond_bounds(beyond) if isinstance(beyond, EndlessRun) else self.without_violation(beyond)
+        all_runs = self.covers_all_runs()
+        beyond = None if all_runs else self.endless.find(self.targets)
+        return self.without_violation(all_runs=all_runs) if beyond is None else beyond_bounds(beyond)
+
+    def covers_all_runs(self) -> bool:
+        """Whether the instance has each run that would violate the property without the bounds."""
+        return self.exact and not any(is_stopped(self.runs, clause) for clause in self.property_.clauses)
 
     def violation(self, *, within_bounds: bool = False) -> tuple[ir.LeadsTo, FoundRun] | None:
         """The first clause that a fair run violates, and the run."""
@@ -185,8 +204,9 @@ class _Checker:
         """The result for a run that violates a clause. Raises NotARun if the interpreter does not confirm it."""
         interpreter = self.steps.interpreter
         violation = violation_of(interpreter, self.property_, clause, run.names)
-        loop = loop_of(self.steps, run.states, run.loop_from, violation)
-        found = violated(interpreter, self.property_, clause, run.names, run.states, run.loop_from)
+        shown = labelled(self.steps, run.states, run.loop_from, violation.excluded)
+        loop = loop_of(self.steps, shown, run.loop_from, violation)
+        found = violated(interpreter, self.property_, clause, run.names, shown, run.loop_from)
         return replace(found, message=advice(interpreter, loop))
 
     def reached(self, clause: ir.LeadsTo, run: FoundRun) -> PropertyResult:
@@ -195,21 +215,12 @@ class _Checker:
         assert found.trace is not None
         return replace(found, trace=replace(found.trace, loop_from=None), message="")
 
-    def without_violation(self, searched: bool) -> PropertyResult:
-        """The result for a property that no run violates. It is unknown if a bound disables a step of each run.
-
-        `searched`: the search for runs beyond the bounds was complete.
-        """
+    def without_violation(self, *, all_runs: bool) -> PropertyResult:
+        """The result for a property that no run violates. It is unknown if a bound disables a step of each run."""
         property_ = self.property_
         unused = [c for c in property_.clauses if c.premise is not None and not self.runs.begins(c)]
         self.vacuous += (Clause(text(clause.span), (), place(clause.span)) for clause in unused)
         limited = self.runs.limited() and self.runs.find(Question(property_, None)) is None
         if limited and self.violation(within_bounds=True) is not None:
             return unknown(property_, "each fair run goes beyond the bounds of the instance")
-        names, constrained = ", ".join(self.endless.bounds.names), self.steps.interpreter.instance.decl.constraints
-        if (vacuous := vacuity(self.runs, property_)) or (searched and not constrained):
-            return known(property_, Status.HOLDS, vacuous)
-        partly = f"only within the bounds: the search for runs that use up {names} was not complete"
-        if searched:
-            partly = "only within the bounds: runs that leave a constraint are not checked"
-        return replace(known(property_, Status.HOLDS, partly), only_within_bounds=True)
+        return _holds(property_, vacuity(self.runs, property_), all_runs=all_runs)

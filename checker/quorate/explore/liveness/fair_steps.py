@@ -27,10 +27,14 @@ class FairStep(NamedTuple):
 
 @frozen
 class Enabled:
-    """The steps from a state that change it, and the fairness groups that only a bound of the instance disables."""
+    """The steps from a state that change it, and the fairness groups that only a bound of the instance disables.
+
+    `bounded`: a bound disables a step, fair or not.
+    """
 
     steps: tuple[FairStep, ...]
     cut: frozenset[Group]
+    bounded: bool
 
     @property
     def groups(self) -> frozenset[Group]:
@@ -54,7 +58,7 @@ class FairSteps:
 
     def enabled(self, state: State) -> Enabled:
         """All steps from a state that change it. Raises Fault if a step or its fairness is undefined."""
-        steps, cut = [], set()
+        steps, cut, bounded = [], set(), False
         for step in self.interpreter.steps(state):
             match step:
                 case Taken():
@@ -62,11 +66,12 @@ class FairSteps:
                         group = self._group(state, step) if self._is_change(state, step.state) else None
                         steps.append(FairStep(step, group))
                 case CutStep():
+                    bounded = True
                     if (group := self._group(state, step)) is not None:
                         cut.add(group)
                 case FailedStep():
                     raise step.fault
-        return Enabled(tuple(steps), frozenset(cut))
+        return Enabled(tuple(steps), frozenset(cut), bounded)
 
     def _is_change(self, before: State, after: State) -> bool:
         """Whether more changes than ghost state and counters of limits, which other instances do not have."""

@@ -50,7 +50,7 @@ class OutOfBudget(Exception):
 
 
 class FairRuns(Protocol):
-    """The fair runs of an instance. `find` and `begins` may raise OutOfBudget and Undefined.
+    """The fair runs of an instance. Its methods may raise OutOfBudget and Undefined.
 
     `notes` are sentences to show with the results.
     """
@@ -65,6 +65,9 @@ class FairRuns(Protocol):
 
     def limited(self) -> bool:
         """Whether a bound of the instance disables a fair step."""
+
+    def meets_bound(self, clause: ir.LeadsTo | None) -> bool:
+        """Whether a bound of the instance disables any step. With a clause: in a state in which its goal is pending."""
 
     def close(self) -> None:
         """Free the memory that it uses outside of Python."""

@@ -50,6 +50,13 @@ class ReferenceRuns:
     def limited(self) -> bool:
         return self._within.enabled != self._space.graph.enabled
 
+    def meets_bound(self, clause: ir.LeadsTo | None) -> bool:
+        for names, world in self._choices(clause):
+            begin, during = self._violation(clause, names)
+            if not self._space.bounded.isdisjoint(self._space.graph.reached(filter(begin, world), during)):
+                return True
+        return False
+
     def close(self) -> None:
         pass
 

@@ -5,15 +5,15 @@ It does not use the state graph in which the run was found.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
-from itertools import pairwise
 
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.interpret.closures import Env
-from quorate.interpret.interpreter import Interpreter, State
-from quorate.interpret.replay import NotARun
+from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.replay import NotARun, consumed
 from quorate.language import ir
+from quorate.language.fair_loss import needs_losses
 from quorate.support.frozen import frozen
 
 
@@ -30,22 +30,31 @@ class Violation:
 
 
 @frozen
-class Loop:
-    """The states that a run repeats forever, the first one again at the end, with the steps enabled in each."""
+class Execution:
+    """A first state, and the steps from it as a report shows them."""
 
+    first: State
+    steps: Sequence[Taken]
+
+    @property
+    def states(self) -> list[State]:
+        return [self.first, *(step.state for step in self.steps)]
+
+
+@frozen
+class Loop:
+    """The steps that a run repeats forever, and their states, the first one again at the end, with the steps enabled in
+    each."""
+
+    steps: Sequence[Taken]
     states: Sequence[State]
     enabled: Sequence[Enabled]
-    excluded: frozenset[int]
 
     @property
     def taken(self) -> set[Group]:
         """The groups that the loop takes."""
-        return {
-            group
-            for found, (_, after) in zip(self.enabled, pairwise(self.states), strict=False)
-            for step, group in found.steps
-            if step.state == after and step.action not in self.excluded and group is not None
-        }
+        pairs = zip(self.steps, self.enabled, strict=False)
+        return {group for taken, found in pairs for step, group in found.steps if step == taken and group is not None}
 
 
 def violation_of(interpreter: Interpreter, property_: ir.Liveness, clause: ir.LeadsTo, names: Env) -> Violation:
@@ -62,32 +71,64 @@ def violation_of(interpreter: Interpreter, property_: ir.Liveness, clause: ir.Le
     return found
 
 
+def check_steps(interpreter: Interpreter, run: Execution) -> None:
+    """Raises NotARun unless the run begins in an initial state, and each step is enabled."""
+    if not interpreter.is_initial(run.first):
+        raise NotARun("the first state is not an initial state")
+    for number, (before, step) in enumerate(zip(run.states, run.steps, strict=False), start=1):
+        if step not in interpreter.steps(before):
+            raise NotARun(f"step {number} is not enabled")
+        if _takes_lost_message(interpreter.spec, before, step):
+            raise NotARun(f"step {number} takes a message that is not in transit")
+
+
+def _takes_lost_message(spec: ir.Spec, before: State, step: Taken) -> bool:
+    """The steps of fair-lossy links are generated, so this reads the state, and not what the step requires."""
+    taken = consumed(spec.actions[step.action], step)
+    if taken is None or not needs_losses(spec):
+        return False
+    kind, message = taken
+    values = zip(spec.variables, before, strict=False)
+    return not any(message in value for v, value in values if (v.kind, v.message) == ("flying", kind))
+
+
 def loop_of(
     fair_steps: FairSteps,
-    states: Sequence[State],
+    run: Execution,
     loop_from: int,
     violation: Violation,
     is_due: Callable[[Group], bool] = lambda _: True,
 ) -> Loop:
-    """The loop of a run. Raises NotARun unless the run violates the property, and is fair to all groups that are due.
-    `loop_from` is as in `Trace`."""
+    """The loop of a run. Raises NotARun unless the run violates the property, and its own steps are fair to all groups
+    that are due. `loop_from` is as in `Trace`."""
+    states = run.states
     since = len(states)
     while since > 0 and not violation.goal(states[since - 1]):
         since -= 1
     begins = since == 0 if violation.premise is None else any(map(violation.premise, states[since : loop_from + 1]))
     if since > loop_from or not begins or not any(map(violation.again, states[loop_from:])):
         raise NotARun("the reported run does not violate the property")
-    loop = Loop(states[loop_from:], [fair_steps.enabled(state) for state in states[loop_from:]], violation.excluded)
-    if not all(map(violation.assumed, loop.states)):
+    loop = loop_from_state(fair_steps, run, loop_from)
+    if not all(map(violation.assumed, loop.states)) or any(step.action in violation.excluded for step in loop.steps):
         raise NotARun("the loop does not satisfy the assumptions")
     if any(map(is_due, unserved(fair_steps, loop))):
         raise NotARun("the loop is not fair")
     return loop
 
 
-def unserved(fair_steps: FairSteps, loop: Loop) -> Iterator[Group]:
+def loop_from_state(fair_steps: FairSteps, run: Execution, start: int) -> Loop:
+    """The part of a run from the state with this number on."""
+    states = run.states[start:]
+    return Loop(run.steps[start:], states, [fair_steps.enabled(state) for state in states])
+
+
+def unserved(fair_steps: FairSteps, loop: Loop) -> set[Group]:
     """The groups to which the loop is unfair."""
-    enabled = fair_steps.with_all_groups([found.groups for found in loop.enabled])
-    for group in frozenset[Group]().union(*enabled) - loop.taken:
-        if fair_steps.strong(group) or all(group in groups for groups in enabled):
-            yield group
+    return due(fair_steps, loop.enabled) - loop.taken
+
+
+def due(fair_steps: FairSteps, loop: Sequence[Enabled]) -> set[Group]:
+    """The groups that a fair loop through states with these steps must take."""
+    enabled = fair_steps.with_all_groups([found.groups for found in loop])
+    known = frozenset[Group]().union(*enabled)
+    return {group for group in known if fair_steps.strong(group) or all(group in groups for groups in enabled)}

@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from quorate.explore.liveness.endless.confirm import ROUNDS, EndlessRun
-from quorate.explore.liveness.replay import violation_of
+from quorate.explore.liveness.replay import Execution, check_steps
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
-from quorate.interpret.replay import place, text, trace_from_states
+from quorate.interpret.replay import NotARun, place, text, trace_from_states, trace_of_steps
 from quorate.language import ir
 from quorate.language.specialise import LIMITED
 from quorate.verdict import Clause, PropertyResult, Repetition, Status
@@ -34,15 +34,17 @@ def violated(
     property_: ir.Liveness,
     clause: ir.LeadsTo,
     names: Env,
-    states: Sequence[State],
+    run: Execution,
     loop_from: int | None,
 ) -> PropertyResult:
     """The result with the trace of a run. Raises NotARun if the interpreter does not confirm its steps."""
-    excluded = violation_of(interpreter, property_, clause, names).excluded
-    trace = trace_from_states(interpreter, states, (clause.goal,), loop_from=loop_from, excluded=excluded)
-    domains = interpreter.domains(states[0])
+    check_steps(interpreter, run)
+    if loop_from is not None and run.states[loop_from] != run.states[-1]:
+        raise NotARun("the loop does not return to its first state")
+    trace = trace_of_steps(interpreter, run.first, run.steps, (clause.goal,), loop_from)
+    domains = interpreter.domains(run.first)
     observers = [
-        (v, value) for v, value in zip(interpreter.spec.variables, states[0], strict=False) if v.kind == "observer"
+        (v, value) for v, value in zip(interpreter.spec.variables, run.first, strict=False) if v.kind == "observer"
     ]
     chosen = [(v.name, v.type, value) for v, value in observers if v.initial is None]
     chosen += [] if observers else [(b.name, b.type, names[b.uid]) for b in clause.binders]
@@ -55,7 +57,7 @@ def beyond_bounds(run: EndlessRun) -> PropertyResult:
     """The result for a run that the bounds of the instance hide. It is undecided unless the run goes on forever."""
     target, exactly = run.target, run.repeats == "exactly"
     loop_from = run.start if exactly else None
-    found = violated(run.interpreter, target.property_, target.clause, target.names, run.states, loop_from)
+    found = violated(run.interpreter, target.property_, target.clause, target.names, run.execution, loop_from)
     assert found.trace is not None
     if not run.uses:
         return replace(found, message=run.advice)

@@ -38,13 +38,14 @@ class StateSpace:
     """All reachable states, in breadth-first order.
 
     `initial` has the indices of the initial states. `worlds` groups the indices of all states by the values of the
-    constants.
+    constants. `bounded` has those of the states in which a bound disables a step.
     """
 
     states: Sequence[State]
     graph: FairGraph
     initial: frozenset[int]
     worlds: Sequence[Sequence[int]]
+    bounded: frozenset[int]
 
 
 def state_space(
@@ -60,6 +61,7 @@ def state_space(
     sets: dict[frozenset[Group], frozenset[Group]] = {}  # equal sets are stored once
     steps: list[list[GraphStep]] = []
     enabled: list[frozenset[Group]] = []
+    bounded: set[int] = set()
     start = time.monotonic()
     for at, state in enumerate(states):  # grows during the loop
         if budget.states is not None and len(states) > budget.states:
@@ -82,12 +84,14 @@ def state_space(
             number = None if group is None else groups.setdefault(group, len(groups))
             out[GraphStep(numbers[taken.state], taken.action, number)] = None
         steps.append(list(out))
+        if found.bounded:
+            bounded.add(at)
         enabled.append(sets.setdefault(found.groups, found.groups))
     graph = _graph(fair_steps, steps, enabled, groups)
     worlds: list[list[int]] = [[] for _ in interpreter.instance.worlds]
     for number, state in enumerate(states):
         worlds[interpreter.world(state)].append(number)
-    return StateSpace(states, graph, initial, worlds)
+    return StateSpace(states, graph, initial, worlds, frozenset(bounded))
 
 
 def _graph(

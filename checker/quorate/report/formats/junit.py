@@ -58,6 +58,8 @@ def _element(case: Case, classname: str, seconds: float) -> ET.Element:
         if case.answer != "skipped":
             attributes["type"] = case.type
         ET.SubElement(element, case.answer, attributes).text = case.text or case.message
+    elif case.message and not case.type:  # what limits the success of a property
+        ET.SubElement(element, "system-out").text = case.message
     return element
 
 

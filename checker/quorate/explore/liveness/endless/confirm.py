@@ -14,10 +14,10 @@ from quorate.explore.liveness.endless.loops import LoopCandidate
 from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, Node, ShiftEdge
 from quorate.explore.liveness.endless.unrolling import NoRoom, RepeatedRun, Stuck
 from quorate.explore.liveness.fair_steps import Group
-from quorate.explore.liveness.replay import loop_of
+from quorate.explore.liveness.replay import Execution, loop_of
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.interpret.evaluation_errors import Fault
-from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import NotARun
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
@@ -38,7 +38,7 @@ class EndlessRun:
 
     target: ClauseChoice
     interpreter: Interpreter
-    states: Sequence[State]
+    execution: Execution
     start: int
     uses: tuple[str, ...]
     repeats: Literal["exactly", "shifted", "so far"]
@@ -121,7 +121,8 @@ class _Confirmation:
         def is_due(group: Group) -> bool:
             return front is None or all(at < front[order] for order, at in run.system.parameters(group).elements)
 
-        return advice(run.system.interpreter, loop_of(run.system.steps, run.states, start, run.view.violation, is_due))
+        loop = loop_of(run.system.steps, Execution(run.states[0], run.steps), start, run.view.violation, is_due)
+        return advice(run.system.interpreter, loop)
 
     def first_round(self, run: RepeatedRun, found: Period) -> tuple[int, int]:
         """The first and last state of the first periodic round in which the goal is pending."""
@@ -138,11 +139,12 @@ class _Confirmation:
         system, states, bounds = run.system, run.states[: end + 1], run.system.bounds
         first, last = (run.view.outline(run.states[run.rounds[at]]) for at in (len(run.rounds) // 2, -1))
         uses = [name for name, a, b in zip(bounds.orders, first.tops, last.tops, strict=True) if a < b]
-        uses += dict.fromkeys(name for step in run.steps[start:end] if (name := bounds.limit_of(step.action)))
+        uses += dict.fromkeys(name for step in run.steps[start:end] for name in bounds.limits_of(step.action))
         uses += ["messages"] if first.extent[-1] < last.extent[-1] else []
         tops = map(max, zip(*(run.view.outline(state).tops for state in states), strict=True))
         small = system.with_sizes([max(top + 1, size) for top, size in zip(tops, bounds.orders.values(), strict=True)])
-        again = retaken(system.interpreter, states, small.interpreter)
-        if again is not None and (repeats != "exactly" or again[start] == again[end]):
-            system, states = small, again
-        return EndlessRun(run.view.target, system.interpreter, states, start, tuple(uses), repeats, hint)
+        shown = Execution(states[0], run.steps[:end])
+        again = retaken(shown, small.interpreter)
+        if again is not None and (repeats != "exactly" or again.states[start] == again.states[end]):
+            system, shown = small, again
+        return EndlessRun(run.view.target, system.interpreter, shown, start, tuple(uses), repeats, hint)

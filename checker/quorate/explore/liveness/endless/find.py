@@ -1,8 +1,8 @@
-"""The runs that violate a liveness property beyond the bounds of an instance."""
+"""A heuristic search for runs that violate a liveness property beyond the bounds of an instance."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import cached_property
 from itertools import chain, islice
@@ -12,8 +12,10 @@ from quorate.explore.liveness.endless.larger import retaken
 from quorate.explore.liveness.endless.loops import candidates
 from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, LoopSearch, Node, ShiftEdge
 from quorate.explore.liveness.endless.system import System, bounds_of
+from quorate.explore.liveness.fair_steps import FairSteps
+from quorate.explore.liveness.labelling import labelled
 from quorate.explore.liveness.questions import FoundRun
-from quorate.explore.liveness.replay import Loop, unserved, violation_of
+from quorate.explore.liveness.replay import loop_from_state, unserved, violation_of
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter
@@ -25,6 +27,8 @@ WORK = 8_000
 
 _LEAST = 5  # elements of an order
 _BEYOND = 2_000  # work that small instances also spend on states beyond their bounds
+_AGAIN = 1_000  # work up to which a search that has ended is repeated in more detail
+_FINEST = 3  # the most detail
 _FIRST = 128  # states in the first turn
 _TRIES = 12  # candidates
 
@@ -39,45 +43,72 @@ class EndlessRuns:
     def system(self) -> System:
         return System(self.bounds, {name: max(size + 1, _LEAST) + SPARE for name, size in self.bounds.orders.items()})
 
-    def is_fair_with_more(self, source: Interpreter, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> bool:
+    def is_fair_with_more(self, source: FairSteps, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> bool:
         """False if a run is fair only because a step finds no element to choose before the end of an order."""
+        if not self.bounds.orders:
+            return True
+        excluded = violation_of(source.interpreter, property_, clause, run.names).excluded
         with suppress(SpecError, Fault):
-            states = retaken(source, run.states, self.system.interpreter) if self.bounds.orders else None
-            if states is not None:
-                enabled = [self.system.enabled(state) for state in states[run.loop_from :]]
-                excluded = violation_of(source, property_, clause, run.names).excluded
-                return not any(
-                    True for _ in unserved(self.system.steps, Loop(states[run.loop_from :], enabled, excluded))
-                )
+            steps = self.system.steps
+            again = retaken(labelled(source, run.states, run.loop_from, excluded), steps.interpreter)
+            if again is not None:
+                fairest = labelled(steps, again.states, run.loop_from, excluded)
+                return not unserved(steps, loop_from_state(steps, fairest, run.loop_from))
         return True
 
-    def find(self, targets: Iterator[ClauseChoice]) -> EndlessRun | bool:
-        """A run for one of the targets, or else whether the search was complete. Raises OutOfBudget."""
-        try:
-            return self._in_turns(targets) if self.bounds.names else True
-        except (SpecError, Fault):  # longer orders make a domain too large, or a constant undefined
-            return False
+    def find(self, targets: Callable[[], Iterator[ClauseChoice]]) -> EndlessRun | None:
+        """A run for one of the targets. None says nothing about the property. Raises OutOfBudget.
 
-    def _in_turns(self, targets: Iterator[ClauseChoice]) -> EndlessRun | bool:
-        """The targets take turns, with twice as many states each time. Endless faults are the last resort, since they
-        say least about a protocol."""
-        start, quota = self.system.work, _FIRST
-        new = (_Turns(LoopSearch(ClauseView(self.system, target)), self.budget) for target in targets)
-        begun: list[_Turns] = []
-        while self.system.work < start + WORK:
+        If a search ends early, but has dropped or merged states, another one has longer orders and finer outlines.
+        """
+        if not self.bounds.names:
+            return None
+        spent, far, end = 0, _BEYOND, WORK
+        with suppress(SpecError, Fault):  # longer orders make a domain too large, or a constant undefined
+            system = self.system
+            while True:
+                start = system.work - spent
+                rounds = _Rounds(system, self.budget)
+                if (found := rounds.find(targets(), start + far, start + end)) is not None:
+                    return found
+                spent, far, end = system.work - start, _AGAIN, _AGAIN
+                if spent >= _AGAIN or system.detail == _FINEST or not rounds.has_lost_states:
+                    break
+                system = system.finer()
+        return None
+
+
+class _Rounds:
+    """The searches for all targets in one system."""
+
+    def __init__(self, system: System, budget: SearchBudget) -> None:
+        self._system, self._budget = system, budget
+        self._begun: list[_Turns] = []
+
+    @property
+    def has_lost_states(self) -> bool:
+        return any(each.search.has_lost_states for each in self._begun)
+
+    def find(self, targets: Iterator[ClauseChoice], far: int, end: int) -> EndlessRun | None:
+        """The targets take turns, with twice as many states each time, until the work reaches `end`. From `far` on,
+        they continue only for states within the bounds.
+
+        Endless faults are the last resort, since they say least about a protocol.
+        """
+        system, begun, quota = self._system, self._begun, _FIRST
+        new = (_Turns(LoopSearch(ClauseView(system, target)), self._budget) for target in targets)
+        while system.work < end:
             for each in chain(tuple(begun), new):
                 if quota == _FIRST:
                     begun.append(each)
-                if self.system.work >= start + WORK:
+                if system.work >= end:
                     break
-                if (found := each.take(quota, start + WORK)) is not None:
+                if (found := each.take(quota, end)) is not None:
                     return found
-            far = self.system.work >= start + _BEYOND
-            if all(each.search.covered if far else each.search.ended for each in begun):
+            if all(each.search.has_left_bounds if system.work >= far else each.search.ended for each in begun):
                 break
             quota *= 2
-        runs = (each.run(last=True) for each in begun)
-        return next(filter(None, runs), None) or all(each.is_decided for each in begun)
+        return next(filter(None, (each.run(last=True) for each in begun)), None)
 
 
 class _Turns:
@@ -88,12 +119,6 @@ class _Turns:
         self._in_order, self._by_walks = search.in_order(), search.by_walks()
         self._refuted: set[int] = set()
         self._tries = 0
-
-    @property
-    def is_decided(self) -> bool:
-        """Whether the graph has shown that there is no run."""
-        failed = any(node.failed and node.inside for node in self.search.nodes)
-        return self.search.covered and self.search.has_start and not failed and not self._tries
 
     def take(self, quota: int, end: int) -> EndlessRun | None:
         """Explores some more states, until the work reaches `end`, and tries the loops."""
@@ -116,7 +141,7 @@ class _Turns:
             action = edge.step.taken.action
             if action in excluded or id(edge) in self._refuted:
                 return False
-            return last or (search.limits[action] in (None, "timeouts") and not search.forgets(node, edge))
+            return last or (set(search.limits[action]) <= {"timeouts"} and not search.forgets(node, edge))
 
         while self._tries < _TRIES and (candidate := next(candidates(search, usable), None)):
             if (found := confirmed(self.search.view, candidate, self._budget)) is not None:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
-from itertools import pairwise
 from typing import assert_never
 
+from quorate.explore.liveness.replay import Execution
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.instance import Instance, World
 from quorate.interpret.interpreter import Interpreter, State, Taken
@@ -40,19 +40,21 @@ def initial_states(interpreter: Interpreter, world: int) -> Iterator[State]:
     return (state for state in machine.initial(world) if interpreter.holds(assumed, state))
 
 
-def retaken(source: Interpreter, states: Sequence[State], target: Interpreter) -> list[State] | None:
+def retaken(run: Execution, target: Interpreter) -> Execution | None:
     """The run with the same choices in an instance of other sizes. None if it has no such run."""
     free = [number for number, variable in enumerate(target.spec.variables) if variable.initial is None]
-    starts = initial_states(target, source.world(states[0]))
-    state = next((each for each in starts if all(each[number] == states[0][number] for number in free)), None)
-    found = []
-    for before, after in pairwise(states):
-        if state is None:
+    starts = initial_states(target, run.first[-1])
+    first = next((each for each in starts if all(each[number] == run.first[number] for number in free)), None)
+    if first is None:
+        return None
+    steps: list[Taken] = []
+    for wanted in map(_label, run.steps):
+        enabled = target.steps(steps[-1].state if steps else first)
+        step = next((each for each in enabled if isinstance(each, Taken) and _label(each) == wanted), None)
+        if step is None:
             return None
-        found.append(state)
-        wanted = [_label(step) for step in source.steps(before) if isinstance(step, Taken) and step.state == after]
-        state = next((s.state for s in target.steps(state) if isinstance(s, Taken) and _label(s) in wanted), None)
-    return None if state is None else [*found, state]
+        steps.append(step)
+    return Execution(first, steps)
 
 
 def _label(step: Taken) -> tuple[int, list[Value]]:

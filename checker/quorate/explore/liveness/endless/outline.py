@@ -16,12 +16,14 @@ class StateOutline(NamedTuple):
     """The `pattern` of a state has its facts, with ranks in place of elements.
 
     `marks` are the elements by which the ranks are counted, for each order: those in variables, and the greatest one.
-    `extent` has the distances between them, and last the number of messages in transit.
+    `extent` has the distances between them, and last the number of messages in transit. `omitted` is what the
+    pattern would have in addition with more detail.
     """
 
     pattern: Hashable
     marks: tuple[tuple[int, ...], ...]
     extent: tuple[int, ...]
+    omitted: Hashable
 
     def ranks(self, elements: Iterable[Element]) -> tuple[int, ...]:
         """For each element, an odd number if it is a mark, and otherwise the even number of the gap that it is in."""
@@ -42,22 +44,30 @@ class StateOutline(NamedTuple):
         return tuple(marks[-1] if marks else -1 for marks in self.marks)
 
 
-def outline(facts: Sequence[StatePart], fixed: Iterable[Element], stepped: Sequence[bool]) -> StateOutline:
+def outline(facts: Sequence[StatePart], fixed: Iterable[Element], stepped: Sequence[bool], detail: int) -> StateOutline:
     """The outline of a state. `fixed` are marks in each state. For the orders that are `stepped`, the pattern also
-    tells which marks are neighbours."""
+    tells which marks are neighbours.
+
+    With more `detail` than 0, it has what is stored below all marks, and tells more distances and copies apart.
+    """
     held = {*fixed, *(element for fact in facts if fact.kept is Kept.HELD for element in fact.elements)}
     every = held.union(*(fact.elements for fact in facts))
     marks = tuple(_marks(order, held, every) for order in range(len(stepped)))
     rank = {(order, position): _rank(marks[order], position) for order, position in every}.__getitem__
-    pattern = set()
+    pattern, omitted, most = set(), set(), 2 + detail
     for shape, elements, kept, number in facts:
         ranks = tuple(map(rank, elements))
-        if kept is not Kept.STORED or any(ranks):  # what is stored below all marks is forgotten
-            pattern.add((shape, ranks, min(number, 2)))
+        if detail or kept is not Kept.STORED or any(ranks):
+            pattern.add((shape, ranks, min(number, most)))
+        else:
+            omitted.add(shape)
     gaps = [[b - a for a, b in zip((0, *each), each, strict=False)] for each in marks]
-    near = tuple(tuple(min(gap, 2 if exact else 1) for gap in each) for each, exact in zip(gaps, stepped, strict=True))
+    near = (tuple(min(gap, most if exact else 1) for gap in each) for each, exact in zip(gaps, stepped, strict=True))
     waiting = sum(fact.number for fact in facts)
-    return StateOutline((frozenset(pattern), near), marks, (*(gap for each in gaps for gap in each), waiting))
+    extent = (*(gap for each in gaps for gap in each), waiting)
+    far = (tuple(gap > most for gap in each) for each, exact in zip(gaps, stepped, strict=True) if exact)
+    copies = any(fact.number > most for fact in facts)
+    return StateOutline((frozenset(pattern), tuple(near)), marks, extent, hash((frozenset(omitted), copies, *far)))
 
 
 def _marks(order: int, held: Collection[Element], every: Collection[Element]) -> tuple[int, ...]:

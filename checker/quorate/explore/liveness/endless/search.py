@@ -28,7 +28,7 @@ from quorate.support.frozen import frozen
 SPARE = 2
 """The number of elements of each order that the search never uses, so that no step sees the end."""
 
-_MORE = 2  # timeouts and messages beyond the limit
+_MORE = 2  # timeouts and messages beyond the limit, for each level of detail
 _WALK = 80  # steps
 
 
@@ -105,28 +105,28 @@ class Node:
 
 
 class LoopSearch:
-    """The graph for one target. `has_start`: the constants allow longer orders."""
+    """The graph for one target. `has_lost_states`: a search with more detail could find others."""
 
     def __init__(self, view: ClauseView) -> None:
         self.view, self.system, self.bounds = view, view.system, view.system.bounds
         self.nodes: list[Node] = []
-        self.has_start = False
+        self.has_lost_states = False
         self._alike: dict[Key, list[Node]] = {}
         self._inside: deque[Node] = deque()
         self._outside: deque[Node] = deque()
         self._random = Random(0)
-        self.limits = [self.bounds.limit_of(action) for action in range(len(self.bounds.spec.actions))]
+        self.limits = [self.bounds.limits_of(action) for action in range(len(self.bounds.spec.actions))]
         self.initial: list[Node] = []
         self._begun = False
 
     @property
-    def covered(self) -> bool:
+    def has_left_bounds(self) -> bool:
         """Whether all states within the bounds are explored."""
         return self._begun and all(node.edges is not None for node in self._inside)
 
     @property
     def ended(self) -> bool:
-        return self.covered and all(node.edges is not None for node in self._outside)
+        return self.has_left_bounds and all(node.edges is not None for node in self._outside)
 
     def forgets(self, node: Node, edge: ShiftEdge) -> bool:
         """Whether a fair step stays enabled, but falls below all marks. The target of the edge need not show it."""
@@ -144,7 +144,6 @@ class LoopSearch:
     def in_order(self) -> Iterator[None]:
         """Explores breadth first, and the states within the bounds before the others. Yields after each state."""
         for state in initial_states(self.system.interpreter, self.view.target.world):
-            self.has_start = True
             if (found := self._node(state, None, (0,) * len(self.bounds.limits))) is not None:
                 self.initial.append(found[0])
             yield
@@ -194,13 +193,17 @@ class LoopSearch:
 
     def _counted(self, node: Node, step: FairStep) -> tuple[int, ...] | None:
         """The counts after a step. None if a limit of 0 excludes it, or if it chooses a spare element."""
-        limit, sizes = self.limits[step.taken.action], self.system.sizes
+        limits, sizes = self.limits[step.taken.action], self.system.sizes
         if any(at >= sizes[order] - SPARE for order, at in self.system.facts.of_choices(step.taken).elements):
             return None
-        if limit is None:
+        if not limits:
             return node.used
         counts = zip(self.bounds.limits, node.used, strict=True)
-        return tuple(used + (name == limit) for name, used in counts) if self.bounds.limits[limit] else None
+        return (
+            tuple(used + (name in limits) for name, used in counts)
+            if all(map(self.bounds.limits.get, limits))
+            else None
+        )
 
     def _node(self, state: State, parent: Node | None, used: tuple[int, ...]) -> tuple[Node, bool] | None:
         """The node for a state, and whether the state has used up more. None if the search does not go there."""
@@ -210,15 +213,19 @@ class LoopSearch:
         extent = (*outline.extent, *used)
         for known in self._alike.setdefault(key, []):
             if all(map(ge, extent, known.extent)):
+                self.has_lost_states |= outline.omitted != self.view.outline(known.state).omitted
                 return known, extent != known.extent
         counts = [*zip(self.bounds.limits.items(), used, strict=True)]
         # More faults than the limit would be another model of failures, in which the property need not hold.
-        if any(count > most + _MORE * (name == "timeouts") for (name, most), count in counts):
+        if any(count > most for (name, most), count in counts if name != "timeouts"):
             return None
-        if any(top >= size - SPARE for top, size in zip(outline.tops, self.system.sizes, strict=True)):
-            return None
-        more = self.bounds.excess(self.system.interpreter, state)
-        if more > _MORE and self.bounds.in_transit:
+        more, extra = self.bounds.excess(self.system.interpreter, state), _MORE * (1 + self.system.detail)
+        if (
+            any(count > most + extra for (_, most), count in counts)
+            or any(top >= size - SPARE for top, size in zip(outline.tops, self.system.sizes, strict=True))
+            or (more > extra and self.bounds.in_transit)
+        ):
+            self.has_lost_states = True
             return None
         inside = not more and all(count <= most for (_, most), count in counts)
         inside &= all(top < size for top, size in zip(outline.tops, self.bounds.orders.values(), strict=True))

@@ -14,7 +14,7 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import endless_orders, names_nodes, parts, stepped_orders
+from quorate.language.endless import endless_orders, in_use, names_nodes, parts, stepped_orders
 from quorate.language.specialise import LIMITED, message_count
 from quorate.support.frozen import frozen
 
@@ -54,25 +54,28 @@ class Bounds:
             return 0
         return max(0, int(interpreter.evaluate(self._message_count, state)) - self.messages)
 
-    def limit_of(self, action: int) -> str | None:
-        """The limit that counts the steps of an action."""
-        return next((name for name in self.limits if self.spec.actions[action].kind in LIMITED[name]), None)
+    def limits_of(self, action: int) -> list[str]:
+        """The limits that count the steps of an action. A crash within a timeout counts as both."""
+        decl = self.spec.actions[action]
+        return [name for name in self.limits if decl.kind in LIMITED[name] or decl.interrupts in LIMITED[name]]
 
 
 def bounds_of(instance: Instance, spec: ir.Spec) -> Bounds:
     """The bounds of an instance. `spec` is its spec without limits."""
     sizes, given, kinds = instance.worlds[0].domains.sizes, dict(instance.decl.limits), {a.kind for a in spec.actions}
-    orders = {name: sizes[name] for name in sorted(endless_orders(spec)) if not names_nodes(spec, name)}
+    used = in_use(spec)  # a longer order would change the meaning of a step that counts its elements
+    endless = sorted(endless_orders(spec) | endless_orders(used))
+    orders = {name: sizes[name] for name in endless if not names_nodes(used, name)}
     limits = {name: given[name] for name, counted in LIMITED.items() if name in given and kinds.intersection(counted)}
     return Bounds(instance, spec, orders, limits, given.get("messages"))
 
 
 class System:
     """The steps of the spec without limits, for orders of the given sizes. It remembers all that it computes, and
-    counts this as `work`."""
+    counts this as `work`. `detail` is that of its outlines."""
 
-    def __init__(self, bounds: Bounds, sizes: Mapping[str, int]) -> None:
-        self.bounds, self.sizes = bounds, tuple(sizes.values())
+    def __init__(self, bounds: Bounds, sizes: Mapping[str, int], detail: int = 0) -> None:
+        self.bounds, self.sizes, self.detail = bounds, tuple(sizes.values()), detail
         self.interpreter = larger(bounds.instance, bounds.spec, sizes)
         self.steps = FairSteps(self.interpreter)
         self.facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(sizes))
@@ -84,9 +87,14 @@ class System:
 
     def with_sizes(self, sizes: Iterable[int]) -> System:
         """The system for orders of other sizes. Outlines of both can be compared."""
-        other = System(self.bounds, dict(zip(self.bounds.orders, sizes, strict=True)))
+        other = System(self.bounds, dict(zip(self.bounds.orders, sizes, strict=True)), self.detail)
         other._patterns = self._patterns
         return other
+
+    def finer(self) -> System:
+        """The system with longer orders and more detail."""
+        sizes = {name: size + size // 2 for name, size in zip(self.bounds.orders, self.sizes, strict=True)}
+        return System(self.bounds, sizes, self.detail + 1)
 
     @cached_property
     def _stepped(self) -> list[bool]:
@@ -103,7 +111,7 @@ class System:
     def outline(self, state: State, fixed: frozenset[Element]) -> StateOutline:
         found = self._outlines.get((state, fixed))
         if found is None:
-            found = outline(self.facts.of_state(state), fixed, self._stepped)
+            found = outline(self.facts.of_state(state), fixed, self._stepped, self.detail)
             found = found._replace(pattern=self._patterns.setdefault(found.pattern, len(self._patterns)))
             self._outlines[state, fixed] = found
             self.work += 1

@@ -28,4 +28,4 @@ class StepsWithin(FairSteps):
                 steps.append(step)
             elif step.group is not None:
                 cut.add(step.group)
-        return Enabled(tuple(steps), frozenset(cut))
+        return Enabled(tuple(steps), frozenset(cut), found.bounded or len(steps) < len(found.steps))

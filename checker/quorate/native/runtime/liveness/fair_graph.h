@@ -51,6 +51,7 @@ typedef struct {
     uint32_t group_count, status;
     Tally tally; /* empty between two uses */
     uint8_t *mark;
+    uint8_t *bounded; /* for each state, whether a bound disables a step, fair or not */
     uint32_t *component, *path; /* `path`: the run that was found last */
     uint32_t path_length, path_room, loop_from;
     void *arrays[24]; /* see `new_array` */

@@ -203,6 +203,7 @@ FairGraph *fair_graph(Search *search, const uint64_t *observed, const uint8_t *s
     g->goals = new_array(g, g->states, sizeof *g->goals);
     g->groups = new_array(g, GROUPS, sizeof *g->groups);
     g->mark = new_array(g, g->states, 1);
+    g->bounded = new_array(g, g->states, 1);
     g->component = new_array(g, g->states, sizeof *g->component);
     g->tally.number = new_array(g, GROUPS, 4);
     g->tally.last = new_array(g, GROUPS, 4);
@@ -253,7 +254,9 @@ static inline void fair(Worker *w, uint32_t action, uint64_t group)
 static inline void cut(Worker *w, uint32_t bound UNUSED)
 {
     Part *part = w->batch;
-    if (part->graph && part->group) add_step(w, part->action, NULL);
+    if (!part->graph) return;
+    part->graph->bounded[part->source] = 1;
+    if (part->group) add_step(w, part->action, NULL);
 }
 
 static inline void found(Worker *w, uint32_t finding, const State *s UNUSED)
@@ -329,6 +332,17 @@ bool fair_occurs(const FairGraph *g, uint64_t goals)
     for (uint32_t s = 0; s < g->states; s++)
         if ((g->goals[s] & goals) == goals) return true;
     return false;
+}
+
+/* Whether a bound disables any step in the region of a question. */
+bool fair_meets_bound(FairGraph *g, const FairQuestion *q)
+{
+    bool found = false;
+    uint32_t kept = g->array_count, *list = new_array(g, g->states, sizeof *list);
+    if (g->status == FOUND_NONE) mark_region(g, q, list);
+    for (uint32_t s = 0; s < g->states && !found; s++) found = g->mark[s] == REGION && g->bounded[s];
+    free_arrays(g, kept);
+    return found;
 }
 
 /* Whether a bound disables a fair step in some state. */

@@ -1,0 +1,54 @@
+"""The steps of a run that an engine reports as states.
+
+Several steps can connect the same two states, and only some of them may be fair. So the steps of the loop are chosen
+for their fairness, and the loop is repeated if one round does not have room for all that must be taken.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
+from itertools import pairwise
+
+from quorate.explore.liveness.fair_steps import FairSteps
+from quorate.explore.liveness.replay import Execution, due
+from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.replay import NotARun
+
+
+def labelled(fair_steps: FairSteps, states: Sequence[State], loop_from: int, excluded: Collection[int]) -> Execution:
+    """The run through these states, as fair as they allow. Its loop has no step of the actions `excluded`.
+
+    Raises NotARun if no such step connects two of the states.
+    """
+    stem = [_any_step(fair_steps.interpreter, *pair, ()) for pair in pairwise(states[: loop_from + 1])]
+    return Execution(states[0], (*stem, *_loop(fair_steps, states[loop_from:], excluded)))
+
+
+def _loop(fair_steps: FairSteps, states: Sequence[State], excluded: Collection[int]) -> Iterator[Taken]:
+    """Each place takes the waiting group that has the fewest places."""
+    enabled = [fair_steps.enabled(state) for state in states]
+    places = [
+        {group: step for step, group in reversed(found.steps) if step.state == after and step.action not in excluded}
+        for found, after in zip(enabled, states[1:], strict=False)
+    ]
+    chances = Counter(group for place in places for group in place)
+    waiting = {group for group in due(fair_steps, enabled) if chances[group]}
+    while True:
+        for place, pair in zip(places, pairwise(states), strict=True):
+            wanted = [group for group in reversed(place) if group in waiting]
+            if wanted:
+                group = min(wanted, key=chances.__getitem__)
+                waiting.difference_update([group])
+                yield place[group]
+            else:
+                yield _any_step(fair_steps.interpreter, *pair, excluded)
+        if not waiting:
+            return
+
+
+def _any_step(interpreter: Interpreter, before: State, after: State, excluded: Collection[int]) -> Taken:
+    for step in interpreter.steps(before):
+        if isinstance(step, Taken) and step.state == after and step.action not in excluded:
+            return step
+    raise NotARun("no step connects two states of the run")

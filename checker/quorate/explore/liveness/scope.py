@@ -1,0 +1,59 @@
+"""The scope of a liveness property that no run of an instance violates: all fair runs, or those within the bounds.
+
+Take a run of the system without limits and with longer orders. It begins in an initial state of the instance, and has
+the same steps and formulas, until a bound stops one of its steps. This needs that there is no constraint, and that the
+spec meets the end of an order only in this way. So if no bound stops a step before the run has satisfied the property,
+the instance has each run that violates it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.explore.liveness.questions import FairRuns
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.endless import in_use, node_types, parts, reached, stepped_orders
+
+
+def bound_names(spec: ir.Spec, decl: ir.InstanceDecl) -> list[str]:
+    """The orders, limits and constraints of an instance that can exclude runs."""
+    nodes, stepped = node_types(spec), stepped_orders(spec)
+    orders = (o.name for o in spec.orders if o.name in stepped or ty.Order(o.name) not in nodes)
+    return [*orders, *(name for name, _ in decl.limits), *(["constraints"] if decl.constraints else [])]
+
+
+def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
+    """Whether each effect of a bound is a stopped step. An order of nodes is finite, like a sort."""
+    nodes = node_types(spec)
+    whole = (part for type_ in _whole_types(spec, decl) for part in parts(spec, type_))
+    return not decl.constraints and all(part in nodes for part in whole if isinstance(part, ty.Order))
+
+
+def is_stopped(runs: FairRuns, clause: ir.LeadsTo) -> bool:
+    """Whether a bound stops a run that can still violate the clause. Only `eventually` is satisfied once and for all:
+    a premise can also become true beyond the bound."""
+    return runs.meets_bound(clause if clause.premise is None and clause.form == "eventually" else None)
+
+
+def _whole_types(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[ty.Type]:
+    """The types whose values the spec counts, or of which it tries all values."""
+    found = list(reached(spec, (in_use(spec), decl.constants, decl.quorums)))
+    given = {binder.uid for part in found for binder in _given_a_value(part)}
+    for part in found:
+        match part:
+            case ir.Binder(domain=None) if part.uid not in given:
+                yield part.type
+            case ir.SizeOf(of=type_) | ir.ConstantDecl(type=type_) | ir.VariableDecl(type=type_, initial=None):
+                yield type_
+
+
+def _given_a_value(part: object) -> tuple[ir.Binder, ...]:
+    """The names of this part of a spec that stand for one computed value."""
+    match part:
+        case ir.Let(binder=binder) | ir.Fold(binders=(_, binder)):
+            return (binder,)
+        case ir.DefinitionDecl(parameters=given) | ir.ProcedureDecl(parameters=given) | ir.Recursive(binders=given):
+            return given
+        case _:
+            return ()
