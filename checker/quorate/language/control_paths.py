@@ -16,8 +16,10 @@ from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
 from quorate.language.ir import (
     ActionDecl,
+    And,
     Assign,
     At,
+    Binary,
     Binder,
     Call,
     Choice,
@@ -25,6 +27,7 @@ from quorate.language.ir import (
     Construct,
     Expr,
     FieldOf,
+    If,
     Invoke,
     Let,
     Lift,
@@ -336,10 +339,21 @@ class _Lowering:
 
         def unfold(e: Expr) -> Expr:
             if isinstance(e, Call) and self.analysis.definition_reads(e.name) & written:
-                return self._opened(self.analysis.unfolded(e, self.uids), written)
+                return self._after(e.arguments, self._opened(self.analysis.unfolded(e, self.uids), written))
             return e
 
         return bottom_up(expr, unfold) if written else expr
+
+    def _after(self, arguments: tuple[Expr, ...], body: Expr) -> Expr:
+        """The body, evaluated after the arguments that may be undefined, even where it does not use them."""
+        partial = (argument for argument in arguments if not self.analysis.total(argument))
+        tests = tuple(Binary("==", argument, argument, type=ty.Bool(), span=argument.span) for argument in partial)
+        if not tests:
+            return body
+        if isinstance(body.type, ty.Bool):
+            return And((*tests, body), type=body.type, span=body.span)
+        first = tests[0] if len(tests) == 1 else And(tests, type=ty.Bool(), span=body.span)
+        return If(first, body, body, type=body.type, span=body.span)
 
     def _lowered(self, expr: Expr, at: _Progress) -> Expr:
         match expr:
