@@ -90,8 +90,7 @@ class Choose:
 class Check:
     """The value assigned to `variable` must be defined and in range before the next item is evaluated.
 
-    Occurs only if a later item can disable the step. The prover can ignore it, because the same expressions are among
-    the updates or were overwritten. For `history`, see `Path`.
+    Occurs only if a later item can disable the step or fail. For `history`, see `Path`.
     """
 
     variable: str
@@ -320,10 +319,11 @@ class _Lowering:
         pending = (*at.pending, variable) if fallible else at.pending
         return replace(at, written={**written, variable: (lowered, span)}, pending=pending)
 
-    def settle(self, at: _Progress) -> _Progress:
-        """Adds checks of pending values, before an item that may disable the step."""
-        checks = tuple(Check(name, *at.written[name], name in self.ghosts) for name in at.pending)
-        return replace(at, items=at.items + checks, pending=())
+    def settle(self, at: _Progress, count: int | None = None) -> _Progress:
+        """Adds checks of the first `count` pending values, or of all, before an item that may disable the step."""
+        due = at.pending[:count]
+        checks = tuple(Check(name, *at.written[name], name in self.ghosts) for name in due)
+        return replace(at, items=at.items + checks, pending=at.pending[len(due) :])
 
     # --- expressions
 
@@ -367,25 +367,28 @@ class _Lowering:
                 return self.analysis.simplified(rebuild(expr, [self._lowered(c, at) for c in children(expr)]))
 
     def _shared(self, variable: str, at: _Progress) -> _Progress:
-        """Adds names for the large parts of a written value that will be read."""
-        value, span = at.written[variable]
-        at, small = self._atomized(value, variable, at)
-        return replace(at, written={**at.written, variable: (small, span)})
+        """Adds names for the large parts of a written value that will be read.
 
-    def _atomized(self, value: Expr, name: str, at: _Progress) -> tuple[_Progress, Expr]:
+        A part that may fail must not be evaluated before the earlier assignments, nor before the key that it is for.
+        """
+        value, span = at.written[variable]
+        names: list[Define] = []
+        small = self._atomized(value, variable, names)
+        if variable in at.pending and not all(self.analysis.total(name.value) for name in names):
+            at = self.settle(at, at.pending.index(variable) + (not self.analysis.total(small)))
+        return replace(at, items=(*at.items, *names), written={**at.written, variable: (small, span)})
+
+    def _atomized(self, value: Expr, name: str, names: list[Define]) -> Expr:
+        """The value with locals in place of its large parts, whose definitions are added to `names`."""
         match value:
             case WithAt() | WithField() | Construct() | Lift():
-                parts: list[Expr] = []
-                for child in children(value):
-                    at, part = self._atomized(child, name, at)
-                    parts.append(part)
-                return at, rebuild(value, parts)
+                return rebuild(value, [self._atomized(child, name, names) for child in children(value)])
             case _ if self.is_atom(value):
-                return at, value
+                return value
             case _:
                 binder = Binder(name, next(self.uids), value.type, None, value.span)
-                local = Local(name, binder.uid, type=value.type, span=value.span)
-                return _with_item(at, Define(binder, value, value.span, name in self.ghosts)), local
+                names.append(Define(binder, value, value.span, name in self.ghosts))
+                return Local(name, binder.uid, type=value.type, span=value.span)
 
     def is_atom(self, value: Expr) -> bool:
         """Whether the value is cheap to duplicate and cannot fail."""
