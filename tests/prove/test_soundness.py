@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 from proving import failed, spec, verdict
 from quorate.explore.check import check
@@ -340,3 +342,12 @@ invariant NotSeen
     forall n in Node: not n.seen
 """
     must_not_be_proved(text, sizes="Node = 2")
+
+
+@pytest.mark.parametrize(
+    ("name", "failure"),
+    [("unused_argument", "stop: line 12 is defined"), ("later_assignment_first", "remember: line 14 is defined")],
+)
+def test_all_that_a_step_evaluates_must_be_defined(name, failure):
+    text = (Path(__file__).parent.parent / "fuzz" / "found" / f"{name}.spec").read_text(encoding="utf-8")
+    assert failed(verdict(text)) == [failure]

@@ -125,6 +125,7 @@ class Path:
     All expressions read the state before the step, parameters, and locals of earlier items. Updates are parallel, with
     at most one for each variable. `label` describes the `branches` taken, and is empty if there are none. Only the
     conditions in `limits`, which are bounds of an instance at the end of a body, read the state after the step.
+    They are always defined. In the order of items and updates, the first failure is the one that the interpreter meets.
 
     Items and updates with `history` come from ghost updates, which run after all guards have been passed. In them, a
     step past the end of an order is an undefined operation. In other items, it disables the step.
@@ -223,7 +224,7 @@ class _Lowering:
             case Require(condition, span):
                 passed = self.guard(condition, span, at)
                 return self.disabled(at, span) if passed is None else [(rest, passed)]
-            case Within(condition, bound, span) if not rest and not free(condition) and self.bounds_come_last:
+            case Within(condition, bound, span) if not rest and self.can_wait(condition):
                 return [(rest, replace(at, limits=(*at.limits, Bound(condition, bound, span))))]
             case Within(condition, bound, span):
                 at, value = self.value(condition, at)
@@ -243,6 +244,11 @@ class _Lowering:
                 return [(declared.body + rest, at)]
             case _:
                 assert_never(statement)
+
+    def can_wait(self, bound: Expr) -> bool:
+        """Whether a bound at the end of the body cannot fail, and has the same value after the step."""
+        is_same = not free(bound) and self.ghosts.isdisjoint(self.analysis.reads(bound))
+        return self.bounds_come_last and is_same and self.analysis.total(bound)
 
     def may_fail(self, update: Statement) -> bool:
         """Whether a ghost update may contain an undefined operation or a value out of range."""
