@@ -1,7 +1,8 @@
-# Raft with snapshots and membership changes: everything that a server does in a real system.
+# Raft with both snapshots and single-server membership changes.
 #
-# Combines chapters 3 to 5 of Ongaro's dissertation. A snapshot replaces the entries that define the
-# members, so it must include the latest configuration (section 5.1).
+# Combines chapter 3 and sections 4.1 and 5.1 of Ongaro's dissertation. A snapshot replaces the
+# entries that define the members, so it must include the latest configuration. Reads, pre-vote and
+# joint consensus are left out; each has a spec of its own.
 
 spec RaftComplete extends raft_membership, raft_snapshots
     with proof without proof of UpToDateHasIt, proof of CommitIsCommitted,
@@ -239,3 +240,13 @@ instance two_and_one_unlimited
         MembersAreNotEmpty, CommitIsInTheLog, RemovedLeaderStepsDown, SnapshotFits,
         TermsGrowAfterASnapshot, OneServerSendsInATerm, SentEntriesAreThere, SnapshotsGrow,
         SnapshotsAgreeOnMembers, MembersAreInASnapshot
+
+# The situations that the other instances are too small for.
+instance witnesses
+    Server = 3
+    first = {s0}
+    Value = 1
+    Term = 3
+    Index = 2
+    engine reduced
+    check EntryOfALaterTermIsCommitted, SuffixIsTruncated, LeaderStepsDown, RestartedServerVotes

@@ -46,6 +46,12 @@ role Server
 
 # --- properties -----------------------------------------------------------------------------------
 
+# During joint consensus, a commit needs a majority of the old members, too.
+step CommitHasAnOldMajority
+    forall n in Server, i in Index:
+        old(n.commit) < n.commit and old(committed[i]) != committed[i] and n.leaving != none =>
+            2 * size(committed[i].by intersect the n.leaving) > size(the n.leaving)
+
 # Between two configurations, there is a joint one.
 replace invariant OneStepAtATime
     forall n in Server, i in Index: n.changes(i) =>
@@ -146,3 +152,13 @@ instance two_and_one_unlimited
         CommittedStays, CommittedIsNeverLost, CommitIndexIncreases, TermsNeverDecrease,
         OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, OneStepAtATime,
         MembersAreNotEmpty, CommitIsInTheLog, RemovedLeaderStepsDown, NewConfigurationDecidesAlone
+
+# The situations that the other instances are too small for.
+instance witnesses
+    Server = 3
+    first = {s0, s1, s2}
+    Value = 1
+    Term = 3
+    Index = 2
+    engine reduced
+    check SuffixIsTruncated, RestartedServerVotes

@@ -127,4 +127,5 @@ instance three_servers_unlimited
     engine reduced
     check ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety,
         CommittedStays, CommittedIsNeverLost, CommitIndexIncreases, TermsNeverDecrease,
-        OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, NextTermAfterALeader
+        OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, NextTermAfterALeader,
+        SuffixIsTruncated

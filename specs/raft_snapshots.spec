@@ -302,3 +302,12 @@ instance three_servers_unlimited
         OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, SnapshotFits,
         TermsGrowAfterASnapshot, OneServerSendsInATerm, SentEntriesAreThere, SnapshotsGrow,
         LogGoesOnAfterASnapshot
+
+# The situation that the other instances are too small for.
+instance witnesses
+    Server = 2
+    Value = 1
+    Term = 3
+    Index = 2
+    engine reduced
+    check RestartedServerVotes

@@ -281,3 +281,17 @@ instance three_servers
     check OneLeader, VotesAreTrue, VotesAreNotBehind, VotesGetBetter, RoundElectsTwo,
         LatecomerJoins
     expect states 1836276
+
+# The situation that the other instances are too small for.
+instance witnesses
+    Server = 2
+    Majority = {s0}, {s0, s1}
+    Value = 1
+    Epoch = 3
+    Index = 2
+    Round = 3
+    Id = 2
+    timeouts <= 1
+    crashes <= 1
+    check SuffixIsDropped
+    expect states 901933

@@ -5,6 +5,9 @@
 # `quorate conform --format etcd-raft` checks the library's traces against this spec.
 #
 # The members are the voters. A learner is any other server. Joint consensus is left out.
+#
+# The proof assumes that each change of the commit index is on disk at once. etcd does not sync for
+# a commit alone, so the proof does not cover a crash that loses such a write.
 
 spec RaftEtcd extends raft_etcd_fixed
     without AckedIsKept, VoterAsksForIt, LaterLeaderHasIt, UpToDateHasIt,
@@ -71,7 +74,12 @@ role Server
 
 # --- properties -----------------------------------------------------------------------------------
 
-# All servers that took part in a commit keep the entry.
+# The servers that take part in a commit are a majority of the leader's members, and keep the entry.
+step CommitHasAMajority
+    forall n in Server, i in Index:
+        old(n.commit) < n.commit and old(committed[i]) != committed[i] =>
+            2 * size(committed[i].by intersect n.members) > size(n.members)
+
 replace invariant CommittedIsNeverLost
     forall i in Index: committed[i] != none =>
         forall n in committed[i].by: n.log[i] == committed[i].entry
@@ -96,6 +104,7 @@ reachable RemovedServerLeads
 replace record Election(leader: Server, by: Set[Server])
 replace record Commit(entry: Entry, term: Term, index: Index, by: Set[Server])
 
+# `HasNoRival` below takes the place of `OneLeaderEver`.
 replace after Server.become_leader(n)
     elected[n.term] := Election(n, old(n.votes))
 
@@ -509,3 +518,13 @@ instance three_members
     expect states 2916081
     expect unreachable RestartedServerVotes
     expect unreachable ServerIsAdded
+
+# The situation that the other instances are too small for.
+instance witnesses
+    Server = 2
+    first = {s0, s1}
+    Value = 1
+    Term = 3
+    Index = 2
+    engine reduced
+    check RestartedServerVotes

@@ -6,6 +6,9 @@
 #
 # A step includes its write to disk. Snapshots and reads are left out. PreVote, leases and flow
 # control only prevent steps, so the spec allows all runs with and without them.
+#
+# Each change of the commit index is on disk at once. etcd does not sync for a commit alone, and a
+# crash that loses such a write is left out.
 
 spec RaftEtcdFixed extends ../raft
 
@@ -81,6 +84,12 @@ role Server
 replace step CommitIndexIncreases
     forall n in Server: old(n.commit) <= n.commit
 
+# A restart keeps the commit index, so it leaves the same state as `step_down`.
+replace reachable RestartedServerVotes
+    exists n, c in Server, i in Index, t, u in Term:
+        sent AppendEntries(t, _, _, _, _, i) from n and zero < i <= n.commit and
+        sent Vote(u, true) from n to c and t < u
+
 reachable HeartbeatCommits
     exists n in Server: n.commit != zero and sent Heartbeat(_, n.commit) to n and
         not sent AppendEntries(_, _, _, _, _, n.commit) to n
@@ -142,7 +151,6 @@ proof HeartbeatIsInLog
 
 # --- instances ------------------------------------------------------------------------------------
 
-# `RestartedServerVotes` looks for a commit index that a restart has reset, which cannot happen.
 instance three_servers
     Server = 3
     Value = 1
@@ -154,3 +162,12 @@ instance three_servers
     expect states 309948
     expect unreachable SuffixIsTruncated
     expect unreachable RestartedServerVotes
+
+# The situations that the other instance is too small for.
+instance witnesses
+    Server = 3
+    Value = 1
+    Term = 3
+    Index = 2
+    engine reduced
+    check SuffixIsTruncated, RestartedServerVotes

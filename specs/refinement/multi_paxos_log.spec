@@ -49,5 +49,5 @@ instance small
     noop = c0
     crashes <= 1
     messages <= 13
-    check Log, BothSlotsAreExecuted
+    check Log, BothSlotsAreExecuted, OneLeaderFillsTheLog, GapIsFilled, SuccessorFinishes
     expect states 36075 up to symmetry

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import pytest
 from catalogue import BUGS, PROTOCOLS, ROOT, by_spec, instance, loaded, names, one_in
@@ -17,6 +18,7 @@ from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.language import ir
 from quorate.language.load import load_source
+from quorate.language.traverse import everything
 from quorate.source import Source, SpecError
 from quorate.verdict import Assurance, Verdict
 
@@ -70,6 +72,41 @@ def test_every_spec_has_a_reachable_and_no_warnings(path: Path) -> None:
     assert any(p.kind == "reachable" for p in found.spec.properties)
     assert [w.render() for w in found.warnings] == []
     assert [decl.name for decl in found.spec.instances] == names(found.spec.source.text), "some would not be tested"
+
+
+@pytest.mark.parametrize("path", FILES, ids=_name)
+def test_every_reachable_of_a_proved_spec_is_reached_in_some_instance(path: Path) -> None:
+    """A proof ignores `reachable` properties. An instance of a base counts if the extension changes no step."""
+    spec = loaded(path).spec
+    if spec.has_proof:
+        bases = (loaded(Path(base.name).resolve()).spec for base in spec.bases)
+        alike = [spec, *(base for base in bases if _has_the_steps_of(spec, base))]
+        reached = {_origin(p) for each in alike for decl in each.instances for p in _reached(each, decl)}
+        assert [p.name for p in spec.properties if p.kind == "reachable" and _origin(p) not in reached] == []
+
+
+def _origin(part: Any) -> tuple[str, int]:
+    return Path(part.span.source.name).name, part.span.line
+
+
+def _has_the_steps_of(spec: ir.Spec, base: ir.Spec) -> bool:
+    """Whether its steps and initial states come from the same lines, and it replaces no definition."""
+
+    def lines(of: ir.Spec) -> set[tuple[str, int]]:
+        actions = tuple(replace(action, fairness=None) for action in of.actions)
+        parts = everything((of.variables, of.initially, of.procedures, actions))
+        return {_origin(part) for part in parts if hasattr(part, "span")}
+
+    return lines(spec) == lines(base) and {*map(_origin, base.definitions)} <= {*map(_origin, spec.definitions)}
+
+
+def _reached(spec: ir.Spec, decl: ir.InstanceDecl) -> list[ir.Property]:
+    """The `reachable` properties without whose witness `quorate ci` fails for this instance."""
+    if any(isinstance(expected, ir.ExpectViolated) for expected in decl.expected):
+        return []
+    excused = {expected.name for expected in decl.expected if isinstance(expected, ir.ExpectUnreachable)}
+    checked = [p for p in spec.properties if decl.only is None or p.name in decl.only]
+    return [p for p in checked if p.kind == "reachable" and p.name not in excused]
 
 
 TAKEN_LATER = {name: ("apart", {"partition", "heal"}) for name in ("primary_backup", "three_phase_commit_liveness")}

@@ -47,6 +47,9 @@ BROKEN_AT = {
     "raft_etcd_leads_without_majority": "HasWon by Server.become_leader",
     "raft_etcd_restores_uncommitted_change": "MembersAreCommitted by Server.restore_members",
     "raft_etcd_skips_pending_change_check": "EarlierChangesAreCommitted by Server.change_membership",
+    "raft_etcd_commits_with_half": "MayCommit by Server.advance_commit",
+    "raft_membership_commits_with_half": "MayCommit by Server.advance_commit",
+    "raft_joint_consensus_commits_without_old_members": "MayCommit by Server.advance_commit",
 }
 """For mutants of the longest proofs: a property, and the step that breaks it. The first is the bug of 2015."""
 
