@@ -46,13 +46,15 @@ class Vocabulary:
     """The orders and enums of a spec; all other sorts are uninterpreted.
 
     `orders`: whether each order has a named least element. `enums`: the number of values of each enum. `stepped`: the
-    orders for which the spec uses `next` or `previous`. `constants`: the names of the constants.
+    orders for which the spec uses `next` or `previous`. `constants`: the names of the constants. `endless`: the orders
+    of which a solver must not assume that they have a last element.
     """
 
     orders: Mapping[Sort, bool]
     enums: Mapping[Sort, int]
     stepped: frozenset[Sort]
     constants: frozenset[str] = frozenset()
+    endless: frozenset[Sort] = frozenset()
 
 
 # --- owners: the values that unknown symbols are parts of ---------------------------------------------
@@ -213,9 +215,9 @@ class Skolem:
 
 @frozen
 class Auxiliary:
-    """A symbol of the encoding in SMT-LIB: the relation of an order, its limit as an integer, or the mark of a sort."""
+    """A symbol of the encoding in SMT-LIB: an order's relation, its integer limit and whether it has one, or a mark."""
 
-    kind: Literal["le", "top", "mark"]
+    kind: Literal["le", "top", "ends", "mark"]
     sort: Sort
 
 

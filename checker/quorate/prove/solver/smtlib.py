@@ -42,13 +42,14 @@ _Interpreted = ty.Bool | ty.Int
 class Style:
     """The form in which formulas are written for the solver.
 
-    `orders`: as uninterpreted total orders, or as integers. `marks`: use marks for variables that occur in no other
-    atom. `witnesses`: also mark the witnesses of existential hypotheses. `generous`: also instantiate the universal
+    `orders`: as uninterpreted total orders, or as integers. With `naturals`, the endless ones have no limit.
+    `marks`: use marks for variables that occur in no other atom.
+    `witnesses`: also mark the witnesses of existential hypotheses. `generous`: also instantiate the universal
     formulas of guards and the goal with every closed term, including integers. `thorough`: also mark the quorums
     that the state has for marked terms, and choose some triggers (see `_trigger`).
     """
 
-    orders: Literal["free", "int"] = "free"
+    orders: Literal["free", "int", "naturals"] = "free"
     marks: bool = True
     witnesses: bool = True
     generous: bool = False
@@ -227,7 +228,7 @@ class _Text:
     # --- text
 
     def is_int(self, sort: Sort) -> bool:
-        return self.style.orders == "int" and isinstance(sort, ty.Order)
+        return self.style.orders != "free" and isinstance(sort, ty.Order)
 
     def sort(self, sort: Sort) -> str:
         if self.is_int(sort):
@@ -280,13 +281,13 @@ class _Text:
             return "0"
         x = self.term(args[0])
         if symbol.kind == "next":
-            return f"(let ((|a| {x})) (ite (< (+ |a| 1) {_top(symbol.sort)}) (+ |a| 1) |a|))"
+            return f"(let ((|a| {x})) (ite {self.below_top('(+ |a| 1)', symbol.sort)} (+ |a| 1) |a|))"
         return f"(let ((|a| {x})) (ite (< 0 |a|) (- |a| 1) |a|))"
 
     def _continues(self, x: Term) -> str:
         """The formula stating that an element has a next one."""
         if self.is_int(x.sort):
-            return f"(< (+ {self.term(x)} 1) {_top(x.sort)})"
+            return self.below_top(f"(+ {self.term(x)} 1)", x.sort)
         return f"(not ({_le(x.sort)} {self.term(t.built_in('next', x.sort, x))} {self.term(x)}))"
 
     def _comparison(self, x: Term) -> str:
@@ -308,7 +309,14 @@ class _Text:
 
     def domain(self, text: str, sort: Sort) -> str:
         """The condition that an integer represents an element of an order: from zero up to a limit."""
-        return f"(<= 0 {text}) (< {text} {_top(sort)})" if self.is_int(sort) else ""
+        return f"(<= 0 {text}) {self.below_top(text, sort)}" if self.is_int(sort) else ""
+
+    def below_top(self, text: str, sort: Sort) -> str:
+        """The condition that an integer is below the limit of an order. For an endless one, there may be no limit."""
+        below = f"(< {text} {_top(sort)})"
+        if sort not in self.vocabulary.endless:
+            return below
+        return "true" if self.style.orders == "naturals" else f"(=> {_ends(sort)} {below})"
 
     # --- declarations and axioms
 
@@ -327,8 +335,9 @@ class _Text:
                 lines.append(f"(declare-sort {sort_name(sort)} 0)")
             if isinstance(sort, ty.Order):
                 lines += self._order_symbols(sort)
-        if self.style.orders == "int":
+        if self.style.orders != "free":
             lines += [f"(declare-const {top} Int)" for top in sorted(map(_top, self.vocabulary.orders))]
+            lines += [f"(declare-const {ends} Bool)" for ends in sorted(map(_ends, self.vocabulary.endless))]
         lines += [d.line for _, d in sorted(self.symbols.items())]
         return "\n".join(lines)
 
@@ -344,7 +353,7 @@ class _Text:
     def axioms(self) -> list[tuple[str, str]]:
         found: list[str] = []
         for sort in self.vocabulary.orders:
-            if self.style.orders == "int":
+            if self.is_int(sort):
                 found += self._integer_axioms(sort)
             elif sort_name(sort) in self.sorts:
                 found += self._order_axioms(sort)
@@ -412,6 +421,10 @@ def _le(order: Sort) -> str:
 
 def _top(order: Sort) -> str:
     return name(Auxiliary("top", order))
+
+
+def _ends(order: Sort) -> str:
+    return name(Auxiliary("ends", order))
 
 
 def _variables(sorts: Iterable[Sort]) -> tuple[Term, ...]:
