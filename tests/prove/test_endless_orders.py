@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import pytest
+import z3
 from quorate.language.endless import endless_orders
 from quorate.prove.liveness.finiteness import Finiteness
+from quorate.prove.prove import planned
+from quorate.prove.solver.smtlib import Style, Writer
 from quorate.verdict import Assurance, Status
 
 from tests.prove.proving import SPECS, spec, verdict
@@ -63,6 +66,26 @@ REJECTED = {
         CLOCK + "constant last: T\nassume Ends\n    forall t in T: t <= last\n",
         "assumes that T has an end",
     ),
+    "assumed last element": (
+        CLOCK + "constant last: T\nassume Ends\n    not exists t in T: last < t\n",
+        "assumes that T has an end",
+    ),
+    "end at the start": (CLOCK + "state last: T = any\ninitially not exists t in T: last < t\n", "T has an end"),
+    "end in the property": (
+        CLOCK.replace("    eventually", "    assuming {t in T | t > last} == {}\n    eventually")
+        + "constant last: T\n",
+        "T has an end",
+    ),
+    "end by an invariant": (
+        CLOCK.replace("    eventually", "    assuming forall t in T: t in seen\n    eventually")
+        + "constant last: T\nconstant seen: Set[T]\nstate y: T = last\n"
+        + "assume Below\n    forall t in seen: t <= last\n",
+        "T has an end",
+    ),
+    "quorum": (
+        CLOCK.replace("x < t <= last", "t in q") + "quorum Q of T\nconstant q: Q\n",
+        "since T has no end",
+    ),
     "hint": (CLOCK + "    least m, n in {t in T | x <= t} by n <= m\nconstant last: T\n", "bound `m`"),
 }
 
@@ -96,6 +119,10 @@ state rest: Set[T] = {t in T | true}
 state later: Set[T] = {}
 state marked: Map[T, Bool] = [t in T -> false]
 state flipped: Map[T, Bool] = [t in T -> false]
+state count: Map[T, 0..3] = [t in T -> 0]
+state cells: Map[T, Map[Node, Bool]] = [t in T -> [n in Node -> false]]
+state copies: Map[T, Map[Node, Bool]] = [t in T -> [n in Node -> false]]
+constant chief: Node
 state by_whom: Map[T, Node?] = [t in T -> none]
 action tick(n in Node)
     x := x.next
@@ -104,6 +131,9 @@ action tick(n in Node)
     marked[x] := true
     flipped := [t in T -> true]
     by_whom[x] := n
+    cells[x][n] := true
+    copies[x][n] := true
+    copies := [t in T -> copies[x]]
     send Note(x) from n
 define below(t in T) = t < x
 liveness L
@@ -114,11 +144,13 @@ proof L
 FINITE = [
     *("t < x", "x >= t", "not (t > x)", "below(t)", "t == x or t in seen", "t in seen minus rest", "marked[t]"),
     *("by_whom[t] != none", "sent Note(t)", "exists n in Node: t <= at[n]", "exists u in T: t < u and u <= x"),
+    "cells[t][chief]",
 ]
 INFINITE = [
     *("t > x", "t != x", "not below(t)", "t < x or t in rest", "t in later", "t in given", "t not in seen"),
     *("not marked[t]", "flipped[t]", "by_whom[t] == none", "not sent Note(t)", "exists u in T: t < u", "t <= t.next"),
-    *("forall n in Node where at[n] != none: t < x", "x == zero => t < x"),
+    *("forall n in Node where at[n] != none: t < x", "x == zero => t < x", "copies[t][chief]"),
+    "exists i in {count[u] for u in T}: t <= (min u in T where count[u] == i)",
 ]
 
 
@@ -136,7 +168,7 @@ INFINITE = [
 def test_the_form_of_a_set_shows_whether_it_is_finite(each: str, finite: bool) -> None:
     loaded = spec(f"{STATE}{{{each}}}\n")
     (found,) = loaded.rankings[0].sets
-    assert (not Finiteness(loaded).unbounded(found.binders, found.where)) is finite
+    assert (not Finiteness(loaded, {"T"}).unbounded(found.binders, found.where)) is finite
 
 
 @pytest.mark.parametrize(
@@ -145,3 +177,46 @@ def test_the_form_of_a_set_shows_whether_it_is_finite(each: str, finite: bool) -
 )
 def test_orders_of_nodes_and_of_their_identities_are_finite(name: str, orders: set[str]) -> None:
     assert endless_orders(spec((SPECS / f"{name}.spec").read_text(encoding="ascii"))) == orders
+
+
+# --- the facts that a proof uses
+
+LAST_TERM = """
+spec Jumps
+order T from zero
+state x: T = zero
+state done: Bool = false
+action jump(t in T)
+    fair
+    x := t.next
+explicit lemma Named
+    forall t in T: (forall u in T: u <= t) => exists m in T: forall u in T: u <= m
+lemma HasEnd
+    exists t in T: forall u in T: u <= t
+proof HasEnd from Named(max u in T)
+"""
+FINISHES = "liveness Finishes\n    eventually done\nproof Finishes\n    decreases {b in Bool | not done}\n"
+
+
+def test_the_encoding_as_integers_has_an_end_only_without_liveness() -> None:
+    """Each query must leave open whether there is a last element, even with the limit as a term to try."""
+
+    def proves_an_end(text: str) -> bool:
+        of = planned(spec(text))
+        (goal,) = (f.formula for f in of.invariants if f.source == "HasEnd")
+        solver = z3.Then("qe", "smt").solver()
+        solver.from_string(Writer(of.vocabulary, Style("int", marks=False)).script((), goal).text)
+        return solver.check() == z3.unsat
+
+    assert proves_an_end(LAST_TERM) and not proves_an_end(LAST_TERM + FINISHES)
+
+
+@pytest.mark.parametrize(
+    ("assumed", "is_known"),
+    [("forall t in T: f[t] <= t", True), ("forall s, t in T: f[s] == f[t] => s == t", False)],
+)
+def test_assumptions_about_all_elements_are_allowed(assumed: str, is_known: bool) -> None:
+    text = CLOCK.replace("eventually done", "eventually x >= last").replace("x < t <=", "x <= t <=")
+    found = verdict(f"{text}constant last: T\nconstant f: Map[T, T]\nassume A\n    {assumed}\n")
+    assert found.assurance is Assurance.PROVED
+    assert any("not known whether the assumptions allow" in note for note in found.notes) is not is_known

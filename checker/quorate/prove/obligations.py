@@ -84,6 +84,9 @@ class Obligation:
         return self.path.action if self.path else ""
 
 
+AssumedEnd = Literal["certainly", "possibly"]
+
+
 @frozen
 class ProofPlan:
     """All obligations of a spec, with the formulas and symbols that they are made of.
@@ -91,6 +94,7 @@ class ProofPlan:
     `assumed` has the formulas that liveness properties assume, by the name of the property. `refused` has the
     reason for all that cannot be proved because of an unsupported construct. `offered` has the `invariants` that a
     proof can use without naming them. The paths that are `left_out` have no transition.
+    `ends` has the liveness properties whose assumptions may need an order to end.
     """
 
     spec: ir.Spec
@@ -108,6 +112,7 @@ class ProofPlan:
     assumed: tuple[tuple[str, tuple[Assumption, ...]], ...] = ()
     refused: Mapping[str, str] = field(default_factory=dict)
     left_out: tuple[Path, ...] = ()
+    ends: Mapping[str, AssumedEnd] = field(default_factory=dict)
 
 
 def stated(spec: ir.Spec) -> tuple[ir.Property, ...]:

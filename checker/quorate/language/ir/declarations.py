@@ -536,12 +536,14 @@ class Refinement(Declared):
 
     The first clause of the step property `name` says that the `images` of the abstract variables stay as they are, or
     change by one of the `steps`. Each property `P` of the `abstract` spec that is `inherited` is called `name.P` here.
+    `sorts` has the name of each of its sorts and orders, with that of the type that it stands for.
     """
 
     abstract: Source = field(compare=False, repr=False)
     images: tuple[tuple[str, Expr], ...]
     steps: tuple[AbstractStep, ...]
     inherited: tuple[str, ...]
+    sorts: tuple[tuple[str, str], ...] = ()
 
 
 @frozen

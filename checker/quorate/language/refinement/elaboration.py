@@ -144,7 +144,10 @@ class _Refinement:
         self.liveness = tuple(replace(self._copy(p), name=self.translation.named(p.name)) for p in liveness)
         self.definitions = (*images, *self.translation.definitions)
         inherited = (*(p.name for p in invariants), *(p.name for p in liveness))
-        self.parts = ir.Refinement(self.name, self.head, abstract.source, tuple(self.now.items()), steps, inherited)
+        types = self.translation.types.items()
+        sorts = tuple((theirs.name, t.show(own)) for theirs, own in types if isinstance(theirs, t.Sort | t.Order))
+        now = tuple(self.now.items())
+        self.parts = ir.Refinement(self.name, self.head, abstract.source, now, steps, inherited, sorts)
 
     def _keep_the_name_of_the_start(self) -> None:
         start = start_of(self.name)

@@ -1,20 +1,23 @@
 """Which sets are finite although orders have no end. This follows from the form of their conditions, without a solver.
 
-A solver cannot tell: each of its small structures is finite, and so is each instance.
+A solver cannot tell: each of its small structures is finite, and so is each instance. Each function
+lists the forms that show finiteness, and all other forms count as infinite.
 """
 
 from __future__ import annotations
 
 import itertools
 from collections.abc import Iterator, Sequence
+from collections.abc import Set as AbstractSet
 from dataclasses import replace
+from functools import cached_property
 from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.language.elaborate import build
-from quorate.language.endless import endless_orders, parts
+from quorate.language.endless import parts
 from quorate.language.traverse import everything, free
 
 _Part: TypeAlias = tuple[int | str, ...]
@@ -23,24 +26,67 @@ _Part: TypeAlias = tuple[int | str, ...]
 _Fact: TypeAlias = tuple[ir.Expr, bool]
 """A formula with its truth value."""
 
+_FINITE = (ty.Bool, ty.Enum, ty.Sort, ty.Order, ty.Quorum, ty.Option, ty.Record, ty.Message, ty.Set, ty.Map, ty.Seq)
+"""The types that have finitely many values if their parts do. Integers may be outside of their range."""
+
 
 class Finiteness:
     """Answers for the reachable states of one spec. False means "not evident".
 
-    `loose` are the uids of names with infinitely many possible values. A bound must not depend on them.
+    `endless` has the names of the orders and sorts with infinitely many elements. `loose` are the uids of names with
+    infinitely many possible values. A bound must not depend on them.
     """
 
-    def __init__(self, spec: ir.Spec) -> None:
-        self.spec, self.analysis, self.endless = spec, Analysis(spec), endless_orders(spec)
+    def __init__(self, spec: ir.Spec, endless: AbstractSet[str]) -> None:
+        self.spec, self.analysis, self.endless = spec, Analysis(spec), endless
         found = list(everything(spec))
         self._uids = itertools.count(1 + max((part.uid for part in found if isinstance(part, ir.Binder)), default=0))
         self._lets = {part.binder.uid: part.value for part in found if isinstance(part, ir.Let)}
         self._assigned = [part for part in found if isinstance(part, ir.Assign)]
         self._initial = {variable.name: variable.initial for variable in spec.variables}
 
-    def orders_in(self, type_: ty.Type) -> list[str]:
+    def endless_in(self, type_: ty.Type) -> list[str]:
         """The orders without an end that occur in the values of a type."""
-        return [p.name for p in parts(self.spec, type_) if isinstance(p, ty.Order) and p.name in self.endless]
+        return [p.name for p in self._parts(type_) if isinstance(p, ty.Order | ty.Sort) and p.name in self.endless]
+
+    def _parts(self, type_: ty.Type) -> list[ty.Type]:
+        """The type and all types in its values, also those of the members of quorums."""
+        found = [*parts(self.spec, type_)]
+        return found + [family.of for family in self.spec.quorums if ty.Quorum(family.name) in found]
+
+    def _has_integers(self, type_: ty.Type) -> bool:
+        return any(isinstance(part, ty.Int | ty.Range) for part in self._parts(type_))
+
+    def can_be_bounded(self, type_: ty.Type) -> bool:
+        """Whether there are only finitely many values whose integers and elements of orders have bounds.
+
+        These must not be inside of a set, a map or a sequence, where no bound reaches them.
+        """
+        match type_:
+            case ty.Bool() | ty.Enum() | ty.Sort() | ty.Order() | ty.Int() | ty.Range():
+                return True
+            case ty.Option() | ty.Record() | ty.Message():
+                return all(map(self.can_be_bounded, ty.component_types(type_, self.spec)))
+            case _:
+                return all(isinstance(part, _FINITE) for part in self._parts(type_)) and not self.endless_in(type_)
+
+    def has_greatest(self, extreme: ir.Extreme) -> bool:
+        """Whether a set with an element has one with the greatest key. For integer keys, an obligation shows this."""
+        if not self.endless_in(extreme.key.type):
+            return True
+        return not self.unbounded((extreme.binder,), extreme.where) and not self._spreads(extreme.binder)
+
+    def _spreads(self, binder: ir.Binder) -> bool:
+        """Whether the name may range over infinitely many integers."""
+        return binder.domain is not None and self._has_integers(binder.type) and self._collects_integers
+
+    @cached_property
+    def _collects_integers(self) -> bool:
+        """Whether a set of integers may be infinite, as in `{count[t] for t in Term}`. Nothing else makes one so."""
+        vars(self)["_collects_integers"] = False  # the first infinite one would be made of finite ones
+        sets = (part for part in everything(self.spec) if isinstance(part, ir.SetOf))
+        images = (each for each in sets if len(each.binders) > 1 or not isinstance(each.item, ir.Local))
+        return any(self._has_integers(each.item.type) and self.unbounded(each.binders, each.where) for each in images)
 
     def inlined(self, expr: ir.Expr) -> ir.Expr:
         """The expression without calls of definitions."""
@@ -57,7 +103,7 @@ class Finiteness:
     ) -> frozenset[int]:
         """`loose` and those of the names that the facts do not bound."""
         facts = [*facts, *_memberships(binders)]
-        open_ = [binder for binder in binders if self.orders_in(binder.type)]
+        open_ = [binder for binder in binders if self.endless_in(binder.type)]
         while True:
             now = loose | {binder.uid for binder in open_}
             left = [
@@ -70,13 +116,19 @@ class Finiteness:
                 return now
             open_ = [binder for binder in open_ if binder in left]
 
+    def _inside(
+        self, binders: Sequence[ir.Binder], facts: list[_Fact], loose: frozenset[int], known: frozenset[str]
+    ) -> frozenset[int]:
+        """Like `_loose`, for names whose integers no obligation bounds."""
+        return self._loose(binders, facts, loose | {b.uid for b in binders if self._spreads(b)}, known)
+
     def _endless_parts(self, part: _Part, type_: ty.Type) -> Iterator[_Part]:
         if isinstance(type_, ty.Option):
             yield from self._endless_parts(part, type_.item)
         elif isinstance(type_, ty.Record | ty.Message):
             for name, field in ty.fields(self.spec, type_):
                 yield from self._endless_parts((*part, name), field)
-        elif self.orders_in(type_):
+        elif self.endless_in(type_):
             yield part
 
     def _bounds(self, formula: ir.Expr, truth: bool, part: _Part, loose: frozenset[int], known: frozenset[str]) -> bool:
@@ -97,7 +149,7 @@ class Finiteness:
                 return (of(condition, True) or of(formula.then)) and (of(condition, False) or of(formula.otherwise))
             case ir.Quantified() if (formula.kind == "exists") is truth:
                 facts = [(formula.body, truth), *([] if formula.where is None else [(formula.where, True)])]
-                inner = self._loose(formula.binders, facts, loose, known)
+                inner = self._inside(formula.binders, facts, loose, known)
                 return any(self._bounds(*fact, part, inner, known) for fact in facts)
             case ir.SentMatch() if truth:
                 given = (field for field in formula.fields if field is not None)
@@ -124,13 +176,29 @@ class Finiteness:
         others = [key for key in keys if not _covers(key, part)]
         if not isinstance(root, ir.Read) or others == keys or any(loose & free(key) for key in others):
             return expr
-        value = self._initial.get(root.name)
-        for _ in keys:
-            value = value.body if isinstance(value, ir.MapOf) else None
+        value = _entries(self._initial.get(root.name), len(keys))
         updates = (assign.value for assign in self._assigned if assign.variable == root.name)
-        if value is None or free(value) or not all(_few(each, root.name, len(keys), value) for each in updates):
+        if value is None or free(value) or not all(self._few(each, root.name, len(keys), value) for each in updates):
             return expr
         return value
+
+    def _few(self, value: ir.Expr, variable: str, depth: int, default: ir.Expr) -> bool:
+        """Whether all but finitely many entries of a new value of nested maps are the default. Those of the
+        `variable` are."""
+        match value:
+            case _ if depth == 0:
+                return True
+            case ir.Read(name=name):
+                return name == variable
+            case ir.At():
+                return self._few(value.operand, variable, depth + 1, default)
+            case ir.WithAt():
+                old = self._few(value.operand, variable, depth, default)
+                return old and self._few(value.value, variable, depth - 1, default)
+            case ir.MapOf() if depth > 1 and not self.endless_in(value.binder.type):
+                return self._few(value.body, variable, depth - 1, default)
+            case _:
+                return _entries(value, depth) == default
 
     def _finite(self, expr: ir.Expr, loose: frozenset[int], known: frozenset[str]) -> bool:
         """Whether all sets in the value are finite together, for all values of `loose`. The sets in the variables
@@ -139,12 +207,12 @@ class Finiteness:
         def of(inner: ir.Expr) -> bool:
             return self._finite(inner, loose, known)
 
-        if not self.orders_in(expr.type):
+        if not self.endless_in(expr.type):
             return True
         match expr:
             case ir.SetOf():
                 facts = [] if expr.where is None else [(expr.where, True)]
-                return self._finite(expr.item, self._loose(expr.binders, facts, loose, known), known)
+                return self._finite(expr.item, self._inside(expr.binders, facts, loose, known), known)
             case ir.Binary(operator="union"):
                 return of(expr.left) and of(expr.right)
             case ir.Binary(operator="intersect"):
@@ -153,7 +221,9 @@ class Finiteness:
                 return of(expr.left)
             case _ if loose & free(expr):
                 return False
-            case _ if not any(isinstance(p, ty.Set) and self.orders_in(p) for p in parts(self.spec, expr.type)):
+            case _ if not any(
+                isinstance(p, ty.Set | ty.Quorum) and self.endless_in(p) for p in parts(self.spec, expr.type)
+            ):
                 return True
             case ir.Read(name=name):
                 return name in known or self._stays_finite(name, known | {name})
@@ -196,21 +266,11 @@ def _covers(expr: ir.Expr, part: _Part) -> bool:
     return isinstance(expr, ir.Local) and (expr.uid, *names) == part[: len(names) + 1]
 
 
-def _few(value: ir.Expr, variable: str, depth: int, default: ir.Expr) -> bool:
-    """Whether all but finitely many entries of a new value of nested maps are old ones or the default."""
-    match value:
-        case _ if depth == 0:
-            return True
-        case ir.Read(name=name):
-            return name == variable
-        case ir.At():
-            return _few(value.operand, variable, depth + 1, default)
-        case ir.WithAt():
-            return _few(value.operand, variable, depth, default) and _few(value.value, variable, depth - 1, default)
-        case ir.MapOf():
-            return value.body == default if depth == 1 else _few(value.body, variable, depth - 1, default)
-        case _:
-            return False
+def _entries(value: ir.Expr | None, depth: int) -> ir.Expr | None:
+    """The expression for all entries of nested maps; None if they are not written as `[k in K -> …]`."""
+    for _ in range(depth):
+        value = value.body if isinstance(value, ir.MapOf) else None
+    return value
 
 
 def _is(formula: ir.Expr, truth: bool) -> bool:

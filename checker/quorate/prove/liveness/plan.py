@@ -2,27 +2,42 @@
 
 from __future__ import annotations
 
+from contextlib import closing
 from dataclasses import replace
 
+from quorate.language.endless import endless_orders
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.conditions import obstacle
+from quorate.prove.liveness.models import assumed_end
 from quorate.prove.liveness.obligations import RankingObligations
+from quorate.prove.liveness.orders import without_ends
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.refusals import translating
+from quorate.prove.solver.process.worker_pool import Child
 
 
 def with_liveness(plan: ProofPlan) -> ProofPlan:
     """The plan with the obligations of all liveness properties that can be proved.
 
+    Then no obligation may use that an endless order has a last element, also none of an invariant.
+
     Raises SpecError (Q0902) if one of them contains an unsupported construct.
     """
     known = claims(plan.spec)
     usable = [known[p.name] for p in plan.spec.liveness if p.name not in plan.refused and not obstacle(plan, p, known)]
+    if not usable:
+        return plan
+    plan = without_ends(plan, endless_orders(plan.spec))
     found: list[Obligation] = []
-    assumed = []
-    for claim in usable:
-        with translating(claim.liveness):
-            proof = RankingObligations(plan, claim, known)
-            found += proof.all()
-            assumed.append((claim.liveness.name, proof.assumed(proof.here)))
-    return replace(plan, obligations=(*plan.obligations, *found), assumed=tuple((n, f) for n, f in assumed if f))
+    assumed, ends = [], {}
+    with closing(Child()) as child:
+        for claim in usable:
+            with translating(claim.liveness):
+                proof = RankingObligations(plan, claim, known)
+                facts = proof.assumed(proof.here)
+                if end := assumed_end(plan, facts, child):
+                    ends[claim.liveness.name] = end
+                if end != "certainly":
+                    found += proof.all()
+                    assumed += [(claim.liveness.name, facts)] if facts else []
+    return replace(plan, obligations=(*plan.obligations, *found), assumed=tuple(assumed), ends=ends)

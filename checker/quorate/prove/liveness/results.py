@@ -49,6 +49,9 @@ def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator
     known = claims(plan.spec)
     proved = [known[p.name] for p in found if p.status is Status.HOLDS]
     yield from assumptions(plan.spec, [(claim.liveness, _used(plan, claim)) for claim in proved])
+    if any(claim.liveness.name in plan.ends for claim in proved):
+        orders = " and ".join(sorted(endless_orders(plan.spec)))
+        yield f"liveness is proved for {orders} without an end; it is not known whether the assumptions allow this"
     sorts = {name: None for claim in proved for name in _counted(plan, claim)}
     if sorts:
         yield f"liveness is proved for any finite number of elements of {', '.join(sorts)}"

@@ -1,0 +1,80 @@
+"""Proofs over orders without an end: which parts of a spec would give the solver a fact that is false there.
+
+A proof of liveness is about runs in which the endless orders are the natural numbers. So all that a solver gets, also
+for the invariants, must be true in the states of these runs. Apart from the spec's own formulas, it gets:
+
+* the axioms of a total order, of `zero`, `.next` and `.prev`, and induction. The natural numbers satisfy them.
+* a limit for an order that is encoded as integers. `Vocabulary.endless` makes this limit optional.
+* counting facts. They are about sorts, never about orders.
+* the axiom that a set with an element has a least and a greatest one. Only `max` of an infinite set lacks this.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from collections.abc import Set as AbstractSet
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.endless import endless_orders
+from quorate.language.load import abstract_of
+from quorate.language.refinement.names import within_refinement
+from quorate.language.traverse import everything, subterms
+from quorate.prove.liveness.finiteness import Finiteness
+from quorate.prove.obligations import ProofPlan
+
+
+def without_ends(plan: ProofPlan, orders: AbstractSet[str]) -> ProofPlan:
+    """The plan for a solver that does not know whether these orders end."""
+    endless = plan.vocabulary.endless | {ty.Order(name) for name in orders}
+    return replace(plan, vocabulary=replace(plan.vocabulary, endless=endless))
+
+
+def missing_maxima(finiteness: Finiteness, *also: object) -> Iterator[str]:
+    """The reasons why a `max` may have no value in the steps, in the properties of states, or in further parts."""
+    spec = finiteness.spec
+    proved = tuple(p for p in spec.properties if p.kind not in ("reachable", "terminal"))
+    rest = replace(
+        spec, properties=proved, definitions=(), liveness=(), rankings=(), proofs=(), step_proofs=(), instances=(),
+        refinements=(),
+    )  # fmt: skip
+    return _missing(finiteness, (rest, *also))
+
+
+def needing_an_end(spec: ir.Spec) -> dict[str, str]:
+    """The invariants and lemmas whose own proof is only about finite orders, each with a clause that says why.
+
+    They hold in every instance, but a proof of liveness must not depend on them.
+    """
+    endless = endless_orders(spec) if spec.rankings else frozenset()
+    return dict(_needing_an_end(Finiteness(spec, endless))) if endless else {}
+
+
+def _needing_an_end(finiteness: Finiteness) -> Iterator[tuple[str, str]]:
+    spec = finiteness.spec
+    for proof in (*spec.proofs, *spec.step_proofs):
+        for reason in _missing(finiteness, proof):
+            yield proof.name, f"whose proof needs a last element: {reason}"
+    for refinement in spec.refinements:
+        endless = frozenset(name for name, own in refinement.sorts if own in finiteness.endless)
+        if endless and _needs_an_end(Finiteness(abstract_of(spec, refinement), endless)):
+            reason = f"whose proof in {refinement.abstract.name} needs finitely many elements of {min(endless)}"
+            yield from ((within_refinement(refinement.name, name), reason) for name in refinement.inherited)
+
+
+def _needs_an_end(abstract: Finiteness) -> bool:
+    """Whether some proof of an abstract spec may do so. A sort of it can stand for an endless order, and be counted."""
+    counted = (part.operand.type for part in everything(abstract.spec) if isinstance(part, ir.Size))
+    sorts = {sort.name for sort in abstract.spec.sorts}
+    counts = any(sorts.intersection(abstract.endless_in(type_)) for type_ in counted)
+    return counts or any(missing_maxima(abstract)) or any(_needing_an_end(abstract))
+
+
+def _missing(finiteness: Finiteness, roots: object) -> Iterator[str]:
+    """The reason for each `max` in these parts of the spec, unless its keys or its set are evidently finite."""
+    for outer in everything(roots) if finiteness.endless else ():
+        for part in subterms(finiteness.inlined(outer)) if isinstance(outer, ir.Call) else (outer,):
+            if isinstance(part, ir.Extreme) and part.kind == "max" and not finiteness.has_greatest(part):
+                order = (*finiteness.endless_in(part.binder.type), *sorted(finiteness.endless))[0]
+                yield f"`max` in line {part.span.line} may have no value, since {order} has no end; bound its elements"
