@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+from unittest import mock
+
 import pytest
 import z3
 from quorate.language.endless import endless_orders
 from quorate.prove.liveness.finiteness import Finiteness
-from quorate.prove.prove import planned
+from quorate.prove.liveness.orders import needing_an_end
+from quorate.prove.prove import planned, prove
+from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.solver.smtlib import Style, Writer
-from quorate.verdict import Assurance, Status
+from quorate.verdict import Assurance, Status, Verdict
 
 from tests.prove.proving import SPECS, spec, verdict
 
@@ -78,8 +83,7 @@ REJECTED = {
     ),
     "end by an invariant": (
         CLOCK.replace("    eventually", "    assuming forall t in T: t in seen\n    eventually")
-        + "constant last: T\nconstant seen: Set[T]\nstate y: T = last\n"
-        + "assume Below\n    forall t in seen: t <= last\n",
+        + "constant last: T\nstate seen: Set[T] = {}\nlemma Below\n    forall t in seen: t <= last\n",
         "T has an end",
     ),
     "quorum": (
@@ -187,14 +191,24 @@ order T from zero
 state x: T = zero
 state done: Bool = false
 action jump(t in T)
-    fair
     x := t.next
+action finish
+    fair
+    require ends
+    done := true
+constant ends: Bool
+assume Ends
+    forall t in T: (forall u in T: u <= t) => ends
 explicit lemma Named
-    forall t in T: (forall u in T: u <= t) => exists m in T: forall u in T: u <= m
+    forall t in T: (forall u in T: u <= t) => ends
 lemma HasEnd
-    exists t in T: forall u in T: u <= t
+    ends
 proof HasEnd from Named(max u in T)
 """
+STATED = LAST_TERM.replace("\n    ends\n", "\n    exists t in T: forall u in T: u <= t\n").replace(
+    "Named\n    forall t in T: (forall u in T: u <= t) => ends",
+    "Named\n    forall t in T: (forall u in T: u <= t) => exists m in T: forall u in T: u <= m",
+)
 FINISHES = "liveness Finishes\n    eventually done\nproof Finishes\n    decreases {b in Bool | not done}\n"
 
 
@@ -208,15 +222,78 @@ def test_the_encoding_as_integers_has_an_end_only_without_liveness() -> None:
         solver.from_string(Writer(of.vocabulary, Style("int", marks=False)).script((), goal).text)
         return solver.check() == z3.unsat
 
-    assert proves_an_end(LAST_TERM) and not proves_an_end(LAST_TERM + FINISHES)
+    assert proves_an_end(STATED) and not proves_an_end(STATED + FINISHES)
 
 
 @pytest.mark.parametrize(
     ("assumed", "is_known"),
-    [("forall t in T: f[t] <= t", True), ("forall s, t in T: f[s] == f[t] => s == t", False)],
+    [
+        ("forall t in T: f[t] <= t", True),
+        pytest.param("forall s, t in T: f[s] == f[t] => s == t", False, marks=pytest.mark.slow),
+    ],
 )
 def test_assumptions_about_all_elements_are_allowed(assumed: str, is_known: bool) -> None:
     text = CLOCK.replace("eventually done", "eventually x >= last").replace("x < t <=", "x <= t <=")
     found = verdict(f"{text}constant last: T\nconstant f: Map[T, T]\nassume A\n    {assumed}\n")
     assert found.assurance is Assurance.PROVED
     assert any("not known whether the assumptions allow" in note for note in found.notes) is not is_known
+
+
+def rows(found: Verdict) -> dict[str, str]:
+    return {p.name: "proved" if p.status is Status.HOLDS else p.message for p in found.properties}
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        LAST_TERM,
+        LAST_TERM.replace("Named(max u in T)", "Named(top)") + "define top = max u in T where u >= x\n",
+        (LAST_TERM.replace("lemma HasEnd", "explicit lemma HasEnd") + "lemma Copy\n    ends\nproof Copy from HasEnd\n"),
+    ],
+    ids=["hint", "definition", "other lemma"],
+)
+def test_liveness_cannot_rest_on_a_lemma_about_finite_orders(text: str) -> None:
+    found = rows(verdict(text + FINISHES))
+    assert found.pop("Finishes").startswith("it depends on HasEnd, whose proof needs a last element: `max` in line")
+    assert set(found.values()) == {"proved"}
+
+
+def test_a_lemma_about_finite_orders_does_not_hinder_other_proofs() -> None:
+    text = LAST_TERM.replace("require ends", "require not done")
+    assert verdict(text + FINISHES).assurance is Assurance.PROVED
+
+
+@pytest.mark.slow
+def test_a_step_past_the_last_element_is_no_progress() -> None:
+    text = STATED.replace("    fair\n", "").replace("    x := t.next", "    fair\n    x := t.next")
+    assert rows(verdict(text + FINISHES))["Finishes"].startswith("it depends on HasEnd")
+
+
+def refining(tmp_path: Path, abstract: str, text: str) -> Verdict:
+    (tmp_path / "abstract.spec").write_text(abstract)
+    concrete = spec(f"{text}refinement R of abstract\n{FINISHES}", str(tmp_path / "concrete.spec"))
+    return prove(concrete, ProofOptions(timeout=1.0, explore=0.0, cache=False, jobs=1))
+
+
+STEPS = LAST_TERM.partition("explicit")[0]
+
+
+def test_liveness_cannot_inherit_a_lemma_about_finite_orders(tmp_path: Path) -> None:
+    found = rows(refining(tmp_path, LAST_TERM.replace("lemma HasEnd", "invariant HasEnd"), STEPS))
+    assert found["R.HasEnd"] == "proved" and "needs finitely many elements of T" in found["Finishes"]
+
+
+def test_an_abstract_spec_cannot_count_an_endless_order(tmp_path: Path) -> None:
+    abstract = "spec A\nsort T\nstate s: Set[T] = {}\ninvariant Few\n    2 * size(s) < size(T)\n"
+    (tmp_path / "abstract.spec").write_text(abstract)
+    text = f"{STEPS}state s: Set[T] = {{}}\nrefinement R of abstract\n{FINISHES}"
+    assert list(needing_an_end(spec(text, str(tmp_path / "concrete.spec")))) == ["R.Few"]
+
+
+def test_an_abstract_spec_is_proved_without_ends(tmp_path: Path) -> None:
+    (tmp_path / "abstract.spec").write_text(STEPS + "invariant Above\n    x >= zero\n")
+    text = STEPS + "refinement R of abstract\n"
+    for own, endless in ((text, set()), (text + FINISHES, {"T"})):
+        with mock.patch("quorate.prove.prove.Discharger", side_effect=KeyError) as made, pytest.raises(KeyError):
+            prove(spec(own, str(tmp_path / "concrete.spec")), ProofOptions(cache=False))
+        assert {order.name for order in made.call_args.args[0].vocabulary.endless} == endless

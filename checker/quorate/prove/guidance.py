@@ -2,7 +2,7 @@
 
 The guided obligation implies the plain one. A folded definition is an unknown symbol, which the definition itself can
 stand for. An instance follows from its premise. If a clause is false, it is false for a least element of an order,
-because orders are finite. So a hint can make a proof fail, but it cannot make a false one succeed.
+because orders are well-founded. So a hint can make a proof fail, but it cannot make a false one succeed.
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@ it assumes about the state of its own goal must not rest on that goal.
 
 The kernel trusts the solver's answers, and that each formula means what its labels say, which `validation` tests. It
 trusts nothing else about the plan. The checks cover all facts that an obligation offers, so a complete proof does not
-depend on unsat cores.
+depend on unsat cores, except to show that liveness rests on no proof that is only about finite orders.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
+from dataclasses import field
 from enum import Enum, auto
 from graphlib import CycleError, TopologicalSorter
 from typing import TypeAlias, assert_never
@@ -24,6 +25,7 @@ from quorate.language.control_paths import Path, paths
 from quorate.language.refinement.names import start_of, within_refinement
 from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.liveness.claim import claims
+from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.liveness.rule import Demand, demanded
 from quorate.prove.logic import terms as t
 from quorate.prove.obligations import Obligation, ProofPlan
@@ -41,11 +43,13 @@ class Accepted:
     """The properties that are `proved`. `complete`: these are all, and each obligation is proved.
 
     `safe`: each step is defined and stays within the ranges. A refinement inherits nothing without that.
+    `finite_only`: the liveness properties that rest on a property whose proof needs an order to end, with its name.
     """
 
     proved: frozenset[str] = frozenset()
     safe: bool = False
     complete: bool = False
+    finite_only: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def inheritable(self) -> frozenset[str]:
@@ -69,8 +73,9 @@ def accept(
     liveness = {p.name: conditions | strong.get(p.name, set()) for p in plan.spec.liveness}
     for o, premises in needs.items():
         premises |= liveness.get(o.about, set())  # a helpful step must be enabled in the spec, not only as a formula
-    failed = _failed([o for o in plan.obligations if o not in needs], needs, unattempted | doubted)
-    return Accepted(frozenset(properties - failed), safe=failed.isdisjoint(conditions), complete=not failed)
+    ending = {p: root for root in needing_an_end(plan.spec) for p in _failed([], needs, {root}) if p in liveness}
+    failed = _failed([o for o in plan.obligations if o not in needs], needs, {*unattempted, *doubted, *ending})
+    return Accepted(frozenset(properties - failed), failed.isdisjoint(conditions), not failed, ending)
 
 
 def _premises(o: Obligation, answer: Discharged) -> set[str]:

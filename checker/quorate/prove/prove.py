@@ -14,12 +14,14 @@ from pathlib import Path
 
 from quorate.interpret.replay import place
 from quorate.language import ir
+from quorate.language.endless import endless_orders
 from quorate.language.load import reload
 from quorate.prove.counting.plan import counting_notes, with_counting
 from quorate.prove.cross_check import cross_check
 from quorate.prove.failures.from_lists import reconsidered
 from quorate.prove.inherited import inherited
 from quorate.prove.kernel import Accepted, accept
+from quorate.prove.liveness.orders import without_ends
 from quorate.prove.liveness.plan import with_liveness
 from quorate.prove.logic import terms as t
 from quorate.prove.obligations import Obligation, ProofPlan, numbered, plan
@@ -74,10 +76,12 @@ def _proof(
 ) -> tuple[Verdict, Accepted]:
     """The verdict of `prove`, and the kernel's result from which it is made."""
     start = time.monotonic()
-    known = inherited(spec, partial(_abstract_proof, options, progress, start))
+    endless = options.endless or bool(spec.rankings and endless_orders(spec))
+    known = inherited(spec, partial(_abstract_proof, replace(options, endless=endless), progress, start))
     options = _with_time_left(options, start) if spec.refinements else options
     with options.profile.phase("obligations"):
         obligations = planned(spec, known.proved, options.only)
+    obligations = without_ends(obligations, {order.name for order in spec.orders if options.endless})
     cache = hints or HintCache(directory() if options.cache else None)
     if options.only:
         return _part(obligations, options, cache, progress, start), Accepted()

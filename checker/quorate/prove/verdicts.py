@@ -26,7 +26,7 @@ def verdict(plan: ProofPlan, premises: Vacuity, results: Sequence[Discharged], a
     )
     safety = (p for p in plan.spec.provable if isinstance(p, ir.Property))
     properties = tuple(_property(p, results, p.name in accepted.proved) for p in safety)
-    liveness = tuple(liveness_results(plan, results, accepted.proved, premises.idle))
+    liveness = tuple(liveness_results(plan, results, accepted, premises.idle))
     unproved = [p.name for p in (*properties, *liveness) if p.name not in accepted.proved]
     reason = premises.reason or _reason([r for r in results if r.status != "proved"])
     violated = any(p.status is Status.VIOLATED for p in properties)

@@ -8,11 +8,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from quorate.prove.assumptions import Assumption
+from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import Choice
+from quorate.prove.logic.choices import with_axioms
 from quorate.prove.obligations import AssumedEnd, ProofPlan
 from quorate.prove.solver.budget import patience, steps
-from quorate.prove.solver.process.requests import Prove
+from quorate.prove.solver.process.requests import Prove, SolverAnswer
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.solver.strategies import ENCODINGS
@@ -24,22 +25,24 @@ _BRIEFLY = 0.02  # for a contradiction with the invariants, which are too many t
 def assumed_end(plan: ProofPlan, assumed: Sequence[Assumption], child: Child) -> AssumedEnd | None:
     """Whether the spec's assumptions, its initial states or the `assumed` formulas need a last element."""
     groups = ((*plan.axioms, *plan.initial), (*plan.axioms, *plan.ranges, *assumed))
-    answers = {_answer(plan, facts, child, _SECONDS) for facts in groups if any(_sees_all(plan, f) for f in facts)}
+    doubtful = (facts for facts in groups if any(_sees_all(plan, fact) for fact in facts))
+    answers = {_answer(plan, facts, child, _SECONDS)["answer"] for facts in doubtful}
     if not answers or "unsat" in answers:
         return "certainly" if answers else None
-    is_open = answers != {"sat"}
-    if _answer(plan, (*groups[1], *plan.invariants), child, _SECONDS if is_open else _BRIEFLY) == "unsat":
+    is_open, finite_only = answers != {"sat"}, needing_an_end(plan.spec)
+    invariants = (fact for fact in plan.invariants if fact.source not in finite_only)
+    core = _answer(plan, (*groups[1], *invariants), child, _SECONDS if is_open else _BRIEFLY).get("used", ())
+    if any(fact.name in core and _sees_all(plan, fact) for fact in (*plan.axioms, *assumed)):
         return "certainly"
     return "possibly" if is_open else None
 
 
 def _sees_all(plan: ProofPlan, fact: Assumption) -> bool:
-    """Whether the truth of a fact can change when an endless order gets more elements."""
-    endless, parts = plan.vocabulary.endless, t.subterms(fact.formula)
-    return bool(endless) and any((x.op == "var" and x.sort in endless) or isinstance(x.name, Choice) for x in parts)
+    """Whether the truth of a fact may change when an endless order gets more elements."""
+    return any(x.op == "var" and x.sort in plan.vocabulary.endless for x in t.subterms(with_axioms(fact.formula)))
 
 
-def _answer(plan: ProofPlan, facts: Sequence[Assumption], child: Child, seconds: float) -> str:
+def _answer(plan: ProofPlan, facts: Sequence[Assumption], child: Child, seconds: float) -> SolverAnswer:
     style, limit = Style("naturals", marks=False, witnesses=False), steps(seconds)
     script = Writer(plan.vocabulary, style).script([(f.name, f.formula) for f in facts], t.FALSE)
     request = Prove(
@@ -53,4 +56,4 @@ def _answer(plan: ProofPlan, facts: Sequence[Assumption], child: Child, seconds:
         fresh=True,
         steps=limit,
     )
-    return child.ask(request, patience(limit))["answer"]
+    return child.ask(request, patience(limit))

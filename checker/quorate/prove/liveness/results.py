@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from collections.abc import Set as AbstractSet
 
 from quorate.explore.liveness.assumptions import assumptions, fair_actions
 from quorate.interpret.replay import place as place_of
@@ -11,21 +10,25 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.endless import endless_orders
 from quorate.language.traverse import everything
+from quorate.prove.kernel import Accepted
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.liveness.conditions import obstacle
+from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.results import Discharged
 from quorate.verdict import PropertyResult, Status
 
 
 def liveness_results(
-    plan: ProofPlan, results: Sequence[Discharged], proved: AbstractSet[str], idle: Sequence[str]
+    plan: ProofPlan, results: Sequence[Discharged], accepted: Accepted, idle: Sequence[str]
 ) -> Iterator[PropertyResult]:
     """The result of each liveness property. `idle` has those whose assumptions are not true in any small state."""
-    known = claims(plan.spec)
+    known, proved = claims(plan.spec), accepted.proved
     for p in plan.spec.liveness:
         status = Status.HOLDS if p.name in proved else Status.UNKNOWN
         message = "" if p.name in proved else _why(plan, p, known, results)
+        if root := accepted.finite_only.get(p.name):
+            message = f"it depends on {root}, {needing_an_end(plan.spec)[root]}"
         if p.name in idle:
             message = "no small state satisfies its assumptions and the invariants, so a proof would be vacuous"
         yield PropertyResult(p.name, p.kind, status, place_of(p.span), message=message)

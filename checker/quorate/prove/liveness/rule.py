@@ -46,14 +46,14 @@ def _of_states(spec: ir.Spec, claim: Claim) -> Iterator[ObligationKind]:
     for binder in (*(b for each in ranking.sets for b in each.binders), *(hint.least for hint in ranking.least)):
         is_range = isinstance(binder.type, ty.Range) and binder.domain is None
         if not is_range and any(isinstance(part, ty.Int | ty.Range) for part in parts(spec, binder.type)):
-            yield from ("finite", "finite")  # from above and from below
+            yield from _times(2, "finite")  # from above and from below
     for _ in ranking.least:
-        yield from ("order", "order")  # total and transitive
+        yield from _times(2, "order")  # total and transitive
     if ranking.strong is None:
         yield "helpful"
     else:
-        yield from ("strong", "strong")  # the premise of the source is true, and its goal enables the step
-        yield from ("strong" for _ in claims(spec)[ranking.strong.source].liveness.assumed)
+        yield from _times(2, "strong")  # the premise of the source is true, and its goal enables the step
+        yield from _times(len(claims(spec)[ranking.strong.source].liveness.assumed), "strong")
 
 
 def _of_steps(spec: ir.Spec, claim: Claim, action: ir.ActionDecl) -> Iterator[ObligationKind]:
@@ -64,8 +64,12 @@ def _of_steps(spec: ir.Spec, claim: Claim, action: ir.ActionDecl) -> Iterator[Ob
         return
     if claim.clause.form == "eventually always":
         yield "stable"
-    yield from ("ranking" for _ in claim.ranking.sets)
+    yield from _times(len(claim.ranking.sets), "ranking")
     if strong is None:
-        yield from ("stays" for fair in spec.actions if fair.is_fair_alone and fair.qualified not in excluded)
+        yield from _times(sum(fair.is_fair_alone and fair.qualified not in excluded for fair in spec.actions), "stays")
     elif strong.action == action.qualified:
         yield "strong"
+
+
+def _times(count: int, kind: ObligationKind) -> list[ObligationKind]:
+    return [kind] * count

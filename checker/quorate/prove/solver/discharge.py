@@ -50,6 +50,7 @@ class ProofOptions:
 
     `failures`: recalls and keeps the obligations that fail. Without `portfolio`, hard obligations stay undecided, and
     the properties of an incomplete proof are not tested: such a verdict only tells a search which obligations are open.
+    `endless`: the spec is the abstract one of a liveness proof, so its orders need not have a last element.
     """
 
     timeout: float = 20.0
@@ -65,6 +66,7 @@ class ProofOptions:
     failures: FailureStore | None = field(default=None, repr=False, compare=False)
     budget: Budget = field(default_factory=Budget)
     profile: Profile = field(default_factory=Profile, repr=False, compare=False)
+    endless: bool = field(default=False, repr=False)
 
 
 class _OutOfTime(Exception):
