@@ -6,6 +6,7 @@ import json
 
 import pytest
 from quorate.engines import engine
+from quorate.explore.liveness import scope
 from quorate.report.findings import findings
 from quorate.report.formats.github import summary
 from quorate.report.formats.gitlab import gitlab
@@ -18,6 +19,8 @@ from quorate.report.text.verdicts import answer, report
 from quorate.verdict import Outcome, Status
 
 from tests.explore.exploring import result, verdict_of
+from tests.fuzz.case import Case
+from tests.fuzz.checks.liveness import larger_bounds_agree
 
 
 def job(claim: str = "eventually done", more: str = "", bound: str = "") -> str:
@@ -106,10 +109,20 @@ def test_a_premise_that_is_never_true_within_the_bounds_gets_both_remarks() -> N
     assert {"vacuous-liveness", "only-within-bounds"} <= rules
 
 
+def test_the_random_comparison_does_not_excuse_a_bound_that_is_reached(monkeypatch: pytest.MonkeyPatch) -> None:
+    stall = "action stall\n    require clock == zero.next.next\n    clock := clock.next\n    done := false"
+    text = "spec Stall" + job("eventually always done", stall).replace("require not done", "require clock == zero")
+    assert result(verdict_of(text.removeprefix("spec Stall")), "L").only_within_bounds and not larger_bounds_agree(
+        Case(text)
+    )
+    monkeypatch.setattr(scope, "is_stopped", lambda *_: False)
+    assert larger_bounds_agree(Case(text)).said.startswith("`L` holds on all fair runs")
+
+
 def test_each_format_shows_the_scope() -> None:
     verdict = verdict_of(WITHIN["again and again"])
-    whole, scope = Report((of_verdict(verdict, "a.spec"),)), "only within the bounds of Time"
-    assert answer(verdict)[0].endswith(f"; L: {scope}") and f"liveness  {scope}" in report(verdict, PLAIN)
+    whole, said = Report((of_verdict(verdict, "a.spec"),)), "only within the bounds of Time"
+    assert answer(verdict)[0].endswith(f"; L: {said}") and f"liveness  {said}" in report(verdict, PLAIN)
     for text in (json.dumps(document(whole)), junit(whole), sarif(whole), gitlab(whole), summary(whole), html(whole)):
-        assert scope in text
+        assert said in text
     assert [finding.level for finding in findings(whole)] == ["note"]  # so `deny-warnings` passes

@@ -13,9 +13,16 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.specialise import for_instance
 from quorate.language.traverse import everything, freshened
 from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist(
+    "the model of fair-lossy links", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | groups.LIVENESS
+)
+"""Only the actions that `handle` a message receive one, and only a union sends one."""
 
 
 def needs_losses(spec: ir.Spec) -> bool:

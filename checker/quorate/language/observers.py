@@ -11,9 +11,16 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.elaborate import build
 from quorate.language.specialise import if_changed, unused_uids
 from quorate.language.traverse import substitute
+
+ALLOWED = Allowlist(
+    "the check of `taken` and `initially`",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
+)
 
 _TOGGLE = "steps taken"
 

@@ -13,6 +13,7 @@ from contextlib import closing
 from dataclasses import dataclass, field, replace
 from itertools import islice
 
+from quorate.explore.liveness import scope
 from quorate.explore.liveness.advice import advice
 from quorate.explore.liveness.assumptions import assumptions, fair_actions, listed
 from quorate.explore.liveness.endless.find import EndlessRuns
@@ -25,18 +26,22 @@ from quorate.explore.liveness.questions import FairRuns, FoundRun, OutOfBudget, 
 from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.explore.liveness.replay import loop_of, violation_of
 from quorate.explore.liveness.results import beyond_bounds, known, of_fault, violated
-from quorate.explore.liveness.scope import bound_names, bounds_only_stop_steps, is_stopped
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import place, text
 from quorate.interpret.witness import bindings
-from quorate.language import ir
-from quorate.language.fair_loss import for_fair_runs
-from quorate.language.observers import by_graphs
+from quorate.language import fair_loss, ir, observers
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.specialise import with_limits
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Cut, PropertyResult, Status
+
+ALLOWED = Allowlist(
+    "the check of liveness",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
+)
 
 
 @frozen
@@ -63,20 +68,30 @@ def check_liveness(
 
     `budget` limits the work beyond the bounds of the instance.
     """
-    start, unlimited = time.monotonic(), for_fair_runs(spec, decl)
+    wanted = tuple(p for p in spec.liveness if decl.only is None or p.name in decl.only)
+    if obstacle := _obstacle(replace(spec, properties=(), liveness=wanted), decl):
+        return LivenessResults(tuple(unknown(p, f"not checked: {obstacle}") for p in wanted))
+    start, unlimited = time.monotonic(), fair_loss.for_fair_runs(spec, decl)
     parts: list[LivenessResults] = []
-    for each in by_graphs(unlimited):
+    for each in observers.by_graphs(unlimited):
         cut = parts[-1].cut if parts else ""
         parts.append(_cut_short(each, cut) if cut else _on_graph(each, decl, runs_of, budget or SearchBudget()))
     results = [result for part in parts for result in part.properties]
     names = dict.fromkeys([*(p.name for p in unlimited.liveness), *(result.name for result in results)])
-    bounds = bound_names(unlimited, decl)
+    bounds = scope.bound_names(unlimited, decl)
     found = tuple(_combined([result for result in results if result.name == name], bounds) for name in names)
     holding = {result.name for result in found if result.status is Status.HOLDS}
     relied = assumptions(unlimited, [(p, fair_actions(unlimited, p)) for p in unlimited.liveness if p.name in holding])
     vacuous = tuple(clause for part in parts for clause in part.vacuous)
     notes = (*dict.fromkeys(note for part in parts for note in part.notes), *relied)
     return LivenessResults(found, vacuous, parts[-1].cut if parts else "", time.monotonic() - start, notes)
+
+
+def _obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
+    """The first construct that the check does not handle, or one of the translations that the spec needs."""
+    lists = [ALLOWED, *[fair_loss.ALLOWED] * fair_loss.needs_losses(spec)]
+    lists += [observers.ALLOWED] * any(observers.needs_observers(c) for p in spec.liveness for c in p.clauses)
+    return next(filter(None, (each.obstacle(spec, decl) for each in lists)), None)
 
 
 def _holds(property_: ir.Liveness, vacuous: str, *, all_runs: bool) -> PropertyResult:
@@ -89,8 +104,8 @@ def _combined(results: Sequence[PropertyResult], bounds: Sequence[str]) -> Prope
     found = min(results, key=lambda r: (r.status is not Status.VIOLATED, r.status is Status.HOLDS, r.vacuous))
     if found.status is not Status.HOLDS or not any(result.only_within_bounds for result in results):
         return found
-    scope = f"only within the bounds of {listed(bounds)}" if bounds else "only within the bounds"
-    return replace(found, message=f"{found.message}; {scope}" if found.vacuous else scope, only_within_bounds=True)
+    within = f"only within the bounds of {listed(bounds)}" if bounds else "only within the bounds"
+    return replace(found, message=f"{found.message}; {within}" if found.vacuous else within, only_within_bounds=True)
 
 
 def _cut_short(spec: ir.Spec, cut: Cut, found: Sequence[PropertyResult] = ()) -> LivenessResults:
@@ -107,16 +122,16 @@ def _on_graph(
     found: list[PropertyResult] = []
     vacuous: list[Clause] = []
     cut: Cut = ""
-    remarks: tuple[str, ...] = ()
     steps = FairSteps(Interpreter(instantiate(small, decl)))
-    endless, exact = EndlessRuns(steps.interpreter, unlimited, budget), bounds_only_stop_steps(small, decl)
+    endless, exact = EndlessRuns(steps.interpreter, unlimited, budget), scope.bounds_only_stop_steps(small, decl)
+    remarks = tuple(filter(None, (endless.obstacle, None if exact else scope.ALLOWED.obstacle(small, decl))))
     try:
         if next(steps.interpreter.initial(), None) is None:
             why = "vacuous: it is about no initial state"
             unused = (Clause(text(c.span), (), place(c.span)) for p in small.liveness for c in p.clauses)
             return LivenessResults(tuple(_holds(p, why, all_runs=exact) for p in small.liveness), tuple(unused))
         with closing(runs_of(steps)) as runs:
-            remarks = runs.notes
+            remarks = (*runs.notes, *remarks)
             for property_ in small.liveness:
                 checker = _Checker(steps, runs, endless, property_, exact)
                 found += checker.results()
@@ -181,7 +196,7 @@ class _Checker:
 
     def covers_all_runs(self) -> bool:
         """Whether the instance has each run that would violate the property without the bounds."""
-        return self.exact and not any(is_stopped(self.runs, clause) for clause in self.property_.clauses)
+        return self.exact and not any(scope.is_stopped(self.runs, clause) for clause in self.property_.clauses)
 
     def violation(self, *, within_bounds: bool = False) -> tuple[ir.LeadsTo, FoundRun] | None:
         """The first clause that a fair run violates, and the run."""

@@ -13,7 +13,15 @@ from collections.abc import Iterator
 from quorate.explore.liveness.questions import FairRuns
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.endless import in_use, node_types, parts, reached, stepped_orders
+
+ALLOWED = Allowlist(
+    "the test for bounds that do not matter",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
+)
+"""Of these, only `_whole_types` has constructs that depend on the size of an order and do not stop a step."""
 
 
 def bound_names(spec: ir.Spec, decl: ir.InstanceDecl) -> list[str]:
@@ -27,7 +35,9 @@ def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
     """Whether each effect of a bound is a stopped step. An order of nodes is finite, like a sort."""
     nodes = node_types(spec)
     whole = (part for type_ in _whole_types(spec, decl) for part in parts(spec, type_))
-    return not decl.constraints and all(part in nodes for part in whole if isinstance(part, ty.Order))
+    if decl.constraints or ALLOWED.obstacle(spec, decl):
+        return False
+    return all(part in nodes for part in whole if isinstance(part, ty.Order))
 
 
 def is_stopped(runs: FairRuns, clause: ir.LeadsTo) -> bool:
@@ -39,10 +49,10 @@ def is_stopped(runs: FairRuns, clause: ir.LeadsTo) -> bool:
 def _whole_types(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[ty.Type]:
     """The types whose values the spec counts, or of which it tries all values."""
     found = list(reached(spec, (in_use(spec), decl.constants, decl.quorums)))
-    given = {binder.uid for part in found for binder in _given_a_value(part)}
+    given = {id(binder) for part in found for binder in _given_a_value(part)}
     for part in found:
         match part:
-            case ir.Binder(domain=None) if part.uid not in given:
+            case ir.Binder(domain=None) if id(part) not in given:
                 yield part.type
             case ir.SizeOf(of=type_) | ir.ConstantDecl(type=type_) | ir.VariableDecl(type=type_, initial=None):
                 yield type_

@@ -20,7 +20,14 @@ from quorate.explore.liveness.state_space import SearchBudget
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
 from quorate.source import SpecError
+
+ALLOWED = Allowlist(
+    "the search for runs beyond the bounds",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
+)
 
 WORK = 8_000
 """The number of states and steps that the search for one property may look at."""
@@ -34,10 +41,11 @@ _TRIES = 12  # candidates
 
 
 class EndlessRuns:
-    """Finds such runs for the properties of one instance."""
+    """Finds such runs for the properties of one instance. With an `obstacle`, it finds none."""
 
     def __init__(self, instance: Interpreter, unlimited: ir.Spec, budget: SearchBudget) -> None:
         self.instance, self.bounds, self.budget = instance, bounds_of(instance.instance, unlimited), budget
+        self.obstacle = ALLOWED.obstacle(unlimited, instance.instance.decl) if self.bounds.names else None
 
     @cached_property
     def system(self) -> System:
@@ -45,7 +53,7 @@ class EndlessRuns:
 
     def is_fair_with_more(self, source: FairSteps, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> bool:
         """False if a run is fair only because a step finds no element to choose before the end of an order."""
-        if not self.bounds.orders:
+        if not self.bounds.orders or self.obstacle:
             return True
         excluded = violation_of(source.interpreter, property_, clause, run.names).excluded
         with suppress(SpecError, Fault):
@@ -61,7 +69,7 @@ class EndlessRuns:
 
         If a search ends early, but has dropped or merged states, another one has longer orders and finer outlines.
         """
-        if not self.bounds.names:
+        if not self.bounds.names or self.obstacle:
             return None
         spent, far, end = 0, _BEYOND, WORK
         with suppress(SpecError, Fault):  # longer orders make a domain too large, or a constant undefined
