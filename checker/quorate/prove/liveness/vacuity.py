@@ -33,7 +33,7 @@ def with_vacuity(spec: ir.Spec, found: Verdict) -> Verdict:
 
     def marked(result: PropertyResult) -> PropertyResult:
         each = reasons.get(result.name, [""])
-        return replace(result, message=f"{each[0]} in the instances tried") if all(each) else result
+        return replace(result, message=f"{each[0]} in the instances tried", vacuous=True) if all(each) else result
 
     return replace(found, properties=tuple(map(marked, found.properties)))
 
