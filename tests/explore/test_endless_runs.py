@@ -202,6 +202,7 @@ COUNTED = "define full = size({b in Ballot | b <= highest}) == size(Ballot)\nrea
 
 HIDDEN = {
     "more proposers than ballots": IN_TURNS,
+    "many more proposers": IN_TURNS.replace("Proposer = 4", "Proposer = 5"),
     "an old message": STALE,
     "a late start": LATE_START + f"action tick\n    {NEXT}\n",
     "a count in another property": DUEL + COUNTED,

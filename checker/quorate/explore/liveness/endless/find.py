@@ -34,9 +34,10 @@ WORK = 8_000
 
 _LEAST = 5  # elements of an order
 _BEYOND = 2_000  # work that small instances also spend on states beyond their bounds
-_AGAIN = 1_000  # work up to which a search that has ended is repeated in more detail
-_FINEST = 3  # the most detail
+_AGAIN = 500  # work for each further search, which has more detail
+_FINEST = 2  # the most detail
 _FIRST = 128  # states in the first turn
+_DEEP = 40  # steps of the first walk of a further search
 _TRIES = 12  # candidates
 
 
@@ -75,14 +76,13 @@ class EndlessRuns:
         with suppress(SpecError, Fault):  # longer orders make a domain too large, or a constant undefined
             system = self.system
             while True:
-                start = system.work - spent
-                rounds = _Rounds(system, self.budget)
+                start, rounds = system.work, _Rounds(system, self.budget)
                 if (found := rounds.find(targets(), start + far, start + end)) is not None:
                     return found
-                spent, far, end = system.work - start, _AGAIN, _AGAIN
-                if spent >= _AGAIN or system.detail == _FINEST or not rounds.has_lost_states:
+                spent += system.work - start
+                if spent + _AGAIN > _BEYOND or system.detail == _FINEST or not rounds.may_miss_states:
                     break
-                system = system.finer()
+                system, far, end = system.finer(), _AGAIN, _AGAIN
         return None
 
 
@@ -94,8 +94,10 @@ class _Rounds:
         self._begun: list[_Turns] = []
 
     @property
-    def has_lost_states(self) -> bool:
-        return any(each.search.has_lost_states for each in self._begun)
+    def may_miss_states(self) -> bool:
+        """Whether all searches have ended, but one with more detail could find other states."""
+        searches = [each.search for each in self._begun]
+        return all(search.ended for search in searches) and any(search.has_lost_states for search in searches)
 
     def find(self, targets: Iterator[ClauseChoice], far: int, end: int) -> EndlessRun | None:
         """The targets take turns, with twice as many states each time, until the work reaches `end`. From `far` on,
@@ -132,7 +134,11 @@ class _Turns:
         """Explores some more states, until the work reaches `end`, and tries the loops."""
         if self.search.ended:
             return None
-        for _ in chain(islice(self._in_order, quota), islice(self._by_walks, 0 if quota == _FIRST else quota)):
+        if self.search.system.detail and quota == _FIRST:  # the states near the start had no run, so go deep at once
+            steps = chain(islice(self._in_order, 1), islice(self._by_walks, _DEEP), islice(self._in_order, quota))
+        else:
+            steps = chain(islice(self._in_order, quota), islice(self._by_walks, 0 if quota == _FIRST else quota))
+        for _ in steps:
             self._budget.check()
             if self.search.system.work >= end:
                 break

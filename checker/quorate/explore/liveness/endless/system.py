@@ -93,7 +93,7 @@ class System:
 
     def finer(self) -> System:
         """The system with longer orders and more detail."""
-        sizes = {name: size + size // 2 for name, size in zip(self.bounds.orders, self.sizes, strict=True)}
+        sizes = {name: 2 * size for name, size in zip(self.bounds.orders, self.sizes, strict=True)}
         return System(self.bounds, sizes, self.detail + 1)
 
     @cached_property
