@@ -175,12 +175,19 @@ typedef struct {
     Worker *worker;
 } Starter;
 
+/* The messages of `initially` in a packed state. */
+static const Batch *initial_messages(Worker *w, const uint64_t *packed)
+{
+    gather_new(w, w->alone, packed);
+    return batch_of(w, &w->gathered);
+}
+
 static void hear_initial(Listener *listener, Event event, UNUSED uint32_t bound, const uint64_t *packed)
 {
     Worker *w = ((Starter *)listener)->worker;
     if (event != EVENT_STATE) leave(w, END_FULL);
     Component *state[MOST_NODES + 1];
-    const Batch *news[MOST_NODES];
+    const Batch *news[MOST_NODES], *sent = initial_messages(w, packed);
     leave_if_ended(w);
     clear_stamps(&w->sent);
     for (uint32_t node = 0; node <= w->centre; node++) {
@@ -193,8 +200,8 @@ static void hear_initial(Listener *listener, Event event, UNUSED uint32_t bound,
         news[node] = first.news;
     }
     for (uint32_t node = 0; node < w->centre; node++) add_pending(w, news[node]);
-    send(w, state, w->search->no_messages, true);
-    store_state(w, state, NULL, (Step){0});
+    send(w, state, sent, true);
+    store_state(w, state, NULL, (Step){.sent = sent});
 }
 
 static void store_initial_states(Worker *w)

@@ -16,6 +16,7 @@ typedef struct {
 typedef struct {
     VECTOR(Step) steps; /* without `from` */
     Local *locals[MOST_NODES + 1];
+    const Batch *initial; /* the messages of `initially` */
     Component *centre;
     Messages sent;
     VECTOR(size_t) senders; /* for each of them, the step that first sent it */
@@ -38,28 +39,35 @@ static void add_silent_steps(Worker *w, Run *run, const Stored *state, const Com
         *--step = (Step){NULL, members->items[i].component->local, NULL, members->items[i].move->sent};
 }
 
+static const Batch *batch_image(Worker *w, const Batch *batch, uint32_t renaming)
+{
+    w->news.count = 0;
+    FOR_EACH_MESSAGE(m, batch) PUSH(w, w->news, message_image(w, *m, renaming));
+    return batch_of(w, &w->news);
+}
+
 static void rename_run(Worker *w, Run *run, uint32_t renaming)
 {
     Local *before[MOST_NODES + 1];
     memcpy(before, run->locals, sizeof before);
     for (uint32_t node = 0; node <= w->centre; node++)
         run->locals[node] = local_image(w, before[sources_of(w, renaming)[node]], renaming);
+    run->initial = batch_image(w, run->initial, renaming);
     FOR_EACH_ITEM(step, run->steps) {
-        w->news.count = 0;
-        FOR_EACH_MESSAGE(m, step->sent) PUSH(w, w->news, message_image(w, *m, renaming));
-        step->sent = batch_of(w, &w->news);
+        step->sent = batch_image(w, step->sent, renaming);
         step->to = local_image(w, step->to, renaming);
         if (step->centre) step->centre = local_image(w, step->centre, renaming);
     }
 }
 
-/* Set the initial `locals` and the `steps`, with the names that the nodes have in the state of the finding. */
+/* Set the initial `locals` and messages, and the `steps`, with the names that the nodes have in the state of the finding. */
 static void collect_steps(Worker *w, Run *run, const Finding *finding)
 {
     VECTOR(const Stored *) path = {0};
     for (const Stored *state = finding->state; state; state = state->parent) PUSH(w, path, state);
-    path.count--;
-    for (uint32_t node = 0; node <= w->centre; node++) run->locals[node] = path.items[path.count]->components[node]->local;
+    const Stored *first = path.items[--path.count];
+    for (uint32_t node = 0; node <= w->centre; node++) run->locals[node] = first->components[node]->local;
+    run->initial = batch_image(w, first->step.sent, first->renaming);
     while (path.count) {
         const Stored *state = path.items[--path.count];
         add_silent_steps(w, run, state->parent, state->step.from);
@@ -81,19 +89,42 @@ static void add_state(Worker *w, Run *run, const uint64_t *packed, Taken taken)
     for (uint32_t node = 0; node <= w->centre; node++) add_local(w->task, state, run->locals[node]);
 }
 
-/* Take one of the `steps` of the worker. */
-static void apply(Worker *w, Run *run, const Step *step, Taken taken)
+/* Send messages, and add the state after this. `packed` also has those that nothing reads. */
+static void add_sending(Worker *w, Run *run, const Batch *sent, const uint64_t *packed, Taken taken)
 {
-    run->locals[step->to->node] = step->to;
-    if (step->centre) run->locals[w->centre] = step->centre;
-    run->centre = changed_centre(w, run->centre, run->locals[w->centre], step->sent);
-    FOR_EACH_MESSAGE(m, step->sent) {
+    run->centre = changed_centre(w, run->centre, run->locals[w->centre], sent);
+    FOR_EACH_MESSAGE(m, sent) {
         if (!stamp(w, &w->sent, (*m)->entry.number)) continue;
         PUSH(w, run->sent, *m);
         PUSH(w, run->senders, run->taken.count);
         taken.is_needed |= (*m)->readers >> w->centre;
     }
-    add_state(w, run, w->states.items + (step - w->steps.items) * w->task->state_words, taken);
+    add_state(w, run, packed, taken);
+}
+
+typedef struct {
+    Listener listener;
+    Worker *worker;
+    Run *run;
+} Opener;
+
+/* Begin the run with this initial state, if it has the right variables and messages. */
+static void hear_first(Listener *listener, Event event, UNUSED uint32_t bound, const uint64_t *packed)
+{
+    Worker *w = ((Opener *)listener)->worker;
+    Run *run = ((Opener *)listener)->run;
+    if (event != EVENT_STATE || run->taken.count) return;
+    for (uint32_t node = 0; node <= w->centre; node++)
+        if (local_in(w, node, packed) != run->locals[node]) return;
+    if (initial_messages(w, packed) == run->initial) add_sending(w, run, run->initial, packed, (Taken){0, true});
+}
+
+/* Take one of the `steps` of the worker. */
+static void apply(Worker *w, Run *run, const Step *step, Taken taken)
+{
+    run->locals[step->to->node] = step->to;
+    if (step->centre) run->locals[w->centre] = step->centre;
+    add_sending(w, run, step->sent, w->states.items + (step - w->steps.items) * w->task->state_words, taken);
 }
 
 static bool sends_news(const Worker *w, const Step *step)
@@ -141,8 +172,9 @@ static void find_run(Worker *w, Finding *finding, bool is_whole)
     bool is_real = true;
     collect_steps(w, &run, finding);
     run.centre = component_of(w, begin_draft(w, &w->draft, run.locals[w->centre]));
-    add_state(w, &run, w->alone, (Taken){0, true});
     clear_stamps(&w->sent);
+    w->task->model->initial(&(Opener){{hear_first}, w, &run}.listener);
+    if (!run.taken.count) return;
     w->keeps_states = true;
     FOR_EACH_ITEM(step, run.steps) {
         take_eager_steps(w, &run);

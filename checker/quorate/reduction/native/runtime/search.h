@@ -162,7 +162,8 @@ typedef struct {
     const Batch *sent;
 } Step;
 
-/* A reduced state. It is the result of `step` in the closure of `parent`, after a renaming. */
+/* A reduced state. It is the result of `step` in the closure of `parent`, after a renaming. An initial state has
+ * no parent, and its step has only the messages of `initially`. */
 typedef struct Stored {
     const struct Stored *parent;
     Step step;
