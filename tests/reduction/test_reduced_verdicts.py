@@ -159,6 +159,19 @@ def test_a_violation_counts_only_if_it_is_possible_with_queues(monkeypatch: pyte
     assert stopped.outcome is Outcome.UNKNOWN and "Sorted does not fit the declared network" in stopped.reason
 
 
+CLOCK = "state time: 0..20 = 0\naction tick\n    require time < 20\n    time := time + 1\n"
+
+
+def test_a_complete_plain_search_decides_after_a_run_that_does_not_fit() -> None:
+    """The run is found early, because the clock leaves the reduced search much more to do."""
+    text = QUEUE.replace("n.last < 3", "time <= 20").replace("role Node", CLOCK + "role Node")
+    spec = quorate.loads(text + "    allow deadlock\n")
+    verdict, plain = spec.check(engine="reduced"), spec.check(engine="interpreter")
+    assert verdict.assurance is Assurance.EXHAUSTIVE and {p.status for p in verdict.properties} == {Status.HOLDS}
+    assert (verdict.census.states, verdict.census.actions) == (plain.census.states, plain.census.actions)
+    assert not verdict.census.reduced and "a plain search decided" in verdict.notes[0]
+
+
 def test_a_hunt_looks_for_a_violation_that_cannot_be_replayed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("quorate.reduction.engine.plain_search", lambda problem, *_: nothing(problem, End.STATES))
     monkeypatch.setattr("quorate.reduction.engine.as_declared", lambda *_: None)

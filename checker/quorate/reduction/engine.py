@@ -22,11 +22,18 @@ MOST_PLAIN = 5_000_000
 MOST_ROUNDS = 20
 """The most rounds of the hunt for those that are still open after it."""
 
+_DECIDED_PLAINLY = (
+    "the reduced search ended with a run that does not fit the declared network and limits, so a plain search decided"
+)
+
 
 def explore(
     problem: Problem, options: Options, progress: OnProgress = None, reductions: Reductions = Reductions.ALL
-) -> ReducedAnswer:
-    """Solve a problem, except for deadlocks. Raises Unavailable."""
+) -> Answer:
+    """Solve a problem, except for deadlocks. The answer is reduced, unless a plain search decided.
+
+    Raises Unavailable.
+    """
     if options.depth is not None:
         raise Unavailable("it does not know the depth of states, so `--depth` does not work")
     if problem.starts or problem.target is not None:
@@ -50,7 +57,10 @@ def explore(
     for settle in (_short_search, _short_hunt):
         if answer.unconfirmed and answer.end in (End.COMPLETE, End.FOUND):
             question = replace(problem, deadlock=False, stop_on=frozenset(), enough=answer.unconfirmed, exact=False)
-            answer = _settled(answer, settle(question, options.after(time.monotonic() - start), progress))
+            plain = settle(question, options.after(time.monotonic() - start), progress)
+            if plain.end is End.COMPLETE and answer.end is End.FOUND:
+                return replace(plain, seconds=time.monotonic() - start, notes=(_DECIDED_PLAINLY, *plain.notes))
+            answer = _settled(answer, plain)
     return replace(answer, seconds=time.monotonic() - start)
 
 
@@ -69,9 +79,8 @@ def _short_hunt(question: Problem, options: Options, progress: OnProgress) -> An
 def _settled(answer: ReducedAnswer, plain: Answer) -> ReducedAnswer:
     """The answer with the result of a search of the declared problem for the findings that could not be replayed."""
     found = {each.subject: each for each in (*answer.found, *plain.found)}
-    absent = plain.end is End.COMPLETE and answer.end is End.COMPLETE
     end = End.INTERRUPTED if plain.end is End.INTERRUPTED else answer.end
-    unconfirmed = frozenset() if absent else answer.unconfirmed - found.keys()
+    unconfirmed = frozenset() if plain.end is End.COMPLETE else answer.unconfirmed - found.keys()
     return replace(answer, end=end, found=tuple(found.values()), unconfirmed=unconfirmed)
 
 
