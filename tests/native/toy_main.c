@@ -46,7 +46,7 @@ static void print_finding(Search *search, uint32_t f, uint32_t state_bytes)
     if (finding.found) {
         uint32_t room = finding.depth + 2;
         uint8_t *states = malloc((size_t)room * state_bytes);
-        uint32_t length = states ? search_trace(search, f, states, room) : 0;
+        uint32_t length = states ? (uint32_t)search_trace(search, f, states, room) : 0;
         printf(", \"depth\": %u, \"action\": %d, \"is_step\": %u, \"trace\": [", finding.depth, (int)finding.action,
                finding.is_step);
         for (uint32_t i = 0; i < length; i++) {

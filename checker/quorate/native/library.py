@@ -109,8 +109,8 @@ class Counts:
     bytes: int
 
 
-class OutOfMemory(Exception):
-    """The system does not provide the memory that a search needs to start."""
+class OutOfMemory(MemoryError):
+    """The system does not provide the memory that a search needs to start, or to give its results."""
 
 
 def in_thread(function: Callable[[], _T], watch: Callable[[], None], every: float, stop: Callable[[], None]) -> _T:
@@ -144,6 +144,7 @@ class Library:
     def __init__(self, library: ctypes.CDLL) -> None:
         self._c = library
         library.search_new.restype = ctypes.c_void_p
+        library.search_trace.restype = ctypes.c_int64
         library.search_adopt.restype = library.search_choose_witness.restype = ctypes.c_bool
         self.shape = _Shape.in_dll(library, "kernel")
         self.code = ctypes.c_void_p(ctypes.addressof(self.shape))  # the whole descriptor
@@ -234,6 +235,8 @@ class Search:
         size = self._shape.state_bytes
         buffer = (ctypes.c_uint8 * (room * size))()
         count = self._c.search_trace(self._search, number, buffer, room)
+        if count < 0:
+            raise OutOfMemory
         packed = bytes(buffer)
         return [packed[i * size : (i + 1) * size] for i in range(count)]
 

@@ -162,7 +162,7 @@ static bool advance(Search *search)
     bool stop = merge_findings(search);
     close_gaps(search);
     if (search->used > search->level_end) {
-        if (!note_level(search)) halt(search, STOPPED_MEMORY);
+        if (!note_level(search)) halt(search, STOPPED_MEMORY); /* traces need only the levels before this one */
         __atomic_store_n(&search->depth, search->depth + 1, __ATOMIC_RELAXED);
         if (stop) halt(search, STOPPED_FOUND);
         if (search->depth == search->options.max_depth) halt(search, STOPPED_DEPTH);
@@ -255,8 +255,7 @@ static bool new_search(Search *search, const Kernel *kernel, const Options *opti
     }
     for (uint32_t i = 0; i < search->options.threads; i++)
         if (!new_worker(&search->workers[i], search)) return false;
-    return reserve_arena(search) && reserve_segments(search) && reserve_frontiers(search)
-           && reserve_table(search, first_slots(&search->options));
+    return reserve_all(search, first_slots(&search->options));
 }
 
 Search *search_new(const Kernel *kernel, const Options *options)
@@ -272,12 +271,7 @@ Search *search_new(const Kernel *kernel, const Options *options)
 
 void search_free(Search *search)
 {
-    release(&search->arena_range);
-    release(&search->table_range);
-    release(&search->segment_range);
-    release(&search->segment_table_range);
-    release(&search->frontier_ranges[0]);
-    release(&search->frontier_ranges[1]);
+    release_all(search);
     for (uint32_t i = 0; search->workers && i < search->options.threads; i++) free_worker(&search->workers[i]);
     free(search->workers);
     free(search->levels);
@@ -359,21 +353,23 @@ bool search_choose_witness(Search *search, uint32_t finding, uint32_t number)
     return true;
 }
 
-uint32_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t room)
+int64_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t room)
 {
     const Record *record = record_at(search->records, finding, search->kernel.state_words);
     uint32_t words = search->kernel.state_words, length = record->depth + 1 + record->is_step;
     size_t bytes = search->kernel.shape.state_bytes;
     if (!record->found || length > room) return 0;
-    uint64_t *path = calloc((size_t)length * words, sizeof *path);
+    uint64_t *path = calloc((size_t)length * (words + 1), sizeof *path); /* the states, then a hash for each */
     Worker scratch = {0};
-    bool whole = new_worker(&scratch, search) && path;
+    bool allocated = new_worker(&scratch, search) && path, whole = allocated;
     if (whole) {
         memcpy(path + (size_t)record->depth * words, record->words, (length - record->depth) * words * sizeof *path);
-        whole = (search->kernel.shape.hash_compact ? walk_hashes : walk_back)(search, &scratch, record->depth, path);
+        whole = search->kernel.shape.hash_compact
+                    ? walk_hashes(search, &scratch, record->depth, path, path + (size_t)length * words)
+                    : walk_back(search, &scratch, record->depth, path);
     }
     for (uint32_t i = 0; whole && i < length; i++) memcpy(states + i * bytes, path + (size_t)i * words, bytes);
     free_worker(&scratch);
     free(path);
-    return whole ? length : 0;
+    return !allocated ? -1 : whole ? (int64_t)length : 0;
 }

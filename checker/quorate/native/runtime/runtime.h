@@ -85,9 +85,10 @@ uint32_t search_levels(Search *search, uint64_t *sizes, uint32_t room);
 void search_counts(const Search *search, uint64_t *taken, uint64_t *discovered, uint64_t *bounds);
 void search_finding(const Search *search, uint32_t finding, Finding *out);
 /* Write the run to a finding into `states`: `depth + 1` packed states (one more for a step) of `state_bytes` bytes
- * each. Returns their number, or 0 if there is no run or it has more than `room` states. With symmetry, all states are
- * canonical, except for the state after the step of a finding. The result does not depend on the number of threads. */
-uint32_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t room);
+ * each. Returns their number, 0 if there is no run or it has more than `room` states, and -1 if there is no memory. With
+ * symmetry, all states are canonical, except for the state after the step of a finding. The result does not depend on the
+ * number of threads. */
+int64_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t room);
 /* Let `search_trace` lead to another witness of the finding with STOP_TARGET: the least MOST_WITNESSES states that show
  * it are numbered from 0. Returns false if there is no witness with this number. */
 bool search_choose_witness(Search *search, uint32_t finding, uint32_t number);

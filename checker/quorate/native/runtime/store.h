@@ -12,6 +12,7 @@
 
 #define HUGE_PAGE (UINT64_C(1) << 21)
 #define QUICK_SLOTS (UINT64_C(1) << 21) /* a smaller table grows by a factor of 4 */
+#define SPARE_ADDRESSES (UINT64_C(1) << 29)
 #define FIRST_SEGMENT_SLOTS (UINT64_C(1) << 12)
 
 /* --- memory ------------------------------------------------------------------------------------------------------ */
@@ -42,12 +43,19 @@ static void release(Range *range)
     range->base = NULL;
 }
 
-/* Reserve as much as the memory limit allows, or less if the system does not provide so many addresses. */
+static void release_all(Search *search)
+{
+    release(&search->arena_range);
+    release(&search->table_range);
+    release(&search->segment_range);
+    release(&search->segment_table_range);
+    release(&search->frontier_ranges[0]);
+    release(&search->frontier_ranges[1]);
+}
+
 static bool reserve_arena(Search *search)
 {
-    uint64_t bytes = search->options.max_bytes;
-    while (!reserve(&search->arena_range, bytes))
-        if ((bytes /= 2) < HUGE_PAGE) return false;
+    if (!reserve(&search->arena_range, search->options.max_bytes)) return false;
     search->arena = search->arena_range.base;
     search->capacity = search->arena_range.bytes / search->kernel.entry_bytes;
     if (search->capacity > INDEX_MASK - 1) search->capacity = INDEX_MASK - 1;
@@ -61,10 +69,7 @@ static bool reserve_segments(Search *search)
     if (!search->kernel.segments) return true;
     while (slots / 4 < (uint64_t)search->options.threads * BATCH * search->kernel.segments) slots *= 2;
     if (bytes < slots * 8) bytes = slots * 8;
-    while (!reserve(&search->segment_range, bytes) || !reserve(&search->segment_table_range, bytes)) {
-        release(&search->segment_range);
-        if ((bytes /= 2) < slots * 8) return false;
-    }
+    if (!reserve(&search->segment_range, bytes) || !reserve(&search->segment_table_range, bytes)) return false;
     search->segments = (Segment *)(void *)search->segment_range.base;
     search->segment_slots = (uint64_t *)(void *)search->segment_table_range.base;
     search->segment_mask = slots - 1;
@@ -73,9 +78,10 @@ static bool reserve_segments(Search *search)
     return true;
 }
 
+/* The states of a frontier count for the memory limit (`bytes_for`), so they never need more than this. */
 static bool reserve_frontiers(Search *search)
 {
-    uint64_t bytes = search->capacity * search->kernel.state_words * 8;
+    uint64_t bytes = search->options.max_bytes;
     if (!search->kernel.shape.hash_compact) return true;
     if (!reserve(&search->frontier_ranges[0], bytes) || !reserve(&search->frontier_ranges[1], bytes)) return false;
     search->expanding = search->frontier_ranges[0].base;
@@ -131,10 +137,24 @@ static bool reserve_table(Search *search, uint64_t slots)
 {
     uint64_t most = slots;
     while (most * 2 * 8 <= search->options.max_bytes) most *= 2;
-    while (!reserve(&search->table_range, most * 8))
-        if ((most /= 2) < slots) return false;
+    if (!reserve(&search->table_range, most * 8)) return false;
     set_table(search, slots);
     return true;
+}
+
+/* Reserve all ranges. If the system limits addresses, lower the memory limit until they fit, and leave as many as the
+ * arena has, up to SPARE_ADDRESSES, for threads, traces and the caller. */
+static bool reserve_all(Search *search, uint64_t slots)
+{
+    for (uint64_t *bytes = &search->options.max_bytes;; *bytes -= *bytes / 4) {
+        Range spare = {0};
+        bool fits = reserve(&spare, *bytes < SPARE_ADDRESSES ? *bytes : SPARE_ADDRESSES) && reserve_arena(search)
+                    && reserve_segments(search) && reserve_frontiers(search) && reserve_table(search, slots);
+        release(&spare);
+        if (fits) return true;
+        release_all(search);
+        if (*bytes < HUGE_PAGE) return false;
+    }
 }
 
 /* Enlarge and clear the table. Returns false if a larger table would not allow more entries. */

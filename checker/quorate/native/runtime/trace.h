@@ -7,8 +7,6 @@
 
 #include "store.h"
 
-#include <stdlib.h>
-
 /* The entry of a stored state, or of a stored hash if `state` is NULL; NO_INDEX if it is not stored. */
 static uint64_t find_entry(const Search *search, uint64_t hash, const uint64_t *state)
 {
@@ -72,11 +70,10 @@ static bool walk_back(Search *search, Worker *w, uint32_t depth, uint64_t *state
 }
 
 /* With HASH_COMPACT: get the hashes of all earlier states from the links, then find the states by taking steps. */
-static bool walk_hashes(Search *search, Worker *w, uint32_t depth, uint64_t *states)
+static bool walk_hashes(Search *search, Worker *w, uint32_t depth, uint64_t *states, uint64_t *hashes)
 {
-    uint64_t *hashes = malloc((depth + 1) * sizeof *hashes);
-    bool whole = hashes != NULL;
-    if (whole) hashes[depth] = search->kernel.hash_state(states + (size_t)depth * search->kernel.state_words);
+    bool whole = true;
+    hashes[depth] = search->kernel.hash_state(states + (size_t)depth * search->kernel.state_words);
     for (uint32_t k = depth; whole && k > 0; k--) {
         uint64_t index = find_entry(search, hashes[k], NULL);
         if (index != NO_INDEX)
@@ -94,7 +91,6 @@ static bool walk_hashes(Search *search, Worker *w, uint32_t depth, uint64_t *sta
         whole = pursuit.hit;
     }
     w->pursuit = NULL;
-    free(hashes);
     return whole;
 }
 

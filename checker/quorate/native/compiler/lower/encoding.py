@@ -20,6 +20,9 @@ from quorate.support.frozen import frozen
 WORLD = "world"
 """The field for the index of the world, which is an interpretation of the constants. No variable has this name."""
 
+MOST_STATE_BYTES = 512 << 10
+"""Compiled code has several states on the stack of a thread, which usually has 8 MiB."""
+
 
 @frozen
 class Encoding:
@@ -115,7 +118,8 @@ class Encoding:
 def encoding_of(instance: Instance, room: int) -> Encoding:
     """The encoding of an instance. `room`: the capacity of lists.
 
-    Raises Unsupported if the ranges of integers depend on constants that the instance leaves open.
+    Raises Unsupported if the ranges of integers depend on constants that the instance leaves open, or if a state is
+    too large.
     """
     domains = instance.worlds[0].domains
     if any(world.domains is not domains for world in instance.worlds):
@@ -124,4 +128,6 @@ def encoding_of(instance: Instance, room: int) -> Encoding:
     placed = [(v.name, shapes.of(v.type)) for v in instance.spec.variables]
     if len(instance.worlds) > 1:
         placed.append((WORLD, sh.Integer(0, len(instance.worlds) - 1)))
+    if sum(sh.bits(shape) for _, shape in placed) > 8 * MOST_STATE_BYTES:
+        raise sh.Unsupported(f"a state needs more than {MOST_STATE_BYTES >> 10} KiB")
     return Encoding(instance, domains, shapes, lay_out(placed), Analysis(instance.spec))
