@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from proving import verdict
-from quorate.verdict import InductionFailure
+from proving import failed, verdict
+from quorate.verdict import InductionFailure, show
 
 TELLING = """spec Telling
 sort Node
@@ -54,3 +54,60 @@ def test_counterexample_shows_its_quorums() -> None:
     failure = failure_of(VOTING)
     assert failure.sizes == (("Node", "2"),)
     assert [name for name, _ in failure.trace.constants] == ["Quorum"]
+
+
+ALL_SETS = """spec AllSets
+sort Node
+state willing: Set[Node] = {}
+state started: Bool = false
+action start(group in Set[Node])
+    require GUARD
+    started := true
+invariant Waiting
+    not started
+lemma NoGroup
+    forall group in Set[Node]: group != {} => exists n in group: n not in willing
+"""
+
+
+def first_state(failure):
+    return {v.name: show(value) for v, value in zip(failure.trace.variables, failure.trace.states[0], strict=True)}
+
+
+def test_a_lemma_about_all_sets_is_true_of_a_parameter():
+    assert not failed(verdict(ALL_SETS.replace("GUARD", "group != {} and group subset willing")))
+
+
+def test_a_state_that_violates_a_lemma_about_all_sets_is_no_counterexample():
+    found = verdict(ALL_SETS.replace("GUARD", "group == {} and willing != {}"), timeout=0.2)
+    assert not any(o.failure for o in found.obligations)
+
+
+def test_a_counterexample_satisfies_a_lemma_about_all_sets():
+    text = ALL_SETS.replace("GUARD", "exists a, b in group: a != b").replace("n not in willing", "n in willing")
+    (broken,) = (o.failure for o in verdict(text).obligations if o.name == "Waiting by start")
+    assert broken.sizes == (("Node", "2"),)
+    assert first_state(broken)["willing"] == "{n0, n1}"
+
+
+UNDEFINED = """spec Undefined
+sort Node
+state owner: Node? = none
+state used: Bool = false
+action use
+    require GUARD
+    used := true
+invariant Unused
+    not used
+lemma Owned
+    exists n in Node: the owner == n
+"""
+
+
+def test_no_premise_is_undefined_in_a_counterexample():
+    def counterexample(guard):
+        found = verdict(UNDEFINED.replace("GUARD", guard), timeout=0.2)
+        return next(o.failure for o in found.obligations if o.name == "Unused by use")
+
+    assert counterexample("owner == none") is None
+    assert first_state(counterexample("true"))["owner"] == "n0"

@@ -1,7 +1,8 @@
 """Counterexamples to induction: states that satisfy the properties and from which a step violates one.
 
-A finite structure that refutes an obligation is decoded to a state. The interpreter must confirm that a step from that
-state violates the property. The explorer then checks whether a run from an initial state reaches a violation.
+A finite structure that refutes an obligation is decoded to a state. The interpreter must confirm that this state
+satisfies the premises, and that a step from it violates the property. The explorer then checks whether a run from an
+initial state reaches a violation.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from quorate.interpret.replay import NotARun, place, trace_from_states
 from quorate.interpret.witness import why_false
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.prove.failures.premises import exact_premises, satisfies_premises, with_all_sets
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.counterexample import RankingInState
 from quorate.prove.logic import terms as t
@@ -36,6 +38,7 @@ from quorate.verdict import Clause, InductionFailure, Trace, show
 
 Sizes = tuple[tuple[str, str], ...]
 
+_SECOND_TRY = 2.0  # seconds of work for a structure that satisfies the premises, after one that does not
 _MORE_ELEMENTS = 3  # the most that are added to each sort in the search for a run
 _MOST_STATES = 3_000  # of each such instance; a count, so that the report is the same on each machine
 
@@ -61,6 +64,8 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
         state = decoder.state(instance, plan.start if o.initial else plan.state)
         assumed += plan.spec.initially if o.initial and _clauses(plan, o) else ()
         if not interpreter.holds(assumed, state):
+            return None
+        if not satisfies_premises(plan, o, interpreter, state):
             return None
         claim = claims(plan.spec).get(o.about)
         if claim is not None:
@@ -144,22 +149,24 @@ def _undefined(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: Stat
 def failure(
     plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck, budget: Budget
 ) -> InductionFailure | None:
-    """A small counterexample, derived from a structure; None if the interpreter does not confirm the structure."""
-    found = confirmed(plan, o, model, check)
+    """A small counterexample, derived from a structure; None if the interpreter confirms none in its scope."""
+    scope = with_all_sets(plan, model.scope)
+    found = confirmed(plan, o, model, check) or _another(plan, o, scope)
     if found is None:
         return None
     spent = 0.0
     relevant: tuple[str, ...] = ()
-    scope, names = model.scope, list(model.scope.sizes)
+    first, names = scope, list(scope.sizes)
     while names and spent < budget.shrink:
-        reduced, seconds = _fewest(plan, o, _reduced(scope, names[0]), budget.shrink)
+        smaller = with_all_sets(plan, _reduced(scope, names[0]))
+        reduced, seconds = (None, 0.0) if smaller == scope else _fewest(plan, o, smaller, budget.shrink)
         spent += seconds
         if reduced is None:
             names.pop(0)
         else:
-            found, scope = reduced[0], _reduced(scope, names[0])
+            found, scope = reduced[0], smaller
             relevant = reduced[1]
-    if scope == model.scope and budget.shrink > 0:
+    if scope == first and budget.shrink > 0:
         again, _ = _fewest(plan, o, scope, budget.shrink)
         if again is not None:
             found, relevant = again
@@ -183,6 +190,15 @@ def failure(
         excluded_by=excluded,
         larger=larger,
     )
+
+
+def _another(plan: ProofPlan, o: Obligation, scope: FiniteScope) -> Counterexample | None:
+    """A confirmed counterexample from a structure with exact premises; None if there is none, or nothing to add."""
+    if not (exact := exact_premises(plan, o, scope)):
+        return None
+    with closing(FiniteCheck(scope, _SECOND_TRY)) as check:
+        model = check.decide((*o.facts, *exact), o.goal, smallest=False)
+        return confirmed(plan, o, model, check) if isinstance(model, FiniteModel) else None
 
 
 def _unnamed(plan: ProofPlan, o: Obligation, found: Counterexample) -> Iterator[str]:
@@ -215,7 +231,7 @@ def _fewest(
     if any(size < 1 for size in scope.sizes.values()):
         return None, 0.0
     with closing(FiniteCheck(scope, seconds)) as check:
-        model = check.smallest((*o.givens, *o.hypotheses), o.goal)
+        model = check.smallest((*o.facts, *exact_premises(plan, o, scope)), o.goal)
         found = None if model is None else confirmed(plan, o, model, check)
         smallest = None if model is None or found is None else (found, _relevant(plan, o, model, check))
         return smallest, check.grounder.circuit.count / LITERALS_PER_SECOND + check.spent / PER_SECOND

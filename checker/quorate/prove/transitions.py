@@ -190,4 +190,6 @@ class _Taking:
         value = self.e.signature.symbol(binder.type, Parameter(binder.name, count, self.moment))
         member = self.e.member(binder, value, self.env)
         self.facts.append(Assumption(f"domain of {name}", member))
+        if (represented := self.e.represented(binder.type, value)).op != "true":
+            self.facts.append(Assumption(f"element for {name}", represented))
         self.env = self.env.bind(binder.uid, value)

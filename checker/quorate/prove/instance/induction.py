@@ -156,15 +156,19 @@ class _Induction:
 
     def induction(self, item: InductionClaim) -> InductionFailure | None:
         steps = self.steps if item.kind != "defined" else self.steps[: self.k - 1]
-        return self.broken(item, t.and_(self.assumed, *steps), self.k, real=False)
+        return self.broken(item, t.and_(self.assumed, *steps), self.k, real=False, is_induction=True)
 
-    def broken(self, item: InductionClaim, assumed: Term, last: int, *, real: bool) -> InductionFailure | None:
+    def broken(
+        self, item: InductionClaim, assumed: Term, last: int, *, real: bool, is_induction: bool = False
+    ) -> InductionFailure | None:
         u = self.unrolling
         goal = t.not_(u.faulty(last)) if item.clause is None else u.holds([item.clause], last)
         model = u.check.model([u.literal(f) for f in (assumed, u.holds(item.premises, last), t.not_(goal))])
         if model is None:
             return None
         states = u.run(model, last - 1 if item.clause is None else last)
+        if is_induction and not self.satisfies_invariants(states[: self.k]):
+            raise NotARun("a state of the counterexample to induction violates an invariant")
         about = [item.clause] if item.clause else ()
         trace = trace_from_states(self.interpreter, states, about, from_anywhere=not real)
         fault, clause = self.why(item, states)
@@ -175,6 +179,12 @@ class _Induction:
             self.violations.setdefault(found.name, found)
         sizes = self.interpreter.instance.sizes
         return InductionFailure(trace, sizes, (), clause, real or None, trace if real else None)
+
+    def satisfies_invariants(self, states: tuple[State, ...]) -> bool:
+        try:
+            return all(self.interpreter.holds(self.invariants, state) for state in states)
+        except Fault:
+            return False
 
     def why(self, item: InductionClaim, states: tuple[State, ...]) -> tuple[Fault | None, Clause | None]:
         """The undefined operation at the end of a run, if any, and an explanation of it or of the false clause."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
-from functools import reduce
+from functools import cached_property, reduce
 from typing import TypeAlias, assert_never
 
 from quorate.language import ir
@@ -16,6 +16,7 @@ from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.language.endless import stepped_orders
 from quorate.language.ir import Binder, Expr
+from quorate.language.traverse import everything
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import Chosen, choice
 from quorate.prove.logic.symbols import Element, Sort, Stored, Vocabulary
@@ -62,6 +63,20 @@ class SymbolicEvaluator:
         self.stepped = stepped_orders(spec)
         self.folded: Callable[[ir.DefinitionDecl, Environment], SymbolicValue | None] = lambda _definition, _env: None
         """A definition as an unknown map from its arguments, one after the other; None if its body is to be used."""
+
+    @cached_property
+    def enumerated(self) -> frozenset[ty.Type]:
+        """The types that a quantifier of the spec ranges over as a whole, or by the subsets of a set."""
+        binders = (b for part in everything(self.spec) if isinstance(part, ir.Quantified) for b in part.binders)
+        return frozenset(b.type for b in binders if b.domain is None or isinstance(b.domain, ir.Subsets))
+
+    def represented(self, type_: ty.Type, value: SymbolicValue) -> Term:
+        """A true formula that shows a solver the element for a set, map or sequence, if quantifiers range over it."""
+        signature = self.signature
+        is_reified = any(sort.type == ty.erased(type_) for sort in signature.reified)
+        if not (is_reified and type_ in self.enumerated):
+            return t.TRUE
+        return signature.some(type_, lambda each: signature.equal(type_, each, value))
 
     def vocabulary(self) -> Vocabulary:
         orders: dict[Sort, bool] = {ty.Order(o.name): o.from_zero for o in self.spec.orders}

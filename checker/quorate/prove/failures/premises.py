@@ -1,0 +1,79 @@
+"""The premises of a counterexample to induction, as the interpreter reads them.
+
+A finite structure can satisfy the formula of a clause that is not true in its state: the clause may be undefined there,
+or be about all sets, of which the structure has only a few.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.prove.assumptions import Assumption, Basis
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.definedness import has_value
+from quorate.prove.logic.evaluate import Environment
+from quorate.prove.logic.symbols import Element, Objects, Sort
+from quorate.prove.logic.terms import Term
+from quorate.prove.logic.values import NotInLogic, SetV
+from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.solver.grounding import FiniteScope
+from quorate.prove.transitions import range_of
+
+_MOST_ELEMENTS = 4  # of a sort whose subsets are all in a scope
+
+
+def satisfies_premises(plan: ProofPlan, o: Obligation, interpreter: Interpreter, state: State) -> bool:
+    """Whether the state is within the ranges that the obligation assumes, and each clause that it assumes is true."""
+    domains, ranges = interpreter.instance.worlds[0].domains, {f.source for f in o.givens if f.basis is Basis.RANGE}
+    for v, value in zip(plan.spec.variables, state, strict=False):
+        if range_of(v.name) in ranges and (outside := domains.outside(v.type)) and outside(value):
+            return False
+    try:
+        return interpreter.holds(_clauses(plan, o), state)
+    except Fault:
+        return False
+
+
+def with_all_sets(plan: ProofPlan, scope: FiniteScope) -> FiniteScope:
+    """The scope with an element for each subset of a small sort, if the spec quantifies over these subsets."""
+    return replace(scope, sizes={**scope.sizes, **{sort: 2 ** scope.sizes[item] for sort, item in _sets(plan, scope)}})
+
+
+def exact_premises(plan: ProofPlan, o: Obligation, scope: FiniteScope) -> tuple[Assumption, ...]:
+    """Facts that exclude such structures from a scope `with_all_sets`. They are not for proofs."""
+    here = Environment({}, plan.state.__getitem__)
+    formulas = [t.and_(*_subsets(plan, sort, item, scope.sizes[item])) for sort, item in _sets(plan, scope)]
+    for clause in _clauses(plan, o):
+        with suppress(NotInLogic):
+            formulas.append(has_value(clause, here, plan.evaluator))
+    return tuple(Assumption("exact premise", formula) for formula in formulas if formula.op != "true")
+
+
+def _sets(plan: ProofPlan, scope: FiniteScope) -> Iterator[tuple[Objects, Sort]]:
+    """The sorts of sets that the spec quantifies over, each with its small sort of elements."""
+    for sort in plan.evaluator.signature.reified:
+        match sort.type:
+            case ty.Set(ty.Sort() | ty.Order() | ty.Enum() as item) if scope.sizes[item] <= _MOST_ELEMENTS:
+                if sort.type in plan.evaluator.enumerated:
+                    yield sort, item
+
+
+def _subsets(plan: ProofPlan, sort: Objects, item: Sort, size: int) -> Iterator[Term]:
+    """Formulas stating that each element represents the set whose bits are its number."""
+    for number in range(2**size):
+        subset = plan.evaluator.signature.symbol_of(sort.type, t.app(Element(number, sort), (), sort))
+        assert isinstance(subset, SetV)
+        for bit in range(size):
+            yield t.iff(subset.contains(t.app(Element(bit, item), (), item)), t.truth(bool(number >> bit & 1)))
+
+
+def _clauses(plan: ProofPlan, o: Obligation) -> list[ir.Expr]:
+    """The clauses that the obligation assumes of its first state."""
+    assumed = {(f.source, f.clause) for f in o.facts if f.basis is Basis.CURRENT}
+    return [c for p in plan.spec.properties for i, c in enumerate(p.clauses) if (p.name, i) in assumed]
