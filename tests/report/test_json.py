@@ -114,6 +114,7 @@ def everything() -> Verdict:
     return Verdict(
         "S", "i", "native", Assurance.INCONCLUSIVE, (result,), (("n", "3"),), census, (expectation,), "time", 9, 0.5,
         77,         (obligation,), ProofGraph((("P", ("Q",)),), ("R",)), ("a note",), "time", steered=True,
+        size_limit="one node",
     )  # fmt: skip
 
 

@@ -33,7 +33,7 @@ from quorate.prove.solver.results import Discharged, result
 from quorate.prove.solver.second_solver import files, rechecked
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.transitions import Untranslatable
-from quorate.prove.vacuity import Vacuity, vacuity
+from quorate.prove.vacuity import Vacuity, image_changes, vacuity
 from quorate.prove.verdicts import verdict
 from quorate.source import Diagnostic, SpecError
 from quorate.support.cache_directory import directory
@@ -269,6 +269,7 @@ def _premises(obligations: ProofPlan, discharger: Discharger, cache: HintCache) 
     groups += [("property", obligations.invariants)]
     groups += [(f"{i} {step.path.action}", step.guards) for i, step in enumerate(obligations.transitions)]
     groups += [(f"assumptions of {name}", facts) for name, facts in obligations.assumed]
+    groups += [(f"change of {name}", facts) for name, ways in image_changes(obligations) for facts in ways]
     facts = [(f"{group}: {fact.name}", fact.formula) for group, among in groups for fact in among]
     key = seal("premises", Writer(obligations.vocabulary, Style()).script(facts, t.FALSE).text)
     if cache.get(key) is not None:

@@ -30,16 +30,18 @@ def verdict(plan: ProofPlan, premises: Vacuity, results: Sequence[Discharged], a
     unproved = [p.name for p in (*properties, *liveness) if p.name not in accepted.proved]
     reason = premises.reason or _reason([r for r in results if r.status != "proved"])
     violated = any(p.status is Status.VIOLATED for p in properties)
+    rows = (replace(p, message=plan.refused.get(p.name, p.message)) for p in (*properties, *liveness))
     return Verdict(
         plan.spec.name,
         "every size",
         "prover",
         Assurance.PROVED if accepted.complete else Assurance.VIOLATED if violated else Assurance.INCONCLUSIVE,
-        tuple(replace(p, message=plan.refused.get(p.name, p.message)) for p in (*properties, *liveness)),
+        tuple(map(premises.qualified, rows)),
         reason="" if accepted.complete else reason or f"no proof of {', '.join(unproved)}",
         obligations=tuple(map(result, results)),
         graph=proof_graph(plan.spec, results),
         notes=(*_notes(plan, premises), *liveness_notes(plan, liveness), *counting_notes(plan, results)),
+        size_limit=premises.size_limit,
     )
 
 

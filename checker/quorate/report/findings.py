@@ -53,6 +53,7 @@ RULES = {
         Rule("idle-action", "An action is never taken in any instance that was explored."),
         Rule("untested-implication", "The left side of an implication is never true in any instance."),
         Rule("vacuous-liveness", "A liveness property is vacuous."),
+        Rule("vacuous-refinement", "No step changes the image of a refinement."),
         Rule("only-within-bounds", "A liveness property is checked only on the runs within the bounds of an instance."),
         Rule("unused-lemma", "No proof depends on a lemma."),
         Rule("stale-setting", "The configuration names a file, instance or property that does not exist."),
@@ -268,7 +269,8 @@ def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator
     qualified = [p for verdict in verdicts for p in verdict.qualified]
     for p in {p.name: p for p in qualified if p.vacuous or not p.only_within_bounds}.values():
         title = f"{p.name}: {p.message}"
-        yield Finding("vacuous-liveness", "warning", file, title, title, p.name, p.place)
+        rule = "vacuous-liveness" if p.kind == "liveness" else "vacuous-refinement"
+        yield Finding(rule, "warning", file, title, title, p.name, p.place)
     for verdict in verdicts:
         places = {p.name: p.place for p in verdict.properties}
         for name in verdict.graph.unused if verdict.graph is not None else ():

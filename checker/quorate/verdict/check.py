@@ -88,6 +88,7 @@ class Verdict:
     one. `sizes` are the sizes and limits of the instance, as pairs of texts in order of declaration. Proofs have
     `obligations` and a `graph`. `notes` are additional sentences. `cut` is the reason if the engine was stopped
     early. A `steered` search started from a saved run or passed through waypoints, so its runs may not be shortest.
+    `size_limit` says how the assumptions of a proof keep a sort or an order tiny, if they do.
     """
 
     spec: str
@@ -107,6 +108,7 @@ class Verdict:
     notes: tuple[str, ...] = ()
     cut: Cut = ""
     steered: bool = False
+    size_limit: str = ""
 
     @property
     def violations(self) -> tuple[PropertyResult, ...]:
@@ -120,8 +122,9 @@ class Verdict:
 
     @property
     def qualified(self) -> tuple[PropertyResult, ...]:
-        """Liveness properties that hold, but with a `message` that limits what this means."""
-        return tuple(p for p in self.properties if p.kind == "liveness" and p.status is Status.HOLDS and p.message)
+        """Liveness properties that hold, and proved properties, with a `message` that limits what this means."""
+        limited = (p for p in self.properties if p.status is Status.HOLDS and p.message)
+        return tuple(p for p in limited if p.kind == "liveness" or self.engine == "prover")
 
     @property
     def failures(self) -> tuple[PropertyResult, ...]:

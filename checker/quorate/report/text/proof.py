@@ -57,6 +57,8 @@ def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW) -> str:
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
     match verdict.assurance:
+        case Assurance.PROVED if verdict.size_limit:
+            return qualified(printable(f"holds: proved, but {verdict.size_limit}"), verdict)[0], "warn"
         case Assurance.PROVED:
             return qualified("holds: proved for every size", verdict)
         case Assurance.INDUCTIVE:
@@ -285,6 +287,8 @@ def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
     match p.status:
         case Status.HOLDS if p in verdict.qualified:
             return f"proved, but {p.message}", "warn"
+        case Status.HOLDS if verdict.size_limit:
+            return "proved for the sizes that the assumptions allow", "good"
         case Status.HOLDS if verdict.engine == "prover":
             return "proved for every size", "good"
         case Status.HOLDS:

@@ -41,6 +41,9 @@ def answer(found: ProofRepair, written: str = "") -> Cell:
         if written:
             return printable(f"repaired: {written} now has {changes(found)}; it is {proved}"), tone
         return printable(f"repair found: with {changes(found)}, the spec is {proved}"), "warn"
+    if found.proved and (verdict.size_limit or verdict.qualified):
+        text, tone = proof.answer(verdict)
+        return f"nothing to add: the spec is {text.partition(': ')[2]}", tone
     if found.proved:
         return "nothing to add: the spec is proved for every size as it is", "good"
     if wrong := [p.name for p in verdict.violations if p.kind != "lemma"]:

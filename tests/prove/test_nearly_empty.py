@@ -1,0 +1,121 @@
+"""A proof says when its assumptions allow only tiny sizes, or the image of a refinement never changes."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from quorate.cli import run
+from quorate.language.load import load
+from quorate.prove import vacuity
+from quorate.prove.prove import prove
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.report.text.proof import answer
+from quorate.verdict import Assurance
+
+from tests.fuzz.solvers import solving_here, without_cross_check
+
+SEATS = """\
+spec Seats
+sort Guest
+sort Table
+order Rank from zero
+constant rank: Map[Guest, Rank]
+constant spare: 0..1
+state seated: Set[Guest] = {}
+state served: Set[Guest] = {}
+%s
+action sit(g in Guest)
+    seated := seated union {g}
+action serve(g in seated)
+    served := served union {g}
+invariant OnlySeatedAreServed
+    served subset seated
+"""
+GROWING = """\
+spec Growing
+sort Guest
+state known: Set[Guest] = {}
+action add(g in Guest)
+    known := known union {g}
+"""
+PROVED = "holds: proved for every size"
+SLIP = "assume forall g, h in Guest: g != h => rank[g] < rank[h]"
+BUT = "holds: proved, but the assumptions allow at most "
+
+
+@pytest.fixture(autouse=True)
+def directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    monkeypatch.chdir(tmp_path)
+    Path("growing.spec").write_text(GROWING)
+    with solving_here(), without_cross_check():
+        yield
+
+
+def headline(lines: str, cache: bool = False) -> str:
+    Path("seats.spec").write_text(SEATS % lines)
+    verdict = prove(load("seats.spec").spec, ProofOptions(jobs=1, cache=cache))
+    assert verdict.assurance is Assurance.PROVED
+    return answer(verdict)[0]
+
+
+@pytest.mark.parametrize(
+    ("lines", "limit"),
+    [
+        (SLIP, "one element of Guest"),
+        ("initially forall g, h in Guest: g == h or g in seated", "one element of Guest"),
+        ("assume size(Table) <= spare", "one element of Table"),
+        ("assume forall r in Rank: r <= zero", "one element of Rank"),
+        ("assume exists s, t in Table: forall u in Table: u == s or u == t", "two elements of Table"),
+        (f"{SLIP}\nassume size(Table) == 2", "one element of Guest and at most two elements of Table"),
+    ],
+)
+def test_the_answer_names_a_sort_that_must_be_tiny(lines: str, limit: str) -> None:
+    assert headline(lines) == BUT + limit
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "assume forall g, h in Guest: g != h => rank[g] != rank[h]",
+        "assume size(Guest) > 3",
+        "assume size(Guest) == 3 * spare + 1",
+        "assume size(Guest) != 3",
+    ],
+)
+def test_assumptions_that_allow_larger_sizes_get_no_message(lines: str) -> None:
+    assert headline(lines) == PROVED
+
+
+def test_a_limit_that_is_not_proved_is_still_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(vacuity, "size_limits", lambda *_: ())
+    assert headline(SLIP).endswith("allow only those with a single element of some sort")
+
+
+@pytest.mark.parametrize("image", ["{}", "served minus seated"])
+def test_the_answer_names_a_refinement_whose_image_never_changes(image: str) -> None:
+    """The proof of the first mapping must not be recalled for the second."""
+    assert headline("refinement Grows of growing\n    known = seated", cache=True) == PROVED
+    found = headline(f"refinement Grows of growing\n    known = {image}", cache=True)
+    assert found == f"{PROVED}; Grows: no step changes its image in any small state"
+
+
+def test_no_line_says_proved_for_every_size_even_in_a_second_run(capsys: pytest.CaptureFixture[str]) -> None:
+    Path("seats.spec").write_text(SEATS % SLIP)
+    for _ in range(2):
+        assert run(["prove", "seats.spec"]) == 0
+        printed = capsys.readouterr().out
+        assert BUT in printed and "proved for every size" not in printed
+
+
+@pytest.mark.parametrize(
+    ("lines", "rules"), [(SLIP, []), ("refinement Grows of growing\n    known = {}", ["vacuous-refinement"])]
+)
+def test_only_an_unchanged_image_is_a_warning(lines: str, rules: list[str]) -> None:
+    """A sort with one element can be intended, and a warning would fail a project that denies them."""
+    Path("seats.spec").write_text(SEATS % lines)
+    assert run(["prove", "seats.spec", "--sarif", "found.sarif"]) == 0
+    found = [result["ruleId"] for result in json.loads(Path("found.sarif").read_text())["runs"][0]["results"]]
+    assert [rule for rule in found if not rule.startswith("Q08")] == rules
