@@ -123,7 +123,6 @@ state rest: Set[T] = {t in T | true}
 state later: Set[T] = {}
 state marked: Map[T, Bool] = [t in T -> false]
 state flipped: Map[T, Bool] = [t in T -> false]
-state count: Map[T, 0..3] = [t in T -> 0]
 state cells: Map[T, Map[Node, Bool]] = [t in T -> [n in Node -> false]]
 state copies: Map[T, Map[Node, Bool]] = [t in T -> [n in Node -> false]]
 constant chief: Node
@@ -154,7 +153,6 @@ INFINITE = [
     *("t > x", "t != x", "not below(t)", "t < x or t in rest", "t in later", "t in given", "t not in seen"),
     *("not marked[t]", "flipped[t]", "by_whom[t] == none", "not sent Note(t)", "exists u in T: t < u", "t <= t.next"),
     *("forall n in Node where at[n] != none: t < x", "x == zero => t < x", "copies[t][chief]"),
-    "exists i in {count[u] for u in T}: t <= (min u in T where count[u] == i)",
 ]
 
 

@@ -10,7 +10,6 @@ import itertools
 from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
-from functools import cached_property
 from typing import TypeAlias
 
 from quorate.language import ir
@@ -54,9 +53,6 @@ class Finiteness:
         found = [*parts(self.spec, type_)]
         return found + [family.of for family in self.spec.quorums if ty.Quorum(family.name) in found]
 
-    def _has_integers(self, type_: ty.Type) -> bool:
-        return any(isinstance(part, ty.Int | ty.Range) for part in self._parts(type_))
-
     def can_be_bounded(self, type_: ty.Type) -> bool:
         """Whether there are only finitely many values whose integers and elements of orders have bounds.
 
@@ -71,22 +67,8 @@ class Finiteness:
                 return all(isinstance(part, _FINITE) for part in self._parts(type_)) and not self.endless_in(type_)
 
     def has_greatest(self, extreme: ir.Extreme) -> bool:
-        """Whether a set with an element has one with the greatest key. For integer keys, an obligation shows this."""
-        if not self.endless_in(extreme.key.type):
-            return True
-        return not self.unbounded((extreme.binder,), extreme.where) and not self._spreads(extreme.binder)
-
-    def _spreads(self, binder: ir.Binder) -> bool:
-        """Whether the name may range over infinitely many integers."""
-        return binder.domain is not None and self._has_integers(binder.type) and self._collects_integers
-
-    @cached_property
-    def _collects_integers(self) -> bool:
-        """Whether a set of integers may be infinite, as in `{count[t] for t in Term}`. Nothing else makes one so."""
-        vars(self)["_collects_integers"] = False  # the first infinite one would be made of finite ones
-        sets = (part for part in everything(self.spec) if isinstance(part, ir.SetOf))
-        images = (each for each in sets if len(each.binders) > 1 or not isinstance(each.item, ir.Local))
-        return any(self._has_integers(each.item.type) and self.unbounded(each.binders, each.where) for each in images)
+        """Whether the elements have finitely many keys. Integer keys always do: variables and maps hold only ranges."""
+        return not self.endless_in(extreme.key.type) or not self.unbounded((extreme.binder,), extreme.where)
 
     def inlined(self, expr: ir.Expr) -> ir.Expr:
         """The expression without calls of definitions."""
@@ -116,12 +98,6 @@ class Finiteness:
                 return now
             open_ = [binder for binder in open_ if binder in left]
 
-    def _inside(
-        self, binders: Sequence[ir.Binder], facts: list[_Fact], loose: frozenset[int], known: frozenset[str]
-    ) -> frozenset[int]:
-        """Like `_loose`, for names whose integers no obligation bounds."""
-        return self._loose(binders, facts, loose | {b.uid for b in binders if self._spreads(b)}, known)
-
     def _endless_parts(self, part: _Part, type_: ty.Type) -> Iterator[_Part]:
         if isinstance(type_, ty.Option):
             yield from self._endless_parts(part, type_.item)
@@ -149,7 +125,7 @@ class Finiteness:
                 return (of(condition, True) or of(formula.then)) and (of(condition, False) or of(formula.otherwise))
             case ir.Quantified() if (formula.kind == "exists") is truth:
                 facts = [(formula.body, truth), *([] if formula.where is None else [(formula.where, True)])]
-                inner = self._inside(formula.binders, facts, loose, known)
+                inner = self._loose(formula.binders, facts, loose, known)
                 return any(self._bounds(*fact, part, inner, known) for fact in facts)
             case ir.SentMatch() if truth:
                 given = (field for field in formula.fields if field is not None)
@@ -212,7 +188,7 @@ class Finiteness:
         match expr:
             case ir.SetOf():
                 facts = [] if expr.where is None else [(expr.where, True)]
-                return self._finite(expr.item, self._inside(expr.binders, facts, loose, known), known)
+                return self._finite(expr.item, self._loose(expr.binders, facts, loose, known), known)
             case ir.Binary(operator="union"):
                 return of(expr.left) and of(expr.right)
             case ir.Binary(operator="intersect"):

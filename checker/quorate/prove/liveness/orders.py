@@ -6,7 +6,7 @@ for the invariants, must be true in the states of these runs. Apart from the spe
 * the axioms of a total order, of `zero`, `.next` and `.prev`, and induction. The natural numbers satisfy them.
 * a limit for an order that is encoded as integers. `Vocabulary.endless` makes this limit optional.
 * counting facts. They are about sorts, never about orders.
-* the axiom that a set with an element has a least and a greatest one. Only `max` of an infinite set lacks this.
+* the axiom that a set with an element has a least and a greatest one. Only `max` of infinitely many keys lacks this.
 """
 
 from __future__ import annotations
@@ -76,5 +76,5 @@ def _missing(finiteness: Finiteness, roots: object) -> Iterator[str]:
     for outer in everything(roots) if finiteness.endless else ():
         for part in subterms(finiteness.inlined(outer)) if isinstance(outer, ir.Call) else (outer,):
             if isinstance(part, ir.Extreme) and part.kind == "max" and not finiteness.has_greatest(part):
-                order = (*finiteness.endless_in(part.binder.type), *sorted(finiteness.endless))[0]
+                order = finiteness.endless_in(part.key.type)[0]
                 yield f"`max` in line {part.span.line} may have no value, since {order} has no end; bound its elements"
