@@ -17,6 +17,7 @@ from quorate.language.control_paths import Path, paths
 from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.traverse import everything
 from quorate.prove.assumptions import Assumption, Basis
+from quorate.prove.counting.thresholds import Threshold
 from quorate.prove.guidance import ClauseGoal, Guide
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
@@ -95,6 +96,8 @@ class ProofPlan:
     reason for all that cannot be proved because of an unsupported construct. `offered` has the `invariants` that a
     proof can use without naming them. The paths that are `left_out` have no transition.
     `ends` has the liveness properties whose assumptions may need an order to end.
+    proof can use without naming them. The paths that are `left_out` have no transition. The facts about sizes
+    are about the `thresholds`, and the sizes of the `constant_sets`.
     """
 
     spec: ir.Spec
@@ -113,6 +116,8 @@ class ProofPlan:
     refused: Mapping[str, str] = field(default_factory=dict)
     left_out: tuple[Path, ...] = ()
     ends: Mapping[str, AssumedEnd] = field(default_factory=dict)
+    thresholds: tuple[Threshold, ...] = ()
+    constant_sets: tuple[Term, ...] = ()
 
 
 def stated(spec: ir.Spec) -> tuple[ir.Property, ...]:

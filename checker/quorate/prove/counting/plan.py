@@ -62,6 +62,7 @@ def with_counting(plan: ProofPlan) -> ProofPlan:
         for i, (fact, text) in enumerate(zip(found, texts, strict=True))
     )
     others = (replace(o, givens=(*o.givens, *axioms)) for o in plan.obligations)
+    plan = replace(plan, thresholds=tuple(sizes.thresholds), constant_sets=tuple(sizes.constant_sets))
     return replace(plan, axioms=(*plan.axioms, *axioms), obligations=(*own, *others))
 
 
