@@ -8,7 +8,7 @@ from quorate.verdict.check import ActionCount, Census, Expectation, PropertyResu
 from quorate.verdict.conformance import Conformance, Conforms, Deviation, EventAtFault, Obstacle
 from quorate.verdict.history import Anomaly, Answered, Consistency
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
-from quorate.verdict.proof import Diagnosis, InductionFailure, ObligationResult, ProofGraph
+from quorate.verdict.proof import Diagnosis, InductionFailure, ObligationResult, ProofGraph, Validation
 from quorate.verdict.trace import Clause, Edge, Place, Repetition, StateGraph, Step, Trace, Variable
 from quorate.verdict.values import (
     BagValue,
@@ -56,6 +56,7 @@ __all__ = [
     "Status",
     "Step",
     "Trace",
+    "Validation",
     "Variable",
     "Verdict",
     "show",

@@ -85,3 +85,21 @@ class ProofGraph:
 
     needs: tuple[tuple[str, tuple[str, ...]], ...] = ()
     unused: tuple[str, ...] = ()
+
+
+@frozen
+class Validation:
+    """What the comparison of a proof's formulas with the interpreter has covered. It found no difference.
+
+    It compared `states`, and `steps` along the `paths` of actions. No step took the `untested` paths. Of the `goals`
+    that a solver has to prove, it tested the `refuted` ones: the interpreter found a case against each. `abandoned`
+    counts the comparisons that reached their limit of work.
+    """
+
+    states: int
+    steps: int
+    paths: int
+    untested: tuple[str, ...]
+    goals: int
+    refuted: int
+    abandoned: int

@@ -1,0 +1,115 @@
+"""States from the solver, for paths that no random state takes. The interpreter decides what happens there."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterator, Mapping, Sequence
+from contextlib import closing
+from dataclasses import replace
+
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import State
+from quorate.language import types as ty
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.terms import Name, Term
+from quorate.prove.logic.values import NotInLogic
+from quorate.prove.obligations import ProofPlan
+from quorate.prove.solver import budget
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
+from quorate.prove.solver.grounding import Circuit, FiniteScope
+from quorate.prove.structure import Decoder, Structure
+from quorate.prove.validation.reference import Choices
+from quorate.prove.validation.samples import MOST_ELEMENTS, Sampler
+from quorate.prove.validation.situations import Situation
+from quorate.prove.validation.work import PER_SECOND, Meter
+from quorate.source import SpecError
+from quorate.support.frozen import frozen
+
+_SECONDS = 0.05  # of the solver's work for one query
+_QUERY, _CLAUSE = 1_500, 8  # units of work to ask, and to send a clause
+_COUNTED = (7, 11)  # elements, if the spec compares sizes
+
+
+@frozen
+class Seed:
+    """A state of an instance, with values for the choices of a step."""
+
+    instance: Instance
+    state: State
+    choices: Choices
+
+
+def seeds(plan: ProofPlan, sampler: Sampler, situations: Sequence[Situation]) -> Generator[tuple[Situation, Seed]]:
+    """States that satisfy the guards or initial conditions of the situations without tests, in growing scopes."""
+    meter = sampler.meter
+    for each in _scopes(plan):
+        with closing(FiniteCheck(each, _SECONDS)) as check:
+            check.grounder.circuit = _Circuit(meter)
+            for situation in (s for s in situations if not s.tests):
+                seed = None
+                meter.spend(_QUERY)
+                with meter.at_most(meter.left // 3, is_test=False):
+                    seed = _seed(plan, sampler, check, situation)
+                if seed is not None:
+                    yield situation, seed
+
+
+def _seed(plan: ProofPlan, sampler: Sampler, check: FiniteCheck, situation: Situation) -> Seed | None:
+    guards = plan.initial if situation.transition is None else situation.transition.guards
+    before, clauses = check.spent, check.given
+    model = check.decide((*plan.axioms, *plan.ranges, *guards), t.FALSE, smallest=False)
+    solving = max(0, check.spent - before) * PER_SECOND // budget.PER_SECOND
+    sampler.meter.spent_already(solving + _CLAUSE * max(0, check.given - clauses))
+    if not isinstance(model, FiniteModel):
+        return None
+    structure = _Structure(model, check.grounder)
+    structure.meter = sampler.meter
+    return _decoded(plan, sampler, Decoder(plan.spec, plan.evaluator, structure), situation)
+
+
+class _Circuit(Circuit):
+    """Counts the work of grounding."""
+
+    def __init__(self, meter: Meter) -> None:
+        super().__init__()
+        self.meter = meter
+
+    def all_of(self, literals: Sequence[int]) -> int:
+        self.meter.spend(5 + len(literals) // 2)
+        return super().all_of(literals)
+
+
+class _Structure(Structure):
+    """Counts the work of decoding."""
+
+    meter: Meter
+
+    def value(self, x: Term, env: Mapping[Name, int]) -> int:
+        self.meter.spend(1)
+        return super().value(x, env)
+
+
+def _scopes(plan: ProofPlan) -> Iterator[FiniteScope]:
+    """Scopes of two and three elements, of one, and then with many elements of one sort at a time."""
+    yield (two := scope(plan, 2))
+    yield from (scope(plan, 3), scope(plan, 1))
+    for size in (MOST_ELEMENTS, *_COUNTED):
+        for sort in (sort for sort in two.sizes if isinstance(sort, ty.Sort | ty.Order)):
+            yield replace(two, sizes={**two.sizes, sort: size})
+
+
+def _decoded(plan: ProofPlan, sampler: Sampler, decoder: Decoder, situation: Situation) -> Seed | None:
+    """The state and the choices in a structure. None if it does not represent a well-typed state."""
+    try:
+        instance = decoder.instance()
+        domains, constants = instance.worlds[0].domains, instance.worlds[0].constants
+        if not sampler.is_small(domains):
+            return None
+        state, step = decoder.state(instance, plan.state), situation.transition
+        choices: Choices = ()
+        if step is not None:
+            choices = tuple((b, decoder.decode(domains, b.type, step.inside.locals[b.uid])) for b in situation.binders)
+    except (SpecError, NotInLogic, IndexError, KeyError, ValueError):
+        return None
+    values = [(v.type, value) for v, value in zip(plan.spec.variables, state, strict=False)]
+    values += [(c.type, constants[c.name]) for c in plan.spec.constants]
+    return Seed(instance, state, choices) if all(domains.has(*each) for each in values) else None

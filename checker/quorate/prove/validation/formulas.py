@@ -1,0 +1,152 @@
+"""Whether the solver can assume a formula in an interpretation. It is first lowered as for the solver."""
+
+from __future__ import annotations
+
+import itertools
+from collections import Counter
+from collections.abc import Iterable
+from functools import cache
+
+from quorate.prove.counting.first_order import SizeRemover, has_count
+from quorate.prove.counting.thresholds import Threshold, unknown_size
+from quorate.prove.logic import choices
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.normal_forms import negation_normal
+from quorate.prove.logic.symbols import Counting, LogicVariable, Quantified, Uninterpreted
+from quorate.prove.logic.terms import Choice, Term
+from quorate.prove.obligations import ProofPlan
+from quorate.prove.validation.evaluator import TermEvaluator
+from quorate.prove.validation.interpretation import Interpretation
+from quorate.prove.validation.pinned import PinnedSolver
+from quorate.prove.validation.samples import Sampler
+from quorate.prove.validation.work import TooCostly
+
+_LOWERING = 9  # units of work for each subterm
+_DOUBTS, _PER_DOUBT = 2, 100_000  # queries that may confirm nothing: at first, and one more after this much work
+
+
+class Formulas:
+    """Evaluates the closed formulas of a plan after counting and negation normal form, with the axioms of `max`.
+
+    Load a state into `interpretation` first. Close `solver` at the end. Methods raise TooCostly if they cannot tell.
+    """
+
+    def __init__(self, plan: ProofPlan, sampler: Sampler) -> None:
+        self.plan, self.meter = plan, sampler.meter
+        self.interpretation = Interpretation(sampler, plan.evaluator.signature.reified)
+        self.evaluator = TermEvaluator(self.interpretation)
+        self.solver = PinnedSolver(plan, self.interpretation)
+        self.evaluator.sizes |= {unknown_size(count).symbol: (count, ()) for count in plan.constant_sets}
+        self._doubts: Counter[Term] = Counter()
+        self._lowered: dict[Term, tuple[Term, tuple[Threshold, ...], int]] = {}
+
+    def holds(self, formula: Term) -> bool:
+        """Whether the formula is true. The answer "false" is certain."""
+        return self.first([[formula]]) is not None
+
+    def first(self, alternatives: Iterable[Iterable[Term]]) -> int | None:
+        """The position of the first alternative whose formulas are all true. The answer None is certain.
+
+        If the evaluator could try only some integers or objects, the solver has to confirm that a formula is false.
+        """
+        doubtful = []
+        for position, formulas in enumerate(alternatives):
+            false = next((f for f in formulas if not self._seems_true(f)), None)
+            if false is None:
+                return position
+            if not self.evaluator.is_exact:
+                doubtful.append(false)
+        if not all(map(self._is_confirmed, doubtful)):
+            raise TooCostly
+        return None
+
+    def _is_confirmed(self, formula: Term) -> bool:
+        """Whether the solver confirms that a formula is false. It is asked about each formula once or twice."""
+        if self._doubts[formula] >= _DOUBTS or self._doubts.total() >= _DOUBTS + self.meter.spent // _PER_DOUBT:
+            return False
+        with self.meter.in_one_piece():
+            is_false = self.solver.excludes(formula)
+        self._doubts[formula] += not is_false
+        return is_false
+
+    def _seems_true(self, formula: Term) -> bool:
+        if formula not in self._lowered:
+            self._lowered[formula] = self._lower(formula)
+        lowered, thresholds, size = self._lowered[formula]
+        self.meter.spend(8 + size // 4)
+        for threshold in thresholds:
+            self._add_quorums(threshold)
+        return bool(self.evaluator.value(lowered))
+
+    def _lower(self, formula: Term) -> tuple[Term, tuple[Threshold, ...], int]:
+        """The formula in its last form before clauses, its thresholds, and its number of subterms."""
+        t.require_closed(formula)
+        parts = [*t.subterms(formula)]
+        self.meter.spend(20 + _LOWERING * len(parts))
+        has_choices = any(isinstance(x.name, Choice) for x in parts)
+        axioms = [a.formula for a in choices.axioms(formula) if _is_of_extreme(a)] if has_choices else []
+        self.meter.spent_already(3 * _LOWERING * sum(1 for axiom in axioms for _ in t.subterms(axiom)))
+        sizes = _RecordedSizes(self.plan.vocabulary, generous=True)
+        sizes.evaluator = self.evaluator
+        lowered = []
+        for each in (formula, *axioms):
+            counts = has_count(each)
+            self.meter.spent_already(10 * _LOWERING * len(parts) if counts else 0)
+            lowered.append(negation_normal(sizes.without_sizes(each) if counts else each))
+        sorts = {v.sort for x in parts for v in x.bound}  # a fact about sizes mentions hidden sorts itself
+        thresholds = (*sizes.thresholds, *(each for each in self.plan.thresholds if each.family in sorts))
+        return t.and_(*lowered), thresholds, len(parts)
+
+    def _add_quorums(self, threshold: Threshold) -> None:
+        """Give the hidden sort of a threshold its meaning: an element for each choice of nested levels."""
+        sizes, tables, steps = self.interpretation.sizes, self.interpretation.tables, threshold.steps
+        if threshold.family in sizes:
+            return
+        count = (len(steps) + 1) ** sizes[threshold.sort]
+        self.meter.spend(count * sizes[threshold.sort])
+        bound = sum(factor * self.evaluator.value(x) for x, factor in threshold.bound)
+        passes = tables[Counting("passes", threshold.key)]
+        levels = [tables[Counting("level", threshold.key, i)] for i in range(len(steps))]
+        for quorum, heights in enumerate(itertools.product(range(len(steps) + 1), repeat=sizes[threshold.sort])):
+            for element, height in enumerate(heights):
+                for level in levels[:height]:
+                    level[quorum, element] = True
+            if sum(sum(steps[:height]) for height in heights) >= bound:
+                passes[quorum,] = True
+        sizes[threshold.family] = count
+
+
+class _RecordedSizes(SizeRemover):
+    """Tells the evaluator which count each unknown integer stands for."""
+
+    evaluator: TermEvaluator
+
+    def unknown(self, size: Term, obstacle: str) -> Term:
+        found = super().unknown(size, obstacle)
+        self.evaluator.sizes[found.symbol] = size, found.args
+        return found
+
+
+def _is_of_extreme(axiom: choices.Axiom) -> bool:
+    """Whether the axiom is about `max` or `min`. The others say that each set has an object, but few are listed."""
+    return not any(map(choices.is_representative, axiom.triggers))
+
+
+def with_arbitrary_values(formula: Term) -> tuple[tuple[Term, ...], Term] | None:
+    """Variables for the arbitrary values of hints, and the formula with them.
+
+    None if no variable can stand for one: it is a set, map or sequence, or a part of the definition of a choice.
+    """
+    named = [x for x in t.subterms(formula) if _is_arbitrary(x)]
+    variables = {x: t.var(LogicVariable("v", -1 - i), x.sort) for i, x in enumerate(named) if not x.args}
+
+    @cache
+    def replaced(x: Term) -> Term:
+        return variables.get(x) or t.rebuild(x, tuple(map(replaced, x.args)))
+
+    found = replaced(formula) if variables else formula
+    return None if any(map(_is_arbitrary, t.subterms(choices.with_axioms(found)))) else ((*variables.values(),), found)
+
+
+def _is_arbitrary(x: Term) -> bool:
+    return isinstance(x.name, Uninterpreted) and isinstance(x.name.owner, Quantified)

@@ -1,0 +1,168 @@
+"""Queries about the solver's own text, in which the symbols are pinned to their values in an interpretation.
+
+The pins are true of a real state. So if such a query is unsatisfiable, the text excludes that state. Symbols that
+the encoding adds, such as Skolem constants, stay free.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterator, Sequence
+
+from quorate.language import types as ty
+from quorate.prove.logic import choices
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import (
+    Auxiliary,
+    BuiltIn,
+    Element,
+    Membership,
+    Objects,
+    Parameter,
+    Sort,
+    Stored,
+    Uninterpreted,
+    instance_sorts,
+)
+from quorate.prove.logic.terms import Term
+from quorate.prove.obligations import ProofPlan
+from quorate.prove.solver import budget
+from quorate.prove.solver.process.requests import Prove
+from quorate.prove.solver.process.worker_pool import Child
+from quorate.prove.solver.smtlib import Script, Style, Writer
+from quorate.prove.solver.smtlib_names import name, sort_name
+from quorate.prove.solver.strategies import ENCODINGS
+from quorate.prove.validation.interpretation import Interpretation
+from quorate.prove.validation.work import PER_SECOND
+
+_SECONDS = 0.02  # of the solver's work for one query
+_OVERHEAD = 8_000  # units of work to write a query and to read it
+_SEARCH = ENCODINGS["plain"]
+
+
+class PinnedSolver:
+    """A solver process, which starts with the first query. `answers` counts the queries that it has decided."""
+
+    def __init__(self, plan: ProofPlan, interpretation: Interpretation) -> None:
+        self.plan, self.interpretation, self.child, self.answers = plan, interpretation, Child(), 0
+        self._writers: dict[Style, Writer] = {}
+
+    def excludes(self, formula: Term) -> bool:
+        """Whether the solver shows that the formula is false in the interpretation."""
+        objects = [*self.plan.evaluator.signature.extensionality()]
+        return self.proves(objects, t.not_(formula), _SEARCH.style)
+
+    def proves(self, facts: Sequence[tuple[str, Term]], goal: Term, style: Style) -> bool:
+        """Whether the solver proves the goal from the facts and the pins, with a little work."""
+        meter, limit = self.interpretation.meter, budget.steps(_SECONDS)
+        meter.spend(_OVERHEAD)
+        writer = self._writers.get(style) or self._writers.setdefault(style, Writer(self.plan.vocabulary, style))
+        script = writer.script(facts, goal)
+        pins = _Pins(self.interpretation, script, style, self.plan)
+        formulas = [choices.with_axioms(f) for f in (goal, *(formula for _, formula in facts))]
+        request = Prove(
+            op="prove",
+            declarations="\n".join([script.declarations, *pins.declarations()]),
+            assertions=(*script.assertions, *(("state", pin) for pin in pins.assertions(formulas))),
+            options=_SEARCH.options(0),
+            simple=True,
+            shallow=False,
+            thorough=False,
+            fresh=False,
+            steps=limit,
+        )
+        answer = self.child.ask(request, budget.patience(limit))
+        if answer["answer"] == "error":
+            raise RuntimeError(f"the solver rejected a query: {answer['reason']}")
+        meter.spent_already(int(_SECONDS * PER_SECOND) if answer["answer"] == "unknown" else 0)
+        self.answers += answer["answer"] != "unknown"
+        return answer["answer"] == "unsat"
+
+    def close(self) -> None:
+        self.child.close()
+
+
+class _Pins:
+    """The text of an interpretation, for the sorts and symbols that a script declares."""
+
+    def __init__(self, interpretation: Interpretation, script: Script, style: Style, plan: ProofPlan) -> None:
+        self.interpretation, self.declared, self.style = interpretation, script.declarations, style
+        sorts: list[Sort] = [*instance_sorts(plan.spec), *(ty.Quorum(q.name) for q in plan.spec.quorums)]
+        self.sizes = {sort: interpretation.sizes[sort] for sort in sorts}
+        self.sizes |= {sort: interpretation.occurring(sort) for sort in plan.evaluator.signature.reified}
+        self.named = [sort for sort in self.sizes if f"(declare-sort {sort_name(sort)} " in self.declared]
+
+    def declarations(self) -> Iterator[str]:
+        for sort in self.named:
+            yield from (f"(declare-const {each} {sort_name(sort)})" for each in self.elements(sort))
+
+    def assertions(self, formulas: Sequence[Term]) -> Iterator[str]:
+        for sort in self.named:
+            yield from self.of_sort(sort)
+        for sort, size in self.sizes.items():
+            for symbol in (Auxiliary("top", sort), BuiltIn("size", sort)):
+                yield from [f"(= {name(symbol)} {size})"] if name(symbol) in self.declared else []
+        applications = {x.name: x for f in formulas for x in t.subterms(f) if x.op == "app"}
+        for x in applications.values():
+            if _is_of_state(x) and f"(declare-fun {name(x.symbol)} " in self.declared:
+                yield from self.of_relation(x) if x.sort == t.BOOL else self.of_function(x)
+
+    def of_sort(self, sort: Sort) -> Iterator[str]:
+        """The elements differ, and are marked. There are no others, unless they are objects."""
+        elements, every = self.elements(sort), f"forall ((|x| {sort_name(sort)}))"
+        if len(elements) > 1:
+            yield f"(distinct {' '.join(elements)})"
+        if not isinstance(sort, Objects):
+            yield f"({every} {_any([f'(= |x| {each})' for each in elements])})"
+        if (mark := name(Auxiliary("mark", sort))) in self.declared:
+            yield f"({every} ({mark} |x|))"
+            yield from (f"({mark} {each})" for each in elements)
+        if isinstance(sort, ty.Order):
+            le = name(Auxiliary("le", sort))
+            for (i, a), (j, b) in itertools.product(enumerate(elements), repeat=2):
+                yield f"(= ({le} {a} {b}) {'true' if i <= j else 'false'})"
+
+    def of_function(self, x: Term) -> Iterator[str]:
+        for row, value in self.interpretation.tables[x.symbol].items():
+            arguments = [self.element(a.sort, each) for a, each in zip(x.args, row, strict=True)]
+            yield f"(= {_applied(x, arguments)} {self.element(x.sort, value)})"
+
+    def of_relation(self, x: Term) -> Iterator[str]:
+        """The relation has exactly its rows. The contents of objects that do not occur are left open."""
+        variables = [f"|x{i}|" for i in range(len(x.args))]
+        rows = [
+            [self.element(a.sort, each) for a, each in zip(x.args, row, strict=True)]
+            for row in self.interpretation.tables[x.symbol]
+        ]
+        yield from (_applied(x, row) for row in rows)
+        cases = [f"(and true {' '.join(map('(= {} {})'.format, variables, row))})" for row in rows]
+        if isinstance(x.name, Uninterpreted) and isinstance(x.name.owner, Objects):
+            cases.append(f"(not {_any([f'(= |x0| {each})' for each in self.elements(x.name.owner)])})")
+        only = f"(=> {_applied(x, variables)} {_any(cases)})"
+        sorts = [sort_name(t.INT if self.is_integer(a.sort) else a.sort) for a in x.args]
+        yield f"(forall ({' '.join(map('({} {})'.format, variables, sorts))}) {only})" if variables else only
+
+    def is_integer(self, sort: Sort) -> bool:
+        return isinstance(sort, ty.Int) or (isinstance(sort, ty.Order) and self.style.orders == "int")
+
+    def elements(self, sort: Sort) -> list[str]:
+        return [self.element(sort, i) for i in range(self.sizes[sort])]
+
+    def element(self, sort: Sort, value: int) -> str:
+        if self.is_integer(sort):
+            return str(value) if value >= 0 else f"(- {-value})"
+        return ("true" if value else "false") if isinstance(sort, ty.Bool) else name(Element(value, sort))
+
+
+def _is_of_state(x: Term) -> bool:
+    """Whether the symbol has a table with all its entries that have a meaning."""
+    is_value = isinstance(x.name, Uninterpreted) and isinstance(x.name.owner, Stored | Parameter | Objects)
+    return is_value or isinstance(x.name, Membership)
+
+
+def _applied(x: Term, arguments: Sequence[str]) -> str:
+    return f"({name(x.symbol)} {' '.join(arguments)})" if arguments else name(x.symbol)
+
+
+def _any(formulas: Sequence[str]) -> str:
+    return f"(or false {' '.join(formulas)})" if formulas else "false"

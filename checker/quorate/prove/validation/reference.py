@@ -1,0 +1,215 @@
+"""The interpreter's side of a validation: values and steps in any state, with counted work.
+
+It uses the interpreter's own evaluation and execution. But it compiles only what is used, and tries the choices of a
+step in random order, so that a few steps can be had without all of them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cached_property
+from typing import Any, TypeAlias
+
+from quorate.interpret.closures import Env, Eval, StateValues
+from quorate.interpret.domains import Value
+from quorate.interpret.evaluate import OLD, Evaluator
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.execute import BodyEnd, CompiledBody, Executor, ends, range_fault
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import FailedStep, State, Taken, defined, reads
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.prove.validation.samples import NoValue, Sampler
+from quorate.prove.validation.work import TooCostly
+
+Choices: TypeAlias = tuple[tuple[ir.Binder, Value], ...]
+
+_MOST_CHOICES = 40  # for one parameter or `pick`; of more, a sample is taken
+_COMPILING, _ITERATION, _CHOICE = 8, 1, 6  # units of work
+
+
+class Reference:
+    """An instance with one world. All methods raise TooCostly if the sampler's meter runs out."""
+
+    def __init__(self, instance: Instance, sampler: Sampler) -> None:
+        self.instance, self.spec, self.domains = instance, instance.spec, instance.worlds[0].domains
+        self._meter = sampler.meter
+        self._evaluator = _Metered(instance, sampler)
+        self._executor = Executor(self._evaluator, self.spec.variables)
+        self._expressions: dict[int, tuple[ir.Expr, Eval]] = {}
+        self._actions: dict[int, tuple[Sequence[Eval], CompiledBody]] = {}
+
+    def value(self, expr: ir.Expr, state: State, names: Env | None = None, old: State | None = None) -> Value:
+        """The value of an expression outside of steps. Raises Fault."""
+        self._meter.spend(5)
+        if id(expr) not in self._expressions:
+            self._expressions[id(expr)] = expr, defined(self._evaluator.compile(expr))
+        return self._expressions[id(expr)][1](state, {**(names or {}), OLD: old})
+
+    def truth(self, clause: ir.Expr, state: State, names: Env | None = None, old: State | None = None) -> bool | None:
+        """Whether a clause is true in a state, or for the step from `old` to it. None if it is undefined."""
+        try:
+            return bool(self.value(clause, state, names, old))
+        except Fault:
+            return None
+
+    @cached_property
+    def assumed(self) -> bool | None:
+        """Whether the instance satisfies the assumptions. None if the first one that is not true is undefined."""
+        nothing = (*(None for _ in self.spec.variables), 0)
+        clauses = (clause for p in self.spec.properties if p.kind == "assume" for clause in p.clauses)
+        return next((value for clause in clauses if not (value := self.truth(clause, nothing))), True)
+
+    def with_initial_values(self, state: State) -> State:
+        """The state with all declared initial values. Raises Fault if one is undefined or out of range."""
+        values = list(state)
+        for i, v in enumerate(self.spec.variables):
+            if v.initial is not None:
+                values[i], outside = self.value(v.initial, state), self.domains.outside(v.type)
+                if found := outside and outside(values[i]):
+                    raise range_fault(v.name, found, v)
+        return tuple(values)
+
+    def steps(self, action: int, state: State, first: Choices = ()) -> Iterator[Taken | FailedStep]:
+        """Steps of an action in random order, and undefined ones. Values in `first` are tried before others.
+
+        The choices of an undefined step include those of its `pick`s.
+        """
+        decl, evaluator = self.spec.actions[action], self._evaluator
+        if action not in self._actions:
+            self._actions[action] = [*map(evaluator.shuffled, decl.parameters)], self._executor.step(decl)
+        parameters, body = self._actions[action]
+        trail: list[tuple[ir.Binder, Value]] = []
+
+        def outcomes(position: int, env: Env) -> Iterator[BodyEnd]:
+            if position == len(parameters):
+                yield from ends(body, list(state), env)
+                return
+            try:
+                values = parameters[position](state, env)
+            except (CutOff, Fault) as stop:
+                yield stop
+                return
+            for env[decl.parameters[position].uid] in values:
+                yield from outcomes(position + 1, env)
+
+        return (
+            Taken(action, tuple(trail), tuple(end[0]))
+            if isinstance(end, tuple)
+            else FailedStep(action, tuple(trail), end)
+            for end in outcomes(0, {OLD: state, _TRAIL: trail, _FIRST: first})
+            if not isinstance(end, CutOff)
+        )
+
+
+# Keys of `Env`: the choices of the step so far, and the values to try first.
+_TRAIL, _FIRST = OLD + 8, OLD + 9
+
+
+class _Metered(Evaluator):
+    """Counts the work of compilation and of each loop."""
+
+    def __init__(self, instance: Instance, sampler: Sampler) -> None:
+        super().__init__(instance.worlds[0].domains, reads(instance))
+        self.sampler, self.spend = sampler, sampler.meter.spend
+
+    def _compile(self, expr: ir.Expr) -> Eval:
+        self.spend(_COMPILING)
+        # Proofs do not support these, and their work has no bound.
+        return _unbounded if isinstance(expr, ir.Closure | ir.Recursive) else super()._compile(expr)
+
+    def _call(self, name: str, arguments: list[Eval]) -> Eval:
+        call, spend = super()._call(name, arguments), self.spend
+
+        def counted(s: StateValues, e: Env) -> Any:
+            spend(2)
+            return call(s, e)
+
+        return counted
+
+    def check_size(self, binders: Iterable[ir.Binder], span: object) -> None:
+        """The meter limits the work instead."""
+
+    def choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
+        if binder.domain is not None:
+            return self._counted(super().choices(binder))
+        spend, size, listed = self.spend, self.domains.size(binder.type), list[Value]()
+
+        def values(s: StateValues, e: Env) -> Sequence[Value]:
+            spend(1 + _ITERATION * size)
+            if not listed:
+                listed.extend(self.domains.values(binder.type, binder.span))
+            return listed
+
+        return values
+
+    def _interval(self, expr: ir.Interval) -> Eval:
+        numbers = super()._interval(expr)
+
+        def counted(s: StateValues, e: Env) -> range:
+            found: range = numbers(s, e)
+            self.spend(max(0, found.stop - found.start))
+            return found
+
+        return counted
+
+    def _subsets(self, expr: ir.Subsets) -> Eval:
+        whole, subsets = self.collection(expr.operand), super()._subsets(expr)
+
+        def counted(s: StateValues, e: Env) -> Any:
+            if (size := len(whole(s, e))) > ir.MOST_IN_SUBSETS:
+                raise TooCostly  # a limit of the interpreter, which proofs do not have
+            self.spend(size << size)
+            return subsets(s, e)
+
+        return counted
+
+    def _counted(self, choices: Eval) -> Eval:
+        spend = self.spend
+
+        def values(s: StateValues, e: Env) -> Any:
+            found = choices(s, e)
+            spend(1 + _ITERATION * len(found))
+            return found
+
+        return values
+
+    def picked(self, pick: ir.Pick) -> Eval:
+        return self.shuffled(pick.binder, super().picked(pick))
+
+    def shuffled(self, binder: ir.Binder, choices: Eval | None = None) -> Eval:
+        """The closure for some values of a binder in random order. Each is on the trail while it is being tried."""
+        sampler, domains, listed = self.sampler, self.domains, choices or self.choices(binder)
+        is_large = binder.domain is None and domains.size(binder.type) > _MOST_CHOICES
+
+        def sample(s: StateValues, e: Env) -> list[Value]:
+            first = [value for b, value in e[_FIRST] if _is_alike(b, binder)]
+            if is_large:
+                first = [value for value in first if domains.has(binder.type, value)]
+                return first + self._drawn(binder.type)
+            values = listed(s, e)
+            some = sampler.chance.sample(values, min(len(values), _MOST_CHOICES))
+            return [*(value for value in first if value in values), *some]
+
+        def tried(values: Iterable[Value], trail: list[tuple[ir.Binder, Value]]) -> Iterator[Value]:
+            for value in values:
+                self.spend(_CHOICE)
+                trail.append((binder, value))
+                yield value
+                trail.pop()
+
+        return lambda s, e: tried(sample(s, e), e[_TRAIL])
+
+    def _drawn(self, type_: ty.Type) -> list[Value]:
+        try:
+            return [self.sampler.value(self.domains, type_) for _ in range(_MOST_CHOICES // 4)]
+        except NoValue:
+            return []
+
+
+def _is_alike(a: ir.Binder, b: ir.Binder) -> bool:
+    return a.name == b.name and a.type == b.type
+
+
+def _unbounded(s: StateValues, e: Env) -> Value:
+    raise TooCostly

@@ -1,0 +1,278 @@
+"""The comparisons of formulas with the interpreter.
+
+All have one form: what the interpreter sees, the solver must be able to assume. If it cannot, it overlooks a real case.
+
+* An instance satisfies the axioms. An initial state satisfies the initial conditions, and has the initial values.
+* A step satisfies the guards and updates of a path. An undefined step refutes a check of its action.
+* A true clause satisfies its premises. A false or undefined clause refutes its goal.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
+from functools import cache
+from typing import TypeAlias, TypeVar
+
+from quorate.interpret.display import to_value
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import FailedStep, State, Taken
+from quorate.language import types as ty
+from quorate.prove.assumptions import Assumption, Basis
+from quorate.prove.cross_check import FalseProof
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import Parameter, Stored
+from quorate.prove.logic.terms import Term
+from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.solver.strategies import ENCODINGS
+from quorate.prove.transitions import DEFINEDNESS, range_of
+from quorate.prove.validation.formulas import Formulas, with_arbitrary_values
+from quorate.prove.validation.reference import Choices, Reference
+from quorate.prove.validation.samples import Sampler
+from quorate.prove.validation.situations import ClauseKey, Situation, Situations, is_premise
+from quorate.verdict import show
+
+Truth: TypeAlias = Callable[[ClauseKey], bool | None]
+"""The interpreter's value of each clause in some state; None if it is undefined."""
+
+T = TypeVar("T")
+
+_AFTER = 1  # the moment of the symbols that have the state after a step
+_AXIOMS, _PREMISES, _GOALS, _FRAMES = 6, 6, 8, 1  # the most that are tried at a time
+_SCRIPT = 200_000  # the most units of work for the text of one obligation
+
+
+class Rules:
+    """Applies the comparisons to states and steps, and raises FalseProof at the first difference.
+
+    `tests` counts the comparisons of each fact and obligation, by identity. `one_test` limits the work of each. With
+    `text`, the solver's text of obligations that the interpreter refutes is tested too.
+    """
+
+    reference: Reference
+    before: Truth
+
+    def __init__(self, plan: ProofPlan, sampler: Sampler, one_test: int, text: bool = False) -> None:
+        self.one_test = one_test
+        self.plan, self.spec, self.chance, self.meter = plan, plan.spec, sampler.chance, sampler.meter
+        self.situations, self.formulas, self.text = Situations(plan), Formulas(plan, sampler), text
+        self.tests: Counter[int] = Counter()
+        self.state: State = ()
+        self.choices: Choices = ()
+        self._tried: Counter[int] = Counter()
+        self._made: dict[object, Term | None] = {}
+        self._reads = cache(lambda key: plan.evaluator.analysis.reads(self.situations.clause(key)))
+        groups = (self.situations.start, self.situations.state, *self.situations.steps)
+        self._partial = {(o.about, o.clause) for each in groups for o in each.goals if o.kind == "defined"}
+        self._incomplete = {path.action for path in plan.left_out}
+
+    # --- instances and states
+
+    def enter(self, reference: Reference, state: State) -> None:
+        """Make this the current state. Proofs take earlier assertions to have been true."""
+        asserted = {p.asserted for p in self.spec.properties}
+        state = (*(v.name in asserted or x for v, x in zip(self.spec.variables, state, strict=False)), 0)
+        self.reference, self.state, self.choices = reference, state, ()
+        self.before = self._truth(state)
+        self.formulas.interpretation.load(reference, state)
+
+    def instance(self) -> None:
+        """Compare the assumptions, and some axioms."""
+        assumed = self.reference.assumed
+        if assumed is None and not any(p.name in self.plan.refused for p in self.spec.properties if p.kind == "assume"):
+            self._some_fails(self.situations.assumed.checks, "an assumption is undefined", lambda _: ())
+        for axiom in self._least_tried(self.plan.axioms if assumed else (), _AXIOMS):
+            self._fact(axiom)
+
+    def initial(self) -> None:
+        """Give the current state the declared initial values, and compare it as an initial state."""
+        start = self.situations.start
+        try:
+            self.enter(self.reference, self.reference.with_initial_values(self.state))
+            is_initial = all(self.reference.value(formula, self.state) for formula in self.spec.initially)
+        except Fault as fault:
+            if self.plan.refused.keys().isdisjoint([DEFINEDNESS, *(range_of(v.name) for v in self.spec.variables)]):
+                self._some_fails(start.checks, fault.message, lambda _: ())
+            return
+        self._load_after(self.state, self.plan.start)
+        for v in self.spec.variables:
+            if not self.formulas.holds(self._equation(start, v.name)):
+                raise self._alarm(f"the initial value of `{v.name}` differs")
+        for fact in start.givens.values() if is_initial else ():
+            self._fact(fact)
+        start.tests += is_initial and bool(self.reference.assumed)
+        self._clauses(start, self.before, is_real=is_initial)
+
+    def any_state(self) -> None:
+        """Compare the ranges, premises and goals that are about one state."""
+        situation = self.situations.state
+        situation.tests += 1
+        for fact in self._least_tried(situation.givens.values(), _PREMISES):
+            self._fact(fact)
+        self._clauses(situation, self.before)
+
+    # --- steps
+
+    def step(self, step: Taken) -> Situation | None:
+        """Compare a step from the current state, and return its path. None if the proof leaves that out."""
+        action, variables = self.spec.actions[step.action].qualified, self.spec.variables
+        changed = {v.name for v, old, new in zip(variables, self.state, step.state, strict=False) if old != new}
+        paths = [each for each in self._paths(action, step.choices) if len(each.binders) == len(step.choices)]
+        self._load_after(step.state, changed.union(*map(_writes, paths)))
+
+        def formulas(path: Situation) -> Iterable[Term]:
+            yield from path.givens
+            yield from (self._equation(path, name) for name in sorted(changed | _writes(path)))
+
+        position = self.formulas.first(map(formulas, paths))
+        if position is None:
+            if action in self._incomplete:
+                return None
+            raise self._alarm(f"no path of `{action}` has the guards and updates of a step")
+        path = paths[position]
+        path.tests += 1
+        self._clauses(path, self._truth(step.state, self.state), changed)
+        return path
+
+    def failure(self, step: FailedStep) -> None:
+        """Compare an undefined step from the current state."""
+        action = self.spec.actions[step.action].qualified
+        if action not in self._incomplete:
+            checks = [o for path in self._paths(action, step.choices) for o in path.checks]
+            self._some_fails(checks, f"a step of `{action}` is undefined ({step.fault.message})", self._givens)
+
+    def _paths(self, action: str, choices: Choices) -> list[Situation]:
+        """Give values to the symbols of the choices. Returns the paths that begin with such choices."""
+        self.choices, counts = choices, Counter[str]()
+        for binder, value in choices:
+            counts[binder.name] += 1
+            self.formulas.interpretation.assign(Parameter(binder.name, counts[binder.name]), binder.type, value)
+        made = [(binder.name, binder.type) for binder, _ in choices]
+        return [p for p in self.situations.paths[action] if [(b.name, b.type) for b in p.binders[: len(made)]] == made]
+
+    def _load_after(self, state: State, names: Iterable[str]) -> None:
+        wanted = set(names)
+        for v, value in zip(self.spec.variables, state, strict=False):
+            if v.name in wanted:
+                self.formulas.interpretation.assign(Stored(v.name, _AFTER), v.type, value)
+
+    def _equation(self, situation: Situation, name: str) -> Term:
+        """The formula stating that a variable has its symbolic value at the start, or after the step."""
+        if (found := self._made.get((situation, name))) is None:
+            self.meter.spend(150)
+            signature, step = self.plan.evaluator.signature, situation.transition
+            type_ = next(v.type for v in self.spec.variables if v.name == name)
+            value = self.plan.start[name] if step is None else step.after.state(name)
+            found = signature.equal(type_, value, signature.symbol(type_, Stored(name, _AFTER)))
+            self._made[situation, name] = found
+        return found
+
+    def _givens(self, o: Obligation) -> list[Term]:
+        axioms = {id(fact) for fact in self.plan.axioms}
+        return [fact.formula for fact in o.facts if not is_premise(fact) and id(fact) not in axioms]
+
+    def _some_fails(
+        self, checks: Sequence[Obligation], what: str, givens: Callable[[Obligation], Iterable[Term]]
+    ) -> None:
+        position = self.formulas.first([t.not_(o.goal), *givens(o)] for o in checks)
+        if position is None:
+            raise self._alarm(f"{what}, but no obligation fails")
+        self.tests[id(checks[position])] += 1
+        if checks[position].path is not None:
+            self._script(checks[position], self.before)
+
+    # --- clauses
+
+    def _truth(self, state: State, old: State | None = None) -> Truth:
+        reference = self.reference
+
+        @cache
+        def truth(key: ClauseKey) -> bool | None:
+            value = reference.truth(self.situations.clause(key), state, old=old)
+            if value is None and key not in self._partial:
+                raise self._alarm(f"`{key[0]}` is undefined, but has no obligation to be defined")
+            return value
+
+        return truth
+
+    def _clauses(self, situation: Situation, now: Truth, changed: set[str] | None = None, is_real: bool = True) -> None:
+        """Compare some premises and goals. `now` is the state that goals are about; a step has `changed` variables."""
+        for fact in self._least_tried(situation.premises.values(), _PREMISES):
+            with self.meter.at_most(self.one_test):
+                if (now if fact.basis is Basis.NEXT else self.before)((fact.source, fact.clause)):
+                    self._fact(fact)
+        goals = [o for o in situation.goals if o.decided != "frame"]
+        frames = [o for o in situation.goals if o.decided == "frame"]
+        doubtful = [o for o in frames if changed and changed & self._reads((o.about, o.clause))]
+        for o in (*self._least_tried(goals, _GOALS), *self._least_tried(frames, _FRAMES), *doubtful):
+            with self.meter.at_most(self.one_test):
+                key, wrong = (o.about, o.clause), None if o.kind == "defined" else False
+                if now(key) is wrong and (o.decided != "frame" or self.before(key) is not wrong):
+                    self._goal(o, now if is_real else None)
+
+    def _least_tried(self, items: Iterable[T], count: int) -> list[T]:
+        """Some of the items. One that was tested waits longer than one whose clause had the wrong value for a test."""
+        listed, luck = [*items], self.chance.random
+        self.meter.spend(2 + len(listed) // 2)
+        chosen = sorted(listed, key=lambda x: self._tried[id(x)] + 3 * self.tests[id(x)] + 2 * luck())[:count]
+        self._tried.update(map(id, chosen))
+        return chosen
+
+    def _fact(self, fact: Assumption) -> None:
+        """The fact must be true, for all values that hints leave arbitrary."""
+        with self.meter.at_most(self.one_test):
+            if (formula := self._made.get(id(fact))) is None:
+                found = with_arbitrary_values(fact.formula)
+                formula = self._made[id(fact)] = fact.formula if found is None else t.forall(*found)
+            if not self.formulas.holds(formula):
+                raise self._alarm(f"the fact `{fact.name}` is false, although what it states is true")
+            self.tests[id(fact)] += 1
+
+    def _goal(self, o: Obligation, now: Truth | None) -> None:
+        """The goal must be false, for some values that hints leave arbitrary and that are least in an induction."""
+        if id(o) not in self._made:
+            found: tuple[tuple[Term, ...], Term] | None = (), t.not_(o.goal)
+            if o.unguided is not None:
+                below = (fact.formula for fact in o.facts if fact.basis is Basis.INDUCTION)
+                found = with_arbitrary_values(t.and_(t.not_(o.goal), *below))
+            self._made[id(o)] = found and t.exists(*found)
+        formula = self._made[id(o)]
+        if formula is not None:
+            if not self.formulas.holds(formula):
+                raise self._alarm(f"the goal of `{o.name}` is true, although the interpreter refutes it")
+            self.tests[id(o)] += 1
+        if now is not None:
+            self._script(o, now)
+
+    def _script(self, o: Obligation, now: Truth) -> None:
+        """The solver must not prove an obligation from facts that are true here. Each is tried once, in some style."""
+        if not self.text or not self.reference.assumed or o.decided or ("script", id(o)) in self._made:
+            return
+        self._made["script", id(o)] = None
+
+        def is_true(fact: Assumption) -> bool:
+            truth = now if fact.basis is Basis.NEXT else self.before
+            return not is_premise(fact) or bool(truth((fact.source, fact.clause)))
+
+        with self.meter.at_most(_SCRIPT):
+            encoding = self.chance.choice([*ENCODINGS])
+            facts = [(fact.name, fact.formula) for fact in o.facts if is_true(fact)]
+            if self.formulas.solver.proves(facts, o.goal, ENCODINGS[encoding].style):
+                raise self._alarm(f"the solver proves `{o.name}` ({encoding}), although the interpreter refutes it")
+
+    # --- alarms
+
+    def _alarm(self, what: str) -> FalseProof:
+        domains, constants = self.reference.domains, self.reference.instance.worlds[0].constants
+        values: list[tuple[str, ty.Type, object]] = [(c.name, c.type, constants[c.name]) for c in self.spec.constants]
+        values += [(v.name, v.type, value) for v, value in zip(self.spec.variables, self.state, strict=False)]
+        values += [(binder.name, binder.type, value) for binder, value in self.choices]
+        shown = [f"{name} = {size}" for name, size in domains.sizes.items()]
+        shown += [f"{name} = {[sorted(each) for each in family]}" for name, family in domains.families.items()]
+        shown += [f"{name} = {show(to_value(domains, type_, value))}" for name, type_, value in values]
+        return FalseProof(f"the formulas of the proof differ from the spec: {what}, with {', '.join(shown)}")
+
+
+def _writes(path: Situation) -> frozenset[str]:
+    assert path.transition is not None
+    return path.transition.path.writes

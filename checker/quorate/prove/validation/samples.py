@@ -1,0 +1,159 @@
+"""Random instances of a spec, and random states of them. The states are well typed, but need not be reachable."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from random import Random
+from typing import assert_never
+
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.instance import Instance, default_instance, instantiate
+from quorate.interpret.interpreter import State
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import everything
+from quorate.prove.validation.work import Meter
+from quorate.source import SpecError
+
+MOST_ELEMENTS = 5
+
+_SIZES = (1, 1, 2, 2, 2, 3, 3, 3, 4, MOST_ELEMENTS)
+_MOST_KEYS = 2_000  # of a map
+_LONGEST = 5  # sequence
+
+
+class NoValue(Exception):
+    """A type has no value in an instance, because a range is empty."""
+
+
+class Sampler:
+    """Draws instances, values and states. `integers` are small numbers, and the spec's literals with their neighbours.
+
+    `types` are all types that the spec mentions.
+    """
+
+    def __init__(self, spec: ir.Spec, chance: Random, meter: Meter) -> None:
+        self.spec, self.chance, self.meter = spec, chance, meter
+        parts = [*everything(replace(spec, instances=()))]
+        literals = {int(e.value) for e in parts if isinstance(e, ir.Const) and isinstance(e.type, ty.Int | ty.Range)}
+        self.integers = sorted({*range(-2, 8), *(n + near for n in literals for near in (-1, 0, 1))})
+        self.types = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Set | ty.Map | ty.Seq))]
+        self.unions = {each.name: ty.case_layouts(each) for each in spec.records if isinstance(each, ir.UnionDecl)}
+        self._unassumed = replace(spec, properties=())
+        self._density = 2
+
+    # --- instances
+
+    def sizes(self) -> dict[str, int]:
+        """From one to `MOST_ELEMENTS` elements for each sort and order."""
+        return {each.name: self.chance.choice(_SIZES) for each in (*self.spec.sorts, *self.spec.orders)}
+
+    def instance(self, sizes: Mapping[str, int]) -> Instance | None:
+        """An instance with one world of random quorums and constants, or None if the attempt fails.
+
+        The world need not satisfy `assume`: a translation must be right without it.
+        """
+        self.meter.spend(100 + 150 * len(self.spec.constants))
+        self._density = self.chance.choice((1, 2, 4, 8))
+        quorums = tuple((q.name, self._family(sizes[ty.show(q.of)])) for q in self.spec.quorums)
+        decl = replace(default_instance(self.spec), name="random", sizes=tuple(sizes.items()), quorums=quorums)
+        constants = {c.name: partial(self.value, type_=c.type) for c in self.spec.constants}
+        try:
+            found = replace(instantiate(self._unassumed, decl, computed=constants), spec=self.spec)
+            return found if self.is_small(found.worlds[0].domains) else None
+        except (SpecError, NoValue, Fault, CutOff):
+            return None
+
+    def is_small(self, domains: Domains) -> bool:
+        """Whether the keys of all maps can be listed."""
+        return all(domains.size(each.key) <= _MOST_KEYS for each in self.types if isinstance(each, ty.Map))
+
+    def _family(self, size: int) -> ir.Listed:
+        """A few sets. Most families have only majorities, so that their quorums meet."""
+        least = self.chance.choice((1, size // 2 + 1, size // 2 + 1))
+        counts = (self.chance.choice((least, self.chance.randint(least, size))) for _ in range(3))
+        return ir.Listed(tuple(tuple(sorted(self.chance.sample(range(size), count))) for count in counts))
+
+    # --- values
+
+    def value(self, domains: Domains, type_: ty.Type) -> Value:
+        """A value of the type. Raises NoValue."""
+        self.meter.spend(3)
+        chance = self.chance
+        match type_:
+            case ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+                return int(chance.random() * domains.size(type_))
+            case ty.Bool():
+                return chance.random() < 0.5
+            case ty.Int():
+                return chance.choice(self.integers) if chance.random() < 0.5 else chance.randrange(3)
+            case ty.Range():
+                return self._number(*domains.bounds(type_))
+            case ty.Record(name) if name in self.unions:
+                case = chance.randrange(len(self.unions[name]))
+                return (case, *(item and self.value(domains, item) for item in self.unions[name][case]))
+            case ty.Record() | ty.Message():
+                return tuple([self.value(domains, field) for _, field in domains.fields(type_)])
+            case ty.Option(item):
+                return None if chance.random() < 0.35 else self.value(domains, item)
+            case ty.Set(ty.Sort() | ty.Order() | ty.Enum() as item):
+                size = domains.size(item)
+                return frozenset(chance.sample(range(size), chance.randint(0, size)))
+            case ty.Set(item):
+                return frozenset([self.value(domains, item) for _ in range(chance.randint(0, self._density))])
+            case ty.Map(key, item):
+                return tuple([self.value(domains, item) for _ in range(domains.size(key))])
+            case ty.Seq(_, item):
+                length = self._number(0, min(_LONGEST, domains.longest(type_)))
+                return tuple([self.value(domains, item) for _ in range(length)])
+            case ty.Bag() | ty.Queue():
+                raise TypeError("proofs need the network as a monotonic message set")
+            case _:
+                assert_never(type_)
+
+    def _number(self, low: int, high: int) -> int:
+        """An integer of a range. Its ends and the literals of the spec are more likely than others."""
+        if high < low:
+            raise NoValue
+        luck = self.chance.random()
+        named = [n for n in self.integers if low <= n <= high] if luck < 0.3 else ()
+        if named:
+            return self.chance.choice(named)
+        return self.chance.choice((low, high)) if luck < 0.6 else self.chance.randint(low, high)
+
+    def changed(self, domains: Domains, type_: ty.Type, value: Value) -> Value:
+        """The value with one small part replaced."""
+        chance = self.chance
+        parts: Sequence[ty.Type] = ()
+        match type_:
+            case ty.Set(item) if value and chance.random() < 0.6:
+                some = chance.choice(sorted(value, key=domains.key(item)))
+                return value - {some} if chance.random() < 0.5 else value | {self.changed(domains, item, some)}
+            case ty.Set(item):
+                return value | {self.value(domains, item)}
+            case ty.Map(_, item) | ty.Seq(_, item) if isinstance(type_, ty.Map) or chance.random() < 0.5:
+                parts = [item] * len(value)
+            case ty.Record(name) | ty.Message(name) if name not in self.unions:
+                parts = [field for _, field in domains.fields(type_)]
+        if not parts:
+            return self.value(domains, type_)
+        i = chance.randrange(len(parts))
+        return (*value[:i], self.changed(domains, parts[i], value[i]), *value[i + 1 :])
+
+    # --- states
+
+    def state(self, domains: Domains) -> State:
+        """A state of the only world of an instance. Raises NoValue."""
+        self._density = self.chance.choice((1, 2, 4, 8))
+        return (*(self.value(domains, v.type) for v in self.spec.variables), 0)
+
+    def near(self, domains: Domains, state: State) -> State:
+        """A state that differs from this one in one to three places."""
+        values, variables = list(state), self.spec.variables
+        for _ in range(self.chance.randint(1, 3) if variables else 0):
+            i = self.chance.randrange(len(variables))
+            values[i] = self.changed(domains, variables[i].type, values[i])
+        return tuple(values)
