@@ -34,6 +34,7 @@ from quorate.verdict import (
     Status,
     Step,
     Trace,
+    Validation,
     Variable,
     Verdict,
     value_from_json,
@@ -115,6 +116,7 @@ def everything() -> Verdict:
         "S", "i", "native", Assurance.INCONCLUSIVE, (result,), (("n", "3"),), census, (expectation,), "time", 9, 0.5,
         77,         (obligation,), ProofGraph((("P", ("Q",)),), ("R",)), ("a note",), "time", steered=True,
         size_limit="one node",
+        validation=Validation(9, 8, 2, ("on M",), 4, 3, 1),
     )  # fmt: skip
 
 

@@ -34,6 +34,7 @@ from quorate.prove.solver.second_solver import files, rechecked
 from quorate.prove.solver.smtlib import Style, Writer
 from quorate.prove.transitions import Untranslatable
 from quorate.prove.vacuity import Vacuity, image_changes, vacuity
+from quorate.prove.validation.validate import validate
 from quorate.prove.verdicts import verdict
 from quorate.source import Diagnostic, SpecError
 from quorate.support.cache_directory import directory
@@ -101,6 +102,8 @@ def _proof(
     found = _cut_short(replace(found, seconds=time.monotonic() - start, seed=options.seed), discharger.cut)
     if not options.portfolio and not accepted.complete:
         return found, accepted
+    with options.profile.phase("validation"):
+        found = _validated(obligations, found, options.seed)
     with options.profile.phase("cross-check"):
         found = _cross_checked(spec, found)
         if spec.rankings:
@@ -189,13 +192,22 @@ def _cut_short(found: Verdict, cut: Cut) -> Verdict:
     return replace(found, assurance=assurance, cut=cut, reason=f"{why}: {found.reason}" if found.reason else why)
 
 
+def _validated(plan: ProofPlan, found: Verdict, seed: int) -> Verdict:
+    """The verdict, after the formulas behind it have been compared with the interpreter. Raises FalseProof."""
+    if all(p.status is not Status.HOLDS for p in found.properties):
+        return found
+    validation = validate(plan, seed)
+    notes = () if validation.states or validation.steps else ("no state was small enough to validate the formulas in",)
+    return replace(found, validation=validation, notes=(*found.notes, *notes))
+
+
 def _cross_checked(spec: ir.Spec, found: Verdict) -> Verdict:
     """The verdict, after the interpreter has tested the properties that it calls proved. Raises FalseProof."""
     holding = {p.name for p in found.properties if p.status is Status.HOLDS}
     if not holding:
         return found
     claims = [p for p in spec.properties if p.name in holding]
-    seconds = max(_CROSS_CHECK, min(found.seconds, sum(o.seconds for o in found.obligations)) / 12)
+    seconds = max(_CROSS_CHECK, min(found.seconds, sum(o.seconds for o in found.obligations)) / 24)
     if cross_check(spec, claims, seconds, complete=found.assurance is Assurance.PROVED):
         return found
     return replace(found, notes=(*found.notes, "the interpreter did not test this proof: no instance is small enough"))

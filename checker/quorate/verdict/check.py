@@ -6,7 +6,7 @@ from dataclasses import field
 
 from quorate.support.frozen import frozen
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
-from quorate.verdict.proof import ObligationResult, ProofGraph
+from quorate.verdict.proof import ObligationResult, ProofGraph, Validation
 from quorate.verdict.trace import Clause, Place, Trace
 
 
@@ -89,6 +89,7 @@ class Verdict:
     `obligations` and a `graph`. `notes` are additional sentences. `cut` is the reason if the engine was stopped
     early. A `steered` search started from a saved run or passed through waypoints, so its runs may not be shortest.
     `size_limit` says how the assumptions of a proof keep a sort or an order tiny, if they do.
+    A proof that calls a property proved has a `validation`.
     """
 
     spec: str
@@ -109,6 +110,7 @@ class Verdict:
     cut: Cut = ""
     steered: bool = False
     size_limit: str = ""
+    validation: Validation | None = None
 
     @property
     def violations(self) -> tuple[PropertyResult, ...]:

@@ -20,6 +20,7 @@ from quorate.verdict import (
     PropertyResult,
     Status,
     Trace,
+    Validation,
     Verdict,
 )
 
@@ -50,6 +51,8 @@ def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW) -> str:
     blocks.append(_properties(verdict, look, view))
     blocks.append(_graph(verdict, look, view))
     blocks.append("\n".join(_remarks(verdict, look)))
+    if view.full and verdict.validation is not None:
+        blocks.append("\n".join(look.paint(line, "soft") for line in _validation(verdict.validation, look)))
     blocks.append(look.paint(_numbers(verdict), "soft"))
     return "\n\n".join(block for block in blocks if block)
 
@@ -351,6 +354,17 @@ def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
         yield "  " + look.paint(printable(f"unused lemma: no proof depends on {name}"), "warn")
     for note in (*verdict.notes, *_recalled(verdict)):
         yield from ("  " + look.paint(line, "warn") for line in wrap(printable(note), look.width - 2, indent=2))
+
+
+def _validation(found: Validation, look: Look) -> Iterator[str]:
+    """What the comparison of the formulas with the interpreter has covered, and the paths that it has not."""
+    text = f"validated against the interpreter in {count(found.states, 'state')} and {count(found.steps, 'step')}"
+    text += f", with cases against {found.refuted} of {count(found.goals, 'goal')}"
+    if found.abandoned:
+        text += f"; {count(found.abandoned, 'test')} reached the limit of work"
+    yield from ("  " + line for line in wrap(text, look.width - 2, indent=2))
+    for path in found.untested:
+        yield from ("    " + line for line in wrap(printable(f"not tested: {path}"), look.width - 4, indent=2))
 
 
 def _recalled(verdict: Verdict) -> Iterator[str]:
