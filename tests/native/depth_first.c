@@ -31,8 +31,9 @@ static void visit(Worker *w, uint64_t touched, State s)
     check_new_state(w, &w->memo, touched, &s);
     w->state = &s;
     w->stuck = true;
-    expand(w, &s);
+    expand_protocol(w, &s);
     if (w->stuck && !terminal(w, &s)) w->findings[DEADLOCK] = true;
+    expand_faults(w, &s);
     w->state = before;
 }
 

@@ -17,7 +17,7 @@ from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import load
 from quorate.report.formats.json import trace_to_json
 from quorate.report.text.conform import obstacle_lines
-from quorate.report.text.exploration import labelled, witnesses
+from quorate.report.text.exploration import labelled, why_deadlock, witnesses
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, count, printable, table, wrap
 from quorate.report.text.trace import View, effects, event, render_trace, state_lines
@@ -271,8 +271,8 @@ class Commands:
         self._say(f"{held} of {len(results)} properties hold in this state")
 
     def _result(self, result: PropertyResult) -> Iterator[str]:
-        if result.kind == "deadlock" and not result.message:
-            yield "  Deadlock: no step is enabled"
+        if result.kind == "deadlock" and result.status is Status.VIOLATED:
+            yield f"  Deadlock: {why_deadlock(result)}"
             return
         yield f"  {result.name} is {'undefined: ' + result.message if result.message else 'false'}"
         for clause in result.clauses:

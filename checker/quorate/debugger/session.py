@@ -21,7 +21,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import TraceWriter, place, trace_of_steps
-from quorate.interpret.witness import why_false, why_true
+from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.liveness import without_liveness
@@ -183,17 +183,17 @@ class Session:
         """The results of all invariants and lemmas in the current state, and of `step` properties for the last step."""
         checked = ("invariant", "lemma", "step") if self.position else ("invariant", "lemma")
         found = [self._result(p) for p in self.spec.properties if p.kind in checked]
-        if not any(True for _ in self._interpreter.steps(self._state)):
+        if self._interpreter.is_stuck(self._state):
             found.append(self._deadlock())
         return tuple(found)
 
     def _deadlock(self) -> PropertyResult:
-        """The result for a state without steps."""
+        """The result for a state in which only faults can be enabled."""
         try:
             status = Status.HOLDS if self._interpreter.may_stop(self._state) else Status.VIOLATED
         except Fault as fault:
             return PropertyResult("Deadlock", "deadlock", Status.UNKNOWN, message=fault.message)
-        return PropertyResult("Deadlock", "deadlock", status)
+        return PropertyResult("Deadlock", "deadlock", status, message=why_stuck(self._interpreter, self._state))
 
     def _result(self, declared: ir.Property) -> PropertyResult:
         old = self._taken[self.position - 2].state if self.position > 1 else self._start

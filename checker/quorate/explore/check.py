@@ -22,7 +22,7 @@ from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
-from quorate.interpret.witness import fault_at, why_false, why_true
+from quorate.interpret.witness import fault_at, why_false, why_stuck, why_true
 from quorate.language import ir
 from quorate.language.liveness import without_liveness
 from quorate.language.specialise import for_instance
@@ -258,9 +258,10 @@ def _deadlock(question: Problem, found: Found | None, reach: Extent) -> Property
     if found is None:
         return _unseen(known, reach)
     interpreter, last = question.interpreter, found.run[-1]
-    if any(True for _ in interpreter.steps(last)) or interpreter.may_stop(last):
+    if not interpreter.is_stuck(last) or interpreter.may_stop(last):
         raise NotARun("the state reported as a deadlock is not one")
-    return replace(known, status=Status.VIOLATED, trace=trace_from_states(interpreter, found.run))
+    trace = trace_from_states(interpreter, found.run)
+    return replace(known, status=Status.VIOLATED, trace=trace, message=why_stuck(interpreter, last))
 
 
 def undefined(question: Problem, run: tuple[State, ...]) -> PropertyResult:

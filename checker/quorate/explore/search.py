@@ -269,7 +269,7 @@ class _Search:
             self.bounds[bound] = self.bounds.get(bound, 0) + 1
         if expansion.faulty:
             self.hit(FAULT, state)
-        elif not expansion.steps and not expansion.cut and self.limits.deadlock:
+        if expansion.stuck and self.limits.deadlock:
             self.look_for_deadlock(state)
 
     # --- watches ------------------------------------------------------------------------------------

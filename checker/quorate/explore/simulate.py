@@ -157,14 +157,13 @@ class _Walker:
             self._check_limits(len(run) - 1)
             expansion = self.question.interpreter.expand(run[-1])
             self._count_bounds(run, expansion)
+            if expansion.stuck and self.question.deadlock:
+                self._stuck(run)
             if expansion.faulty:
                 self._hit(FAULT, run)
                 return
-            if not expansion.steps:
-                self._stuck(run, expansion)
-                return
             moves = _moves(run[-1], expansion)
-            if not moves:
+            if not moves or self.question.last_level(self.found) is not None:
                 return
             state, action = chance.choice(moves)
             run.append(state)
@@ -195,9 +194,7 @@ class _Walker:
             except Fault:
                 self._hit(FAULT, run)
 
-    def _stuck(self, run: list[State], expansion: Expansion) -> None:
-        if expansion.cut or not self.question.deadlock:
-            return
+    def _stuck(self, run: list[State]) -> None:
         try:
             if not self.question.interpreter.may_stop(run[-1]):
                 self._hit(DEADLOCK, run)

@@ -106,16 +106,14 @@ class _Walk:
         return known
 
     def expand(self, state: State, at: int, writer: TraceWriter) -> None:
-        stuck = True
         for taken in self.interpreter.steps(state):
-            stuck = False  # also if a bound cuts the step off
             if isinstance(taken, Taken):
                 to = self.number(taken.state, self.depths[at] + 1)
                 broken = self.broken_by(state, taken.state)
                 self.edges.setdefault(Edge(at, to, writer.step(state, taken), broken))
             elif isinstance(taken, FailedStep):
                 self.violated[at].add("undefined operation")
-        if stuck and self.deadlock and not self.may_stop(state):
+        if self.deadlock and self.interpreter.is_stuck(state) and not self.may_stop(state):
             self.violated[at].add("Deadlock")
 
     def may_stop(self, state: State) -> bool:

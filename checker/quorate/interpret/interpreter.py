@@ -114,6 +114,10 @@ class Interpreter:
         """All steps from a state, ordered by action and then by choices."""
         return self.machine(state).expand(state)
 
+    def is_stuck(self, state: State) -> bool:
+        """Whether no step but faults is enabled, cut or undefined. This is a deadlock unless the state `may_stop`."""
+        return self.expand(state).stuck
+
     def may_stop(self, state: State) -> bool:
         """Whether a `terminal` property holds, so that a state without steps is not a deadlock. Raises Fault."""
         terminal = [p for p in self.spec.properties if p.kind == "terminal"]
@@ -199,6 +203,7 @@ class Machine:
         self._choices: dict[int, tuple[ir.Binder, Eval]] = {}
         self._patterns: dict[int, list[State]] = {}
         self._free = free_variables(spec)
+        self._own = frozenset(i for i, decl in enumerate(spec.actions) if decl.prevents_deadlock)
 
     def clause(self, expr: ir.Expr) -> Eval:
         """The closure for a clause of a property, compiled on first use."""
@@ -267,20 +272,21 @@ class Machine:
 
     def expand(self, state: State) -> Expansion:
         steps: list[tuple[int, State]] = []
-        stops: list[CutOff | Fault] = []
+        stops: list[tuple[int, CutOff | Fault]] = []
 
         def emit(action: int, out: _Out, env: Env) -> None:
             if isinstance(out, list):
                 steps.append((action, tuple(out)))
             else:
-                stops.append(out)
+                stops.append((action, out))
 
         for enter in self._actions:
             enter(state, {OLD: state}, emit)
+        only_faults = self._own.isdisjoint(action for action, _ in itertools.chain(steps, stops))
         if not stops:
-            return Expansion(steps)
-        cut = frozenset(stop.bound for stop in stops if isinstance(stop, CutOff))
-        return Expansion(steps, cut, any(isinstance(stop, Fault) for stop in stops))
+            return Expansion(steps, only_faults=only_faults)
+        cut = frozenset(stop.bound for _, stop in stops if isinstance(stop, CutOff))
+        return Expansion(steps, cut, any(isinstance(stop, Fault) for _, stop in stops), only_faults)
 
     def labelled(self, state: State) -> Iterator[Taken | CutStep | FailedStep]:
         found: list[Taken | CutStep | FailedStep] = []

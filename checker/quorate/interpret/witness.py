@@ -116,6 +116,13 @@ def why_true(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State)
     return tuple(_explained(interpreter, clause, state, None, True) for clause in clauses)
 
 
+def why_stuck(interpreter: Interpreter, state: State) -> str:
+    """The faults that are possible in a deadlock, as a note. Empty if there are none."""
+    actions = interpreter.spec.actions
+    faults = dict.fromkeys(f"`{actions[number].family}`" for number, _ in interpreter.expand(state).steps)
+    return f"a fault may never happen, so {' or '.join(faults)} is no way out" if faults else ""
+
+
 def fault_at(interpreter: Interpreter, properties: Iterable[Sequence[ir.Expr]], run: Sequence[State]) -> Fault | None:
     """The undefined operation at the end of a run: in a property of the last state or step, or in the next step."""
     last, old = run[-1], run[-2] if len(run) > 1 else None

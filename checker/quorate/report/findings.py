@@ -36,7 +36,7 @@ RULES = {
         Rule("violated-step", "A run has a step that a step property forbids."),
         Rule("violated-liveness", "A fair run never reaches a goal of a liveness property."),
         Rule("unreachable", "No reachable state satisfies a `reachable` property."),
-        Rule("deadlock", "A run leads to a state in which no step is enabled."),
+        Rule("deadlock", "A run leads to a state in which no step is enabled, except for faults."),
         Rule("undefined-operation", "A run applies an operation to a value for which it is undefined."),
         Rule("out-of-range", "A run assigns a variable a value outside its range."),
         Rule("expectation-not-met", "The result differs from an expectation of the instance."),

@@ -46,7 +46,8 @@ static bool sample_step(Sample *sample)
     bool deadlock = expand_all(walk, consider);
     if (w->dropped) end_search(walk, NO_ROOM);
     if (w->cuts && is_new(walk, &sample->seen, scrambled(here))) count_bounds(walk);
-    if (deadlock || w->faulty) note(walk, deadlock ? DEADLOCK : FAULT);
+    if (deadlock) note(walk, DEADLOCK);
+    if (w->faulty) note(walk, FAULT);
     if (w->faulty || sample->least == UINT64_MAX) return false;
     w->label = sample->label;
     w->touched = sample->touched;

@@ -23,11 +23,13 @@ typedef struct {
 
 #define ANY_PARTY UINT32_MAX /* in an edited label: any step of the action */
 
+static void ignore(Worker *w UNUSED) {}
+
 /* Whether the finding is about the steps from the current state, and is there. */
 static bool ends_badly(Shrinking *s)
 {
     if (s->finding >= FIRST_GOAL) return false;
-    bool deadlock = is_deadlock(&s->walk);
+    bool deadlock = expand_all(&s->walk, ignore);
     return s->finding == DEADLOCK ? deadlock : s->walk.worker.faulty;
 }
 

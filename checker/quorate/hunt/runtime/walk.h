@@ -247,11 +247,12 @@ static bool expand_all(Walk *walk, void (*visit)(Worker *))
     return !w->alive && !walk->model->terminal(w);
 }
 
-static void ignore(Worker *w UNUSED) {}
-
+/* Whether the current state is a deadlock. The step that was taken, which may be a fault, remains. */
 static bool is_deadlock(Walk *walk)
 {
-    return expand_all(walk, ignore);
+    Worker all = walk->worker;
+    all.admitted = walk->everyone;
+    return walk->model->is_stuck(&all) && !walk->model->terminal(&walk->worker);
 }
 
 /* --- findings ----------------------------------------------------------------------------------------------------- */

@@ -121,10 +121,16 @@ def _functions(
         for number, action in enumerate(spec.actions)
     ]
     yield from steps
-    yield c.Function("expand", "void", (THE_WORKER, STATE_BEFORE), tuple(_call(step, STATE_BEFORE) for step in steps))
+    own = [step for step, action in zip(steps, spec.actions, strict=True) if action.prevents_deadlock]
+    faults = [i for i, action in enumerate(spec.actions) if not action.prevents_deadlock]
+    yield _each("expand", steps)
+    yield _each("expand_protocol", own)
+    yield _each("expand_faults", [steps[i] for i in faults])
     if nodes is not None:
         calls = (c.When(c.operation("==", ACTION, i), (_call(step, STATE_BEFORE),)) for i, step in enumerate(steps))
         yield c.Function("expand_action", "void", (THE_WORKER, ACTION, STATE_BEFORE), tuple(calls))
+        tests = (c.When(c.operation("==", ACTION, i), (c.Return(c.TRUE),)) for i in faults)
+        yield c.Function("is_fault", "bool", (ACTION,), (*tests, c.Return(c.FALSE)))
     goals = [
         goal_function(encoding, number, goal, touch.local.get(number)) for number, goal in enumerate(problem.goals)
     ]
@@ -137,6 +143,11 @@ def _functions(
         yield from symmetry.functions(encoding, sorts)
     if sorts and fairness:
         yield symmetry.group_function(encoding, sorts)
+
+
+def _each(name: str, steps: Sequence[c.Function]) -> c.Function:
+    """The function that calls all of these with a state."""
+    return c.Function(name, "void", (THE_WORKER, STATE_BEFORE), tuple(_call(step, STATE_BEFORE) for step in steps))
 
 
 def _call(function: c.Function, *arguments: c.Name) -> c.Do:

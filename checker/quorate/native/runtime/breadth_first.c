@@ -118,9 +118,10 @@ static inline void expand_state(Worker *w, const State *s)
     w->parent = hash_of(s);
     w->cuts = 0;
     w->failed = false;
-    expand(w, s);
+    expand_protocol(w, s);
     if (w->steps == steps && w->cuts == 0 && !w->failed && wanted(w, DEADLOCK) && !terminal(w, s))
         keep_finding(w, DEADLOCK, IN_EXPANDED, s, UINT32_MAX, NULL);
+    expand_faults(w, s);
     FOR_EACH_BIT(bound, w->cuts) w->bounds[bound]++;
 }
 

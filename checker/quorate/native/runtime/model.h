@@ -101,7 +101,10 @@ typedef struct {
 
 static inline void initial_states(Worker *w);         /* calls `emit_initial` */
 static inline void expand(Worker *w, const State *s); /* calls `emit`, `emit_still`, `undefined` and `cut` */
-static inline bool terminal(Worker *w, const State *s); /* whether a state without steps is not a deadlock */
+/* The two parts of `expand`. A state is a deadlock if the first one reports nothing, and the state is not `terminal`. */
+static inline void expand_protocol(Worker *w, const State *s);
+static inline void expand_faults(Worker *w, const State *s);
+static inline bool terminal(Worker *w, const State *s);
 static inline void check_state(Worker *w, uint64_t touched, const State *s); /* calls `found` */
 static inline void check_step(Worker *w, uint64_t touched, const State *s, uint32_t action, const State *next);
 
@@ -117,8 +120,7 @@ HOT void emit_still(Worker *w, uint32_t action); /* a step to the same state */
 static inline void emit_initial(Worker *w, const State *state);
 
 /* In `expand`: a step of `action` from the current state has an undefined operation or a value out of range. The step
- * is disabled, and generated code continues with the next choice. Also in `terminal`, with UINT32_MAX as the action. A
- * state with an undefined step is not a deadlock. */
+ * is disabled, and generated code continues with the next choice. Also in `terminal`, with UINT32_MAX as the action. */
 static inline void undefined(Worker *w, uint32_t finding, uint32_t action);
 
 #ifdef FAIRNESS
@@ -130,6 +132,7 @@ static inline void fair(Worker *w, uint32_t action, uint64_t group);
 
 #ifdef WALKS
 static inline void expand_action(Worker *w, uint32_t action, const State *s); /* of the model: `expand` for one action */
+static inline bool is_fault(uint32_t action); /* of the model: whether the action belongs to `expand_faults` */
 
 /* After each choice of a node or a message: whether this node, or the sender or receiver, takes part in steps. The nodes
  * of all roles are numbered in one sequence. */
@@ -142,7 +145,7 @@ static inline void offer(Worker *w, uint64_t key, uint64_t party, bool costly);
 HOT bool accepts(const Worker *w);
 #endif
 
-/* In `expand`: a bound of the instance disabled a step. A state in which this happens is not a deadlock. */
+/* In `expand`: a bound of the instance disabled a step. */
 static inline void cut(Worker *w, uint32_t bound);
 
 /* In `check_state`: the state violates an invariant, satisfies a `reachable` property, or makes a property undefined.

@@ -113,12 +113,25 @@ static bool act(Worker *w, uint32_t action)
     w->rank = 0;
     w->least = NO_RANK;
     w->spoiled = false;
+    bool alive = w->alive;
     expand_action(w, action, (const State *)w->state);
+    if (is_fault(action)) w->alive = alive;
     return w->least != NO_RANK;
 }
 
 static void check_start(Worker *w) { evaluate(w, ALL_TOUCHED, NULL, w->state); }
 static void check(Worker *w) { evaluate(w, w->touched, w->state, w->next); }
+
+/* Uses a copy of the worker, whose first step is enough. */
+static bool is_stuck(Worker *w)
+{
+    static const uint8_t nothing[FINDINGS];
+    State next;
+    Worker trial = {.state = w->state, .next = next.w, .choice = ANY, .admitted = w->admitted, .wanted = nothing};
+    for (uint32_t action = 0; action < ACTIONS && !trial.alive; action++)
+        if (!is_fault(action)) act(&trial, action);
+    return !trial.alive;
+}
 
 static bool may_stop(Worker *w)
 {
@@ -126,4 +139,4 @@ static bool may_stop(Worker *w)
     return terminal(w, (const State *)w->state) || w->spoiled;
 }
 
-const Walker walker = {STATE_WORDS, ACTIONS, FINDINGS, BOUNDS, act, check_start, check, may_stop};
+const Walker walker = {STATE_WORDS, ACTIONS, FINDINGS, BOUNDS, act, check_start, check, is_stuck, may_stop};

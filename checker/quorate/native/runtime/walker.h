@@ -35,7 +35,7 @@ struct Worker {
     Label label;
 
     /* Only ever set or increased by the kernel. */
-    bool alive;       /* the state is not a deadlock */
+    bool alive;       /* a step other than a fault was computed, so the state is not a deadlock */
     bool faulty;      /* a step from the state, or `terminal`, is undefined */
     uint64_t cuts;    /* the bounds that disabled a step */
     uint64_t dropped; /* steps that were left out because a list was full */
@@ -54,6 +54,7 @@ typedef struct {
     bool (*act)(Worker *, uint32_t action); /* whether it took a step */
     void (*check_start)(Worker *);          /* the properties of `state` */
     void (*check)(Worker *);                /* those of the step that was taken, and of `next` */
+    bool (*is_stuck)(Worker *);             /* whether only faults are possible in `state`; takes no step */
     bool (*terminal)(Worker *);
 } Walker;
 

@@ -195,7 +195,7 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
         case Status.UNKNOWN, _:
             return f"{result.name} may be violated: {forever(result.trace)}" if result.trace else result.name
         case _, "deadlock":
-            return f"Deadlock {when}: no step is enabled"
+            return f"Deadlock {when}: {why_deadlock(result)}"
         case _, kind if kind in _ERRORS:
             return f"{_ERRORS[kind].capitalize()} {when}"
         case _, "step" if result.message:  # a log deviates, and the trace has only the accepted steps
@@ -204,6 +204,11 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
             return f"{result.name} is violated by step {len(result.trace.steps)}"
         case _:
             return f"{result.name} is violated {when}".rstrip()
+
+
+def why_deadlock(result: PropertyResult) -> str:
+    """What makes the state a deadlock. The message of the result names the faults that are enabled."""
+    return "only faults are enabled" if result.message else "no step is enabled"
 
 
 def texts(clauses: tuple[Clause, ...]) -> Iterator[str]:
