@@ -30,13 +30,13 @@ instance i
 
 
 def test_a_constraint_is_counted_and_causes_no_deadlock_or_counterexample() -> None:
-    verdict = verdict_of(COUNTER.format(start=0))
+    verdict = verdict_of(COUNTER.format(start=0) + "    check Alternates, Deadlock")
     assert not verdict.violations and verdict.census.bounds == (("constraint count <= 2", 1),)
     assert result(verdict, "Alternates").only_within_bounds and ("constraint", "count <= 2") in verdict.sizes
 
 
 def test_initial_states_outside_of_a_constraint_are_left_out() -> None:
-    assert result(verdict_of(COUNTER.format(start="any")), "Small").status is Status.HOLDS
+    assert verdict_of(COUNTER.format(start="any") + "    check Deadlock").census.states == 8
     assert codes_of(COUNTER.format(start=3)) == ["Q0512"]
 
 

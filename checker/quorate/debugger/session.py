@@ -65,6 +65,7 @@ class Session:
         self._start = first_state(self._interpreter)
         self._taken: tuple[Taken, ...] = ()
         self.position = 0
+        self._cut_off: State | None = None
         self.watched: tuple[str, ...] = ()
 
     @property
@@ -94,10 +95,17 @@ class Session:
     def _state(self) -> State:
         return self._taken[self.position - 1].state if self.position else self._start
 
+    @property
+    def _is_cut_off(self) -> bool:
+        """Whether the current state is outside of a constraint. A saved counterexample can end in such a state."""
+        return self._state == self._cut_off
+
     # --- steps --------------------------------------------------------------------------------------
 
     def steps(self) -> tuple[NamedStep, ...]:
         """The enabled steps, always in the same order."""
+        if self._is_cut_off:
+            return ()
         state = self._state
         writer = TraceWriter(self._interpreter, state)
         taken = (each for each in self._interpreter.steps(state) if isinstance(each, Taken))
@@ -183,7 +191,7 @@ class Session:
         """The results of all invariants and lemmas in the current state, and of `step` properties for the last step."""
         checked = ("invariant", "lemma", "step") if self.position else ("invariant", "lemma")
         found = [self._result(p) for p in self.spec.properties if p.kind in checked]
-        if self._interpreter.is_stuck(self._state):
+        if not self._is_cut_off and self._interpreter.is_stuck(self._state):
             found.append(self._deadlock())
         return tuple(found)
 
@@ -212,6 +220,8 @@ class Session:
         The search ends after about `most` states, or with a keyboard interrupt.
         """
         condition = self._expression(text, ty.Bool())
+        if self._is_cut_off:
+            raise _wrong("this state is outside of a constraint, so it has no steps", "go to the state before it")
         answer, steps = nearest(self.spec, self._interpreter, self._state, condition, most, progress)
         if steps:
             self._taken = (*self._taken[: self.position], *steps)
@@ -247,6 +257,7 @@ class Session:
         """Repeat the steps of a saved run as far as possible, and return their number."""
         done = repeat(self._interpreter, run)
         self._start, self._taken, self.position = done.start, done.taken, len(done.taken)
+        self._cut_off = self._state if done.leaves else None
         return self.position
 
 

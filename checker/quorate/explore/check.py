@@ -11,6 +11,7 @@ from dataclasses import replace
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine, ReducedAnswer
 from quorate.explore.expectations import expectations, notes
+from quorate.explore.left_out import with_left_out
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
 from quorate.explore.liveness.results import of_fault
 from quorate.explore.liveness.state_space import SearchBudget
@@ -50,7 +51,7 @@ def check(
         question = wanted = problem(interpreter, options, whole=whole)
         if Preserves.DEADLOCKS not in engine.preserves:
             question = problem(interpreter, replace(options, deadlock=False), whole=whole)
-        answer = engine.answer(question, options, progress)
+        answer = with_left_out(question, options, lambda rest: engine.answer(question, rest, progress))
         if wanted.deadlock and Preserves.DEADLOCKS not in answer.preserves:
             unchecked = f"deadlocks are not checked: the engine `{answer.engine}` does not find them"
             question, answer = replace(question, deadlock=False), replace(answer, notes=(unchecked, *answer.notes))
@@ -230,7 +231,7 @@ def _result(question: Problem, goal: Goal, found: Found | None, reach: Extent) -
     if found is None:
         return _unseen(known, reach)
     interpreter, run = question.interpreter, found.run
-    trace = trace_from_states(interpreter, run, goal.clauses)
+    trace = trace_from_states(interpreter, run, goal.clauses, may_leave=goal.is_violation)
     last, old = run[-1], run[-2] if goal.kind == "step" else None
     if interpreter.holds(goal.clauses, last, old) is goal.is_violation:
         raise NotARun(f"the run reported for `{goal.name}` does not show it")

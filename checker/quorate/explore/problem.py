@@ -9,6 +9,7 @@ from typing import Literal
 from quorate.explore.capabilities import Preserves
 from quorate.explore.search import DEADLOCK, FAULT
 from quorate.explore.vacuity import probes
+from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.source import Diagnostic, Span, SpecError
@@ -64,6 +65,16 @@ class Problem:
     def ignores(self, subject: int) -> bool:
         """Whether the subject is a waypoint of another search. All searches have the same goals, to compile once."""
         return subject >= 0 and subject != self.target and self.goals[subject].kind == "waypoint"
+
+    def is_shown(self, subject: int, before: State, after: State) -> bool:
+        """Whether a step or its new state violates the goal `subject` or, for `FAULT`, makes such a goal undefined."""
+        for goal in (g for g in self.goals if g.is_violation) if subject == FAULT else (self.goals[subject],):
+            try:
+                if not self.interpreter.holds(goal.clauses, after, before) and subject != FAULT:
+                    return True
+            except Fault:
+                return subject == FAULT
+        return False
 
     @property
     def needs(self) -> Preserves:

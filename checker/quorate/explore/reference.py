@@ -46,9 +46,9 @@ def watch(interpreter: Interpreter, goal: Goal) -> Watch:
     """The predicate on states or steps that detects a goal."""
     if goal.kind == "step":
         keeps = interpreter.step_predicate(goal.clauses)
-        return Watch(on_step=lambda before, after: not keeps(before, after))
+        return Watch(on_step=lambda before, after: not keeps(before, after), beyond=True)
     holds = interpreter.predicate(goal.clauses)
-    return Watch(on_state=(lambda state: not holds(state)) if goal.is_violation else holds)
+    return Watch(on_state=(lambda state: not holds(state)) if goal.is_violation else holds, beyond=goal.is_violation)
 
 
 def reference_runs(

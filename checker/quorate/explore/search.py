@@ -35,10 +35,20 @@ class Model(Protocol):
 
 @frozen
 class Watch:
-    """A predicate on states (`on_state`) or steps (`on_step`) to search for until it is true. It may raise Fault."""
+    """A predicate on states (`on_state`) or steps (`on_step`) to search for until it is true. It may raise Fault.
+
+    With `beyond`, it also applies to the steps that a constraint cuts, and to their new states.
+    """
 
     on_state: Callable[[Any], bool] | None = None
     on_step: Callable[[Any, Any], bool] | None = None
+    beyond: bool = False
+
+    def shows(self, before: Any, after: Any) -> bool:
+        """Whether the predicate is true for a step or its new state."""
+        if self.on_state is not None:
+            return self.on_state(after)
+        return self.on_step is not None and self.on_step(before, after)
 
 
 @frozen
@@ -133,7 +143,7 @@ class Found:
     """A finding. `subject` is the position of a watch, `DEADLOCK` or `FAULT`; `run` shows it.
 
     For a watch on steps, the last two states of the run are the step. For a fault, an expression or a step property is
-    undefined in the last state.
+    undefined in the last state. The last state of a violation or fault can be outside of a constraint.
     """
 
     subject: int
@@ -264,6 +274,8 @@ class _Search:
             elif following.get(successor, -1) > action:
                 following[successor] = action
             self.look_at_step(state, successor)
+        for successor in expansion.beyond:
+            self.look_beyond(state, successor)
         self.transitions += len(expansion.steps)
         for bound in expansion.cut:
             self.bounds[bound] = self.bounds.get(bound, 0) + 1
@@ -292,6 +304,14 @@ class _Search:
         for i, on_step in self.on_steps:
             try:
                 if on_step(state, successor):
+                    self.hit(i, state, successor)
+            except Fault:
+                self.hit(FAULT, state, successor)
+
+    def look_beyond(self, state: Any, successor: Any) -> None:
+        for i, watch in enumerate(self.watches):
+            try:
+                if watch.beyond and i not in self.found and watch.shows(state, successor):
                     self.hit(i, state, successor)
             except Fault:
                 self.hit(FAULT, state, successor)

@@ -15,6 +15,7 @@ from typing import TypeAlias
 from quorate.bounds import Bound
 from quorate.explore.capabilities import Preserves
 from quorate.explore.check import Extent, to_verdict
+from quorate.explore.left_out import with_left_out
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.reference import watch
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Ended, Found, OnProgress, Progress, Watch, memory_used
@@ -88,11 +89,17 @@ def simulate(
     options = options or Options()
     with shallow(spec):
         question = problem(Interpreter(instantiate(for_instance(spec, decl), decl)), options)
-        sample = sampler(question, walks, options, progress)
-        verdict = to_verdict(question, sample.answer, _extent(sample.answer, walks, sample.walks))
+        samples: list[WalkSample] = []
+
+        def walk(rest: Options) -> Answer:
+            samples.append(sampler(question, walks, rest, progress))
+            return samples[0].answer
+
+        answer = with_left_out(question, options, walk)
+        verdict = to_verdict(question, answer, _extent(answer, walks, sum(each.walks for each in samples)))
         verdict = with_unchecked_liveness(verdict, question.interpreter.spec)
     decided = tuple(e for e in verdict.expectations if e.met is not None)
-    return replace(verdict, expectations=decided, notes=sample.answer.notes)
+    return replace(verdict, expectations=decided, notes=answer.notes)
 
 
 def _extent(answer: Answer, walks: Walks, taken: int) -> Extent:
@@ -157,6 +164,8 @@ class _Walker:
             self._check_limits(len(run) - 1)
             expansion = self.question.interpreter.expand(run[-1])
             self._count_bounds(run, expansion)
+            for after in expansion.beyond:
+                self._see_beyond([*run, after])
             if expansion.stuck and self.question.deadlock:
                 self._stuck(run)
             if expansion.faulty:
@@ -190,6 +199,15 @@ class _Walker:
                 if each.on_state is not None and new and each.on_state(run[-1]):
                     self._hit(i, run)
                 if each.on_step is not None and len(run) > 1 and each.on_step(run[-2], run[-1]):
+                    self._hit(i, run)
+            except Fault:
+                self._hit(FAULT, run)
+
+    def _see_beyond(self, run: list[State]) -> None:
+        """Check the last step of a run, which a constraint cuts."""
+        for i, each in enumerate(self.watches):
+            try:
+                if each.beyond and i not in self.found and each.shows(run[-2], run[-1]):
                     self._hit(i, run)
             except Fault:
                 self._hit(FAULT, run)

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from quorate.explore.check import Extent, extent, to_verdict
 from quorate.explore.engine import Unavailable
+from quorate.explore.left_out import with_left_out
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.search import DEADLOCK, Answer, End, OnProgress
 from quorate.explore.unchecked import with_unchecked_liveness
@@ -43,7 +44,7 @@ def hunt(
     with shallow(spec):
         question = question_of(spec, decl, options, witnesses)
         try:
-            answer = search(question, plan, options, progress)
+            answer = with_left_out(question, options, lambda rest: search(question, plan, rest, progress))
         except Unavailable as reason:
             raise uncompiled(reason) from None
         verdict = verdict_of(question, answer, plan, options)

@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack, closing
 from ctypes import POINTER, byref, c_uint8, c_uint32, c_uint64
 from functools import cached_property
+from itertools import islice
 
 from quorate.bounds import Bound
 from quorate.explore.engine import GOALS, Unavailable, require
@@ -29,6 +30,7 @@ from quorate.hunt.structures import (
 from quorate.hunt.tactics import Tactic, Terrain, terrain_of
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun
+from quorate.interpret.witness import fault_at
 from quorate.language import ir
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
@@ -260,6 +262,7 @@ class Shrinking(Walking):
     def __init__(self, walker: Walker, subject: int, trail: Trail, effort: int, seed: int) -> None:
         start = _packed(walker.program, trail.start)
         self._start, self._size, self._run = trail.start, len(start), _run_of(trail)
+        self._subject = subject
         self._states = ctypes.create_string_buffer(start, self._size * (self._run.length + 1))
         arguments = walker.subjects.index(subject), byref(self._run), self._states
         super().__init__(walker, Allowance((trail.start,), seed, effort, _MOST), walker.searches.shrink, *arguments)
@@ -277,6 +280,22 @@ class Shrinking(Walking):
         if ending is not Ending.FOUND:
             raise NotARun("the steps of a walk cannot be repeated")
         packed, size = self._states.raw, self._size
-        return tuple(
-            state_of(self.walker.program, packed[i * size : (i + 1) * size]) for i in range(self._run.length + 1)
-        )
+        run = (state_of(self.walker.program, packed[i * size : (i + 1) * size]) for i in range(self._run.length + 1))
+        return _with_cut_step(self.walker.problem, self._subject, tuple(run))
+
+
+def _with_cut_step(problem: Problem, subject: int, run: tuple[State, ...]) -> tuple[State, ...]:
+    """The run of a walk, and then the step that a constraint cuts, if only that one shows the subject."""
+    if problem.interpreter.beyond is None or _ends_with(problem, subject, run):
+        return run
+    cut = problem.interpreter.expand(run[-1]).beyond
+    return (*run, *islice((after for after in cut if problem.is_shown(subject, run[-1], after)), 1))
+
+
+def _ends_with(problem: Problem, subject: int, run: tuple[State, ...]) -> bool:
+    checked = [goal for goal in problem.goals if len(run) > 1 or goal.kind != "step"]
+    if subject == FAULT:
+        return fault_at(problem.interpreter, (goal.clauses for goal in checked), run) is not None
+    if subject == DEADLOCK or not problem.goals[subject].is_violation:
+        return True
+    return problem.goals[subject] in checked and problem.is_shown(subject, run[max(0, len(run) - 2)], run[-1])

@@ -15,12 +15,14 @@ class Expansion:
 
     `steps`: the number of the action and the new state for each step, including duplicates. `cut`: the bounds that
     disable a step. `faulty`: a step is undefined. `only_faults`: none of all these steps prevents a deadlock.
+    `beyond`: the new states of the steps that only a constraint cuts.
     """
 
     steps: Sequence[tuple[int, Any]]
     cut: frozenset[Bound] = frozenset()
     faulty: bool = False
     only_faults: bool = False
+    beyond: Sequence[Any] = ()
 
     @property
     def stuck(self) -> bool:

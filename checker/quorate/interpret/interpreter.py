@@ -9,9 +9,11 @@ import itertools
 import operator
 import random
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cached_property
 from typing import Any, TypeAlias
 
-from quorate.bounds import Bound
+from quorate.bounds import Bound, Constraint
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import OLD, PICKS, Evaluator
@@ -22,6 +24,7 @@ from quorate.interpret.initial_states import InitialPredicate
 from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language.analysis import Analysis
+from quorate.language.constraints import beyond
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
@@ -88,6 +91,14 @@ class Interpreter:
         evaluator = Evaluator(domains, reads(self.instance))
         return Machine(self.spec, evaluator, Executor(evaluator, self.spec.variables))
 
+    @cached_property
+    def beyond(self) -> Interpreter | None:
+        """The initial states and the steps that the constraints of the instance cut off, if it has constraints."""
+        spec = beyond(self.spec, self.instance.decl)
+        if spec is None:
+            return None
+        return Interpreter(replace(self.instance, spec=spec, decl=replace(self.instance.decl, constraints=())))
+
     # --- the model ----------------------------------------------------------------------------------
 
     def initial(self) -> Iterator[State]:
@@ -112,11 +123,15 @@ class Interpreter:
 
     def expand(self, state: State) -> Expansion:
         """All steps from a state, ordered by action and then by choices."""
-        return self.machine(state).expand(state)
+        found = self.machine(state).expand(state)
+        if not any(isinstance(bound, Constraint) for bound in found.cut) or self.beyond is None:
+            return found
+        cut = self.beyond.expand(state)
+        return replace(found, faulty=found.faulty or cut.faulty, beyond=[after for _, after in cut.steps])
 
     def is_stuck(self, state: State) -> bool:
         """Whether no step but faults is enabled, cut or undefined. This is a deadlock unless the state `may_stop`."""
-        return self.expand(state).stuck
+        return self.machine(state).expand(state).stuck
 
     def may_stop(self, state: State) -> bool:
         """Whether a `terminal` property holds, so that a state without steps is not a deadlock. Raises Fault."""
@@ -128,6 +143,10 @@ class Interpreter:
     def steps(self, state: State) -> Iterator[Taken | CutStep | FailedStep]:
         """Like `expand`, with the choices of each step, and with the steps that were stopped."""
         return self.machine(state).labelled(state)
+
+    def steps_beyond(self, state: State) -> Iterator[Taken | CutStep | FailedStep]:
+        """Like `steps`, for the steps that a constraint cuts, as if it did not."""
+        return iter(()) if self.beyond is None else self.beyond.steps(state)
 
     def evaluate(self, expr: ir.Expr, state: State, names: Env | None = None, old: State | None = None) -> Any:
         """The value of an expression in a state, for these bound names. Raises Fault."""

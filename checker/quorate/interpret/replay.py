@@ -33,29 +33,32 @@ def trace_from_states(
     from_anywhere: bool = False,
     loop_from: int | None = None,
     excluded: Collection[int] = (),
+    may_leave: bool = False,
 ) -> Trace:
     """The trace of a run given by its states. If several steps connect two states, the trace has the first.
 
     The trace also has the constants, and the quorums that the steps and `clauses` use. `loop_from` is as in `Trace`;
-    the steps of the loop are not of the actions `excluded`.
+    the steps of the loop are not of the actions `excluded`. With `may_leave`, the last state can violate a constraint.
 
     Raises NotARun if no step connects two states, or if the first state is not initial (unless `from_anywhere`).
     """
-    if not from_anywhere and not interpreter.is_initial(states[0]):
+    last = (interpreter, interpreter.beyond) if may_leave and interpreter.beyond is not None else (interpreter,)
+    first = last if len(states) == 1 else (interpreter,)
+    if not from_anywhere and not any(each.is_initial(states[0]) for each in first):
         raise NotARun("the first state is not an initial state")
     if loop_from is not None and states[loop_from] != states[-1]:
         raise NotARun("the loop does not return to its first state")
     taken = []
     for n, (before, after) in enumerate(pairwise(states), start=1):
         no = excluded if loop_from is not None and n > loop_from else ()
-        taken.append(_step_between(interpreter, before, after, n, no))
+        taken.append(_step_between(last if n == len(states) - 1 else (interpreter,), before, after, n, no))
     return trace_of_steps(interpreter, states[0], taken, clauses, loop_from)
 
 
 def _step_between(
-    interpreter: Interpreter, before: State, after: State, number: int, excluded: Collection[int]
+    interpreters: Sequence[Interpreter], before: State, after: State, number: int, excluded: Collection[int]
 ) -> Taken:
-    for taken in interpreter.steps(before):
+    for taken in chain.from_iterable(each.steps(before) for each in interpreters):
         if isinstance(taken, Taken) and taken.state == after and taken.action not in excluded:
             return taken
     raise NotARun(f"no step leads from state {number - 1} to state {number}")

@@ -131,7 +131,7 @@ def fault_at(interpreter: Interpreter, properties: Iterable[Sequence[ir.Expr]], 
             interpreter.holds(clauses, last, old)
         except Fault as fault:
             return fault
-    for taken in interpreter.steps(last):
+    for taken in (*interpreter.steps(last), *interpreter.steps_beyond(last)):
         if isinstance(taken, FailedStep):
             return _met_in(interpreter, last, taken)
     try:

@@ -6,10 +6,9 @@ The interpreter takes the steps again. For each step, it looks for a next state 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from itertools import chain
 
 from quorate.explore.problem import Problem
-from quorate.explore.search import FAULT
-from quorate.interpret.evaluation_errors import CutOff, Fault
 from quorate.interpret.interpreter import State, Taken
 from quorate.interpret.replay import NotARun
 
@@ -27,9 +26,10 @@ def unfold(
     states = [_first(problem.initial(), run[0], canonical)]
     for n, form in enumerate(run[1:], start=1):
         before = states[-1]
-        found = _after(problem, before, form, canonical)
+        found = _with_form(problem.interpreter.steps(before), form, canonical)
         if is_step and n == len(run) - 1:
-            found = (after for after in found if _shows(problem, subject, before, after))
+            found = chain(found, _with_form(problem.interpreter.steps_beyond(before), form, canonical))
+            found = (after for after in found if problem.is_shown(subject, before, after))
         after = next(found, None)
         if after is None:
             raise NotARun(f"no step from state {n - 1} leads to the canonical form of state {n}")
@@ -44,20 +44,7 @@ def _first(initial: Iterator[State], form: bytes, canonical: Canonical) -> State
     raise NotARun("no initial state has the canonical form of the first state")
 
 
-def _after(problem: Problem, state: State, form: bytes, canonical: Canonical) -> Iterator[State]:
-    for taken in problem.interpreter.steps(state):
+def _with_form(steps: Iterator[object], form: bytes, canonical: Canonical) -> Iterator[State]:
+    for taken in steps:
         if isinstance(taken, Taken) and canonical(taken.state) == form:
             yield taken.state
-
-
-def _shows(problem: Problem, subject: int, before: State, after: State) -> bool:
-    """Whether a step violates the step property `subject` or, for `FAULT`, makes a step property undefined."""
-    interpreter = problem.interpreter
-    goals = [g for g in problem.goals if g.kind == "step"] if subject == FAULT else [problem.goals[subject]]
-    for goal in goals:
-        try:
-            if not interpreter.holds(goal.clauses, after, before) and subject != FAULT:
-                return True
-        except (CutOff, Fault):
-            return subject == FAULT
-    return False

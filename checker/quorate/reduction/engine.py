@@ -10,6 +10,7 @@ from quorate.explore.engine import ReducedAnswer, ReducedProgress, Unavailable
 from quorate.explore.problem import Options, Problem
 from quorate.explore.search import Answer, End, Found, OnProgress, Progress
 from quorate.native.engine import explore as plain_search
+from quorate.reduction.cut_steps import has_cut_steps, is_covered, with_cut_steps
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions, Searched
 from quorate.reduction.runs import as_declared, run_of, sliced
@@ -48,7 +49,13 @@ def explore(
 
     def attempt(wider: Problem) -> ReducedAnswer:
         searched = search(wider, split(wider), options, report, reductions=reductions, start=start)
-        return _answer(problem, wider, searched)
+        answer = _answer(problem, wider, searched)
+        if answer.end is not End.COMPLETE or not has_cut_steps(wider):
+            return answer
+        further = with_cut_steps(wider)
+        searched = search(further, split(further), options, report, reductions=reductions, start=start)
+        declared = further if wider is problem else with_cut_steps(problem)
+        return _with_cut_findings(problem, answer, _answer(declared, further, searched))
 
     wider = with_smaller_ghosts(widened(problem))
     answer = attempt(lenient := with_repeated_lies(wider))
@@ -102,6 +109,14 @@ def _answer(problem: Problem, wider: Problem, searched: Searched) -> ReducedAnsw
         symmetry=searched.symmetry,
         unconfirmed=frozenset(subject for subject, each in found.items() if each is None),
     )
+
+
+def _with_cut_findings(problem: Problem, answer: ReducedAnswer, further: ReducedAnswer) -> ReducedAnswer:
+    """The answer with the findings of the search that also takes the steps that a constraint cuts."""
+    found = {each.subject: each for each in further.found if is_covered(problem, each)}
+    found |= {each.subject: each for each in answer.found}
+    doubts = answer.unconfirmed | further.unconfirmed | {each.subject for each in further.found}
+    return replace(answer, end=further.end, found=tuple(found.values()), unconfirmed=doubts - found.keys())
 
 
 def _replayed(problem: Problem, wider: Problem, found: Found) -> Found | None:

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 
 from quorate.explore.check import to_verdict
+from quorate.explore.left_out import left_out
 from quorate.explore.liveness.check import LivenessResults, unknown
 from quorate.explore.problem import Goal, Options, Problem, problem
 from quorate.explore.search import OnProgress
@@ -63,9 +64,13 @@ def follow(
         saved: tuple[Step, ...] = ()
         if route.start is not None:
             done, remarks = _repeated(question.interpreter, route.start)
+            if done.leaves:  # the search checks this state again, and must not go on from it
+                done = replace(done, taken=done.taken[:-1])
             saved = trace_of_steps(question.interpreter, done.start, done.taken).steps
             search.notes += remarks
             search.begin_with((done.start, *(each.state for each in done.taken)))
+        else:
+            search.found = {each.subject: each.run for each in left_out(question, options).found}
         reach = search.travel(attempts)
         wanted = (p for p in spec.liveness if decl.only is None or p.name in decl.only)
         liveness = LivenessResults(tuple(unknown(p, "not checked: the search is steered") for p in wanted))
@@ -100,6 +105,8 @@ def _repeated(interpreter: Interpreter, saved: SavedRun) -> tuple[Repeated, list
     steps = len(done.taken)
     if done.differences[0]:
         why = f"no initial state has its value of `{done.differences[0][0]}`"
+    elif done.leaves and not steps:
+        why = "its only state is outside of a constraint"
     elif steps < len(saved.steps):
         why = f"step {steps + 1}, `{saved.steps[steps]}`, is not enabled"
     else:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from itertools import chain
 
 from quorate.interpret.instance import selected_instances
 from quorate.interpret.interpreter import Interpreter, State, Taken
@@ -127,27 +128,33 @@ def _of_itf(file: str, meta: object, states: Sequence[object]) -> SavedRun:
 @frozen
 class Repeated:
     """The steps of a saved run, as far as they are enabled. `differences` has, for each state, the variables and
-    constants whose values are not the saved ones."""
+    constants whose values are not the saved ones. `leaves`: a constraint cuts the last state off."""
 
     start: State
     taken: tuple[Taken, ...]
     differences: tuple[tuple[str, ...], ...]
+    leaves: bool = False
 
 
 def repeat(interpreter: Interpreter, run: SavedRun) -> Repeated:
     """Repeat the steps of a run as far as possible. The instance must have an initial state."""
     start, first = _closest(interpreter, interpreter.initial(), run.states[0])
-    state, taken, differences = start, [], [first]
+    if first and not run.steps and interpreter.beyond is not None:
+        left_out, others = _closest(interpreter, chain([start], interpreter.beyond.initial()), run.states[0])
+        return Repeated(left_out, (), (others,), leaves=left_out != start)
+    state, taken, differences, leaves = start, list[Taken](), [first], False
     writer = TraceWriter(interpreter, start)
     for name, saved in zip(run.steps, run.states[1:], strict=True):
-        enabled = (each for each in interpreter.steps(state) if isinstance(each, Taken))
+        cut = list(interpreter.steps_beyond(state)) if len(taken) + 1 == len(run.steps) else []
+        enabled = (each for each in chain(interpreter.steps(state), cut) if isinstance(each, Taken))
         named = [each for each in enabled if event(writer.step(state, each)) == name]
         if not named:
             break
         state, different = _closest(interpreter, (each.state for each in named), saved)
         taken.append(next(each for each in named if each.state == state))
         differences.append(different)
-    return Repeated(start, tuple(taken), tuple(differences))
+        leaves = taken[-1] in cut
+    return Repeated(start, tuple(taken), tuple(differences), leaves)
 
 
 def _closest(

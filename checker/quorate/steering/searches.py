@@ -62,7 +62,9 @@ class SteeredSearch:
         A random search needs this, since it may reach a waypoint in a state that leads nowhere.
         """
         if self.question.last_level(self.found) is not None:
-            self.notes.append("the saved run itself shows the violation; `--continue` searches beyond it")
+            self.notes += ["the saved run itself shows the violation; `--continue` searches beyond it"] * bool(
+                self.runs
+            )
             return Extent(Assurance.INCONCLUSIVE, "the search ended with a violation")
         start, furthest, dead_ends = self.runs, self.passed, 0
         for solve in attempts:

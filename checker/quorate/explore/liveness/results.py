@@ -23,7 +23,7 @@ def known(property_: ir.Liveness, status: Status, message: str = "") -> Property
 
 def of_fault(interpreter: Interpreter, run: Sequence[State], fault: Fault) -> PropertyResult:
     """The result for a run that ends with an undefined operation or a value outside its range."""
-    name, trace = "Range" if fault.kind == "range" else "Undefined", trace_from_states(interpreter, run)
+    name, trace = "Range" if fault.kind == "range" else "Undefined", trace_from_states(interpreter, run, may_leave=True)
     return PropertyResult(
         name, fault.kind, Status.VIOLATED, place(fault.span), trace, message=fault.message, code=fault.code
     )

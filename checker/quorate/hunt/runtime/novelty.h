@@ -96,6 +96,7 @@ static bool random_step(Novelty *n)
         moved = try_actions(n);
     }
     if (!w->alive && walk->wanted[DEADLOCK] && is_deadlock(walk)) note(walk, DEADLOCK);
+    inspect_cut_steps(walk);
     if (w->faulty) note(walk, FAULT);
     return moved;
 }

@@ -44,6 +44,7 @@ static bool sample_step(Sample *sample)
     sample->salt = draw(w);
     sample->least = UINT64_MAX;
     bool deadlock = expand_all(walk, consider);
+    inspect_cut_steps(walk);
     if (w->dropped) end_search(walk, NO_ROOM);
     if (w->cuts && is_new(walk, &sample->seen, scrambled(here))) count_bounds(walk);
     if (deadlock) note(walk, DEADLOCK);

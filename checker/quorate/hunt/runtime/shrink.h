@@ -28,9 +28,11 @@ static void ignore(Worker *w UNUSED) {}
 /* Whether the finding is about the steps from the current state, and is there. */
 static bool ends_badly(Shrinking *s)
 {
-    if (s->finding >= FIRST_GOAL) return false;
-    bool deadlock = expand_all(&s->walk, ignore);
-    return s->finding == DEADLOCK ? deadlock : s->walk.worker.faulty;
+    Worker *w = &s->walk.worker;
+    if (s->finding == DEADLOCK) return is_deadlock(&s->walk);
+    if (s->finding == FAULT) expand_all(&s->walk, ignore);
+    s->walk.model->check_cut(w);
+    return w->hit_count || (s->finding == FAULT && w->faulty);
 }
 
 /* Try `count` edited steps after the first `kept` steps of the run. If they show the finding, they replace the rest. */

@@ -47,6 +47,7 @@ static int sweep_states(Walk *walk)
         if (i == level_end) sweep->depth++, level_end = walk->links.count;
         go_to(walk, sweep->states.at + i * walk->words, (uint32_t)i);
         if (expand_all(walk, sweep_step)) note(walk, DEADLOCK);
+        inspect_cut_steps(walk);
         if (walk->worker.faulty) note(walk, FAULT);
         count_bounds(walk);
     }

@@ -297,6 +297,14 @@ static void note_hits(Walk *walk, const Label *last)
     end_if_enough(walk);
 }
 
+/* Check the steps from the current state that a constraint cuts. The run to such a finding lacks its last step. */
+HOT void inspect_cut_steps(Walk *walk)
+{
+    if (!walk->worker.cuts) return;
+    walk->model->check_cut(&walk->worker);
+    if (walk->worker.hit_count) note_hits(walk, NULL);
+}
+
 /* Check the step that was taken, before `advance`. */
 HOT void inspect_step(Walk *walk)
 {

@@ -15,6 +15,7 @@ from quorate.native.compiler.interchangeable_sorts import Permuted, for_liveness
 from quorate.native.compiler.lower.encoding import WORLD, Encoding, encoding_of
 from quorate.native.compiler.lower.functions import symmetry
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL, action_function
+from quorate.native.compiler.lower.functions.constraints import beyond_functions
 from quorate.native.compiler.lower.functions.initial_states import initial_function
 from quorate.native.compiler.lower.functions.properties import (
     ACTION,
@@ -135,6 +136,7 @@ def _functions(
         goal_function(encoding, number, goal, touch.local.get(number)) for number, goal in enumerate(problem.goals)
     ]
     yield from goals
+    yield from beyond_functions(encoding, problem, touch, needed=not fairness)
     yield _checks("check_state", goals, touch, (STATE_BEFORE,))
     yield _checks("check_step", goals, touch, (STATE_BEFORE, ACTION, STATE_AFTER))
     terminals = [p for p in spec.properties if p.kind == "terminal"]

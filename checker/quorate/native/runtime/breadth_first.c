@@ -122,6 +122,7 @@ static inline void expand_state(Worker *w, const State *s)
     if (w->steps == steps && w->cuts == 0 && !w->failed && wanted(w, DEADLOCK) && !terminal(w, s))
         keep_finding(w, DEADLOCK, IN_EXPANDED, s, UINT32_MAX, NULL);
     expand_faults(w, s);
+    if (w->cuts) check_beyond(w, s);
     FOR_EACH_BIT(bound, w->cuts) w->bounds[bound]++;
 }
 

@@ -122,6 +122,15 @@ static bool act(Worker *w, uint32_t action)
 static void check_start(Worker *w) { evaluate(w, ALL_TOUCHED, NULL, w->state); }
 static void check(Worker *w) { evaluate(w, w->touched, w->state, w->next); }
 
+static void check_cut(Worker *w)
+{
+    bool alive = w->alive;
+    w->hit_count = 0;
+    w->spoiled = false;
+    check_beyond(w, (const State *)w->state);
+    w->alive = alive;
+}
+
 /* Uses a copy of the worker, whose first step is enough. */
 static bool is_stuck(Worker *w)
 {
@@ -139,4 +148,4 @@ static bool may_stop(Worker *w)
     return terminal(w, (const State *)w->state) || w->spoiled;
 }
 
-const Walker walker = {STATE_WORDS, ACTIONS, FINDINGS, BOUNDS, act, check_start, check, is_stuck, may_stop};
+const Walker walker = {STATE_WORDS, ACTIONS, FINDINGS, BOUNDS, act, check_start, check, check_cut, is_stuck, may_stop};

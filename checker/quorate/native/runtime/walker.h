@@ -54,6 +54,7 @@ typedef struct {
     bool (*act)(Worker *, uint32_t action); /* whether it took a step */
     void (*check_start)(Worker *);          /* the properties of `state` */
     void (*check)(Worker *);                /* those of the step that was taken, and of `next` */
+    void (*check_cut)(Worker *);            /* those of the steps from `state` that a constraint cuts */
     bool (*is_stuck)(Worker *);             /* whether only faults are possible in `state`; takes no step */
     bool (*terminal)(Worker *);
 } Walker;

@@ -90,14 +90,24 @@ class _BoundedSearch:
                 fact = unrolling.step(number) if number else unrolling.initial()
                 if number:
                     self.look(unrolling, assumed, FAULT, unrolling.faulty(number), number - 1)
+                self.look_at_goals(unrolling, [*assumed, unrolling.literal(fact)], number)
+                if number and unrolling.cut_paths:
+                    cut = unrolling.literal(unrolling.beyond(number))
+                    self.look_at_goals(unrolling, [*assumed, cut], number, only_violations=True)
                 assumed.append(unrolling.literal(fact))
-                for subject, goal in enumerate(self.problem.goals):
-                    if goal.kind != "probe" and not (goal.kind == "step" and number == 0):
-                        defined, holds = unrolling.defined(goal.clauses, number), unrolling.holds(goal.clauses, number)
-                        target = t.and_(defined, t.not_(holds)) if goal.is_violation else holds
-                        self.look(unrolling, assumed, subject, target, number)
-                        self.look(unrolling, assumed, FAULT, t.not_(defined), number)
                 self.searched[world] = number
+
+    def look_at_goals(
+        self, unrolling: Unrolling, run: list[int], number: int, *, only_violations: bool = False
+    ) -> None:
+        for subject, goal in enumerate(self.problem.goals):
+            if goal.kind == "probe" or (goal.kind == "step" and number == 0):
+                continue
+            if goal.is_violation or not only_violations:
+                defined, holds = unrolling.defined(goal.clauses, number), unrolling.holds(goal.clauses, number)
+                target = t.and_(defined, t.not_(holds)) if goal.is_violation else holds
+                self.look(unrolling, run, subject, target, number)
+                self.look(unrolling, run, FAULT, t.not_(defined), number)
 
     def look(self, unrolling: Unrolling, assumed: list[int], subject: int, target: Term, last: int) -> None:
         """Search for a run that ends in `target`, and keep it if it is the shortest for its subject."""

@@ -148,15 +148,21 @@ class _Induction:
         """A run from an initial state that violates the item within the first k states."""
         first = 1 if item.kind in ("step", "defined") else 0
         for last in range(first, self.k + first):
-            runs = t.and_(self.start, *self.steps[: last if item.kind != "defined" else last - 1])
+            runs = t.and_(*self.run(item, (self.start, *self.steps), last))
             failure = self.broken(item, runs, last, real=self.exact)
             if failure is not None:
                 return failure
         return None
 
     def induction(self, item: InductionClaim) -> InductionFailure | None:
-        steps = self.steps if item.kind != "defined" else self.steps[: self.k - 1]
-        return self.broken(item, t.and_(self.assumed, *steps), self.k, real=False, is_induction=True)
+        assumed = t.and_(*self.run(item, (self.assumed, *self.steps), self.k))
+        return self.broken(item, assumed, self.k, real=False, is_induction=True)
+
+    def run(self, item: InductionClaim, facts: tuple[Term, ...], last: int) -> tuple[Term, ...]:
+        """The facts that lead to the state in which the item is checked. A constraint may cut this state off."""
+        if item.kind == "defined":
+            return facts[:last]
+        return (*facts[:last], t.or_(facts[last], self.unrolling.beyond(last)))
 
     def broken(
         self, item: InductionClaim, assumed: Term, last: int, *, real: bool, is_induction: bool = False
@@ -170,7 +176,7 @@ class _Induction:
         if is_induction and not self.satisfies_invariants(states[: self.k]):
             raise NotARun("a state of the counterexample to induction violates an invariant")
         about = [item.clause] if item.clause else ()
-        trace = trace_from_states(self.interpreter, states, about, from_anywhere=not real)
+        trace = trace_from_states(self.interpreter, states, about, from_anywhere=not real, may_leave=True)
         fault, clause = self.why(item, states)
         if real:
             clauses = () if clause is None else (clause,)
@@ -190,7 +196,8 @@ class _Induction:
         """The undefined operation at the end of a run, if any, and an explanation of it or of the false clause."""
         old = states[-2] if item.kind == "step" else None
         if item.clause is None:
-            fault = next((x.fault for x in self.interpreter.steps(states[-1]) if isinstance(x, FailedStep)), None)
+            steps = (*self.interpreter.steps(states[-1]), *self.interpreter.steps_beyond(states[-1]))
+            fault = next((x.fault for x in steps if isinstance(x, FailedStep)), None)
         else:
             try:
                 return None, next(iter(why_false(self.interpreter, [item.clause], states[-1], old)), None)

@@ -92,12 +92,17 @@ class Unrolling:
         self.spec = interpreter.spec
         self.domains = interpreter.instance.worlds[world].domains
         self.paths = [path for action in self.spec.actions for path in paths(self.spec, action)]
+        self.outside = None if interpreter.beyond is None else interpreter.beyond.spec
+        self.cut_paths = [
+            path for each in (self.outside.actions if self.outside else ()) for path in paths(self.spec, each)
+        ]
         constants = interpreter.instance.worlds[world].constants
-        scope = FiniteScope(self.sizes(), named(self.spec, self.paths, self.domains, constants))
+        scope = FiniteScope(self.sizes(), named(self.spec, self.paths + self.cut_paths, self.domains, constants))
         self.e = InstanceEvaluator(self.spec, scope)
         self.check = FiniteCheck(scope, seconds)
         self.states: list[dict[str, SymbolicValue]] = []
         self.taken: list[list[Transition]] = []
+        self.cut: list[list[Transition]] = []
         self.seed()
 
     def sizes(self) -> dict[Sort, int]:
@@ -130,9 +135,19 @@ class Unrolling:
         if number:
             before = self.states[-2]
             self.taken.append([transition(self.e, path, before, number) for path in self.paths])
+            self.cut.append([transition(self.e, path, before, number) for path in self.cut_paths])
+
+    def beyond(self, number: int) -> Term:
+        """Like `step`, or `initial` for state 0, for what a constraint cuts off."""
+        if number:
+            return t.or_(*(self.leads(way, number) for way in self.cut[number - 1]))
+        return t.or_() if self.outside is None else self._starts(self.outside.initially)
 
     def initial(self) -> Term:
         """The formula stating that state 0 is an initial state."""
+        return self._starts(self.spec.initially)
+
+    def _starts(self, initially: Sequence[ir.Expr]) -> Term:
         env = Environment({}, self.states[0].__getitem__)
         parts: list[Term] = []
         for v in self.spec.variables:
@@ -141,7 +156,7 @@ class Unrolling:
                 parts.append(self.e.signature.well_typed(v.type, symbol))
                 continue
             parts.append(self.e.signature.equal(v.type, symbol, self.e.value(v.initial, env)))
-        return t.and_(*parts, self.holds(self.spec.initially, 0))
+        return t.and_(*parts, self.holds(initially, 0))
 
     def well_typed(self, number: int) -> Term:
         """The formula stating that all integers of a state are within their ranges."""
@@ -164,7 +179,7 @@ class Unrolling:
         return t.or_(
             *(
                 t.and_(*(f.formula for f in c.facts), t.not_(c.formula))
-                for way in self.taken[number - 1]
+                for way in (*self.taken[number - 1], *self.cut[number - 1])
                 for c in way.checks
             )
         )

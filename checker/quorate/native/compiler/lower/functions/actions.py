@@ -54,7 +54,7 @@ def action_function(
         body = steps.in_groups(action.parameters, action, leader, fork(found))
     elif found:
         parameters, found = without_defined(action.parameters, found, encoding.analysis)
-        empty = [b.domain is not None or codes(encoding.shapes.of(b.type)) == 0 for b in parameters]
+        empty = _may_be_empty(encoding, parameters)
         counters = frozenset(v.name for v in encoding.analysis.spec.variables if v.kind == "limit")
         gates = None if nodes is None else Gates(nodes, action, counters)
         body = _Steps(ExpressionLowering(encoding, escape, state), number, touch, gates).function_body(
@@ -64,6 +64,22 @@ def action_function(
     names = ", ".join(binder.name for binder in action.parameters)
     comment = f"{action.kind} {action.qualified}({names}), line {action.span.line}"
     return c.Function(c.identifier("step", number, action.qualified), "void", (THE_WORKER, state), body, comment)
+
+
+def leaving_function(encoding: Encoding, number: int, action: ir.ActionDecl, touch: Touch, check: str) -> c.Function:
+    """The function that passes each step of an action of `constraints.beyond` to the function `check`."""
+    state = c.Name("s", c.STATE)
+    escape = Escape(_left("undefined", FAULT, number), lambda bound: (c.Leave(),))
+    body: c.Body = ()
+    if found := cp.paths(encoding.analysis.spec, action):
+        parameters, found = without_defined(action.parameters, found, encoding.analysis)
+        steps = _Steps(ExpressionLowering(encoding, escape, state), number, touch, check=check)
+        body = steps.function_body(parameters, _may_be_empty(encoding, parameters), fork(found))
+    return c.Function(c.identifier("leave", number, action.qualified), "void", (THE_WORKER, state), body)
+
+
+def _may_be_empty(encoding: Encoding, parameters: Sequence[ir.Binder]) -> list[bool]:
+    return [b.domain is not None or codes(encoding.shapes.of(b.type)) == 0 for b in parameters]
 
 
 def _left(function: str, *arguments: c.Term | int) -> c.Body:
@@ -104,12 +120,13 @@ def parameter_shapes(encoding: Encoding, action: ir.ActionDecl) -> list[Shape]:
 
 @frozen
 class _Steps:
-    """The steps of one action."""
+    """The steps of one action. They go to the kernel, or else to the function `check`."""
 
     lower: ExpressionLowering
     number: int
     touch: Touch
     gates: Gates | None = None
+    check: str | None = None
 
     def function_body(self, parameters: Sequence[ir.Binder], empty: Sequence[bool], tree: Fork) -> c.Body:
         slots = schedule(parameters, tree.items, self.lower.encoding.analysis, empty)
@@ -197,7 +214,7 @@ class _Steps:
         """Statements that compute the state after the step and report it."""
         still = c.Do(c.operation("emit_still", THE_WORKER, self.number))
         offer = () if self.gates is None else self.gates.offer(path)
-        if not path.updates and not path.limits:
+        if not path.updates and not path.limits and self.check is None:
             return (*offer, still)
         layout, state, after = self.lower.encoding.layout, self.lower.state, c.Name("n", c.STATE)
         updates = [
@@ -207,6 +224,9 @@ class _Steps:
         ]
         then = replace(self.lower, state=after)
         limits = [then.cut_unless(then.condition(limit.condition), limit.bound) for limit in path.limits]
+        if self.check is not None:
+            checked = c.Do(c.operation(self.check, THE_WORKER, state, self.number, after))
+            return (c.Next(after, state), *updates, *limits, checked)
         emit = c.Do(c.operation("emit", THE_WORKER, self.number, self.touched(path), after))
         changed = _differ(state, after, layout.words_of(path.writes))
         return (*offer, c.Next(after, state), *updates, *limits, c.When(changed, (emit,), (still,)))

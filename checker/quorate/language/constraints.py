@@ -1,0 +1,41 @@
+"""What the constraints of an instance cut off. As in TLC, it is checked, but neither counted nor explored."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.bounds import Constraint
+from quorate.language import ir
+from quorate.language import types as t
+
+
+def beyond(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec | None:
+    """The spec with only the initial states and steps that the constraints remove from a result of `for_instance`.
+
+    It has the same variables and actions, and the other bounds still apply. None if there are no constraints.
+    """
+    if not decl.constraints:
+        return None
+    declared = (formula for formula in spec.initially if all(formula is not each for each in decl.constraints))
+    initially = (*declared, _not_all(decl.constraints))
+    return replace(spec, actions=tuple(map(_leaving, spec.actions)), initially=initially)
+
+
+def constraints_of(action: ir.ActionDecl) -> list[ir.Within]:
+    """The statements with which constraints cut the steps of an action. They are consecutive."""
+    return [each for each in action.body if isinstance(each, ir.Within) and isinstance(each.bound, Constraint)]
+
+
+def _leaving(action: ir.ActionDecl) -> ir.ActionDecl:
+    """The action with only the steps that lead out of a constraint."""
+    if not (tests := constraints_of(action)):
+        never = ir.Require(ir.Const(False, type=t.Bool(), span=action.span), action.span)
+        return replace(action, parameters=(), body=(never,), history=(), fairness=None)
+    first = action.body.index(tests[0])
+    leaves = ir.Require(_not_all(tuple(test.condition for test in tests)), tests[0].span)
+    return replace(action, body=(*action.body[:first], leaves, *action.body[first + len(tests) :]))
+
+
+def _not_all(formulas: tuple[ir.Expr, ...]) -> ir.Expr:
+    span = formulas[0].span
+    return ir.Not(ir.And(formulas, type=t.Bool(), span=span), type=t.Bool(), span=span)

@@ -1,0 +1,55 @@
+"""The steps that a constraint cuts, for the reduced search: a second problem has them as ordinary steps.
+
+There, a constraint is a guard of each action that can change it. So that problem has all runs of the first one, each
+also with a cut step at its end, and perhaps more.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.explore.problem import Problem
+from quorate.explore.search import FAULT, Found
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import Interpreter
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.constraints import constraints_of
+
+
+def has_cut_steps(problem: Problem) -> bool:
+    """Whether a step may lead out of a constraint."""
+    return any(map(constraints_of, problem.interpreter.spec.actions))
+
+
+def with_cut_steps(problem: Problem) -> Problem:
+    """The second problem. It looks for no witnesses, since a state outside of a constraint is none."""
+    instance = problem.interpreter.instance
+    spec = replace(instance.spec, actions=tuple(map(_guarded, instance.spec.actions)))
+    false = (ir.Const(False, type=t.Bool(), span=spec.span),)
+    return replace(
+        problem,
+        interpreter=Interpreter(replace(instance, spec=spec, decl=replace(instance.decl, constraints=()))),
+        goals=tuple(goal if goal.is_violation else replace(goal, clauses=false) for goal in problem.goals),
+        enough=frozenset(),
+    )
+
+
+def _guarded(action: ir.ActionDecl) -> ir.ActionDecl:
+    tests = constraints_of(action)
+    guards = (ir.Require(test.condition, test.span) for test in tests)
+    return replace(action, body=(*guards, *(statement for statement in action.body if statement not in tests)))
+
+
+def is_covered(problem: Problem, found: Found) -> bool:
+    """Whether a finding of the second problem is one of the first: it needs no step from outside of a constraint."""
+    interpreter, (*before, last) = problem.interpreter, found.run
+    constraints = interpreter.instance.decl.constraints
+    try:
+        if not all(interpreter.holds(constraints, state) for state in before):
+            return False
+        return (
+            found.subject != FAULT or interpreter.holds(constraints, last) or problem.is_shown(FAULT, before[-1], last)
+        )
+    except Fault:
+        return False
