@@ -21,6 +21,10 @@ FORMAT = 1
 """The version of the checkpoint and of the files of states. It covers the rows, their hashes and links, the codes of
 values, and canonical forms. CONTRIBUTING.md says when it changes."""
 
+MEANING = 2
+"""The version of what counts as a finding. Version 1 had no deadlock where a fault was enabled, did not check what a
+constraint cuts off, and did not evaluate a message that nothing reads."""
+
 
 class OtherFormat(Exception):
     """An intact checkpoint has another `FORMAT`. The argument is the version of Quorate that wrote it."""
@@ -100,6 +104,7 @@ class SearchIdentity:
     The digests are of the typed spec (`program`), of its text (`source`), of the sizes, constants and goals
     (`instance`), and of the packed states (`layout`). Without `instance`, `program` is of the generated code, which a
     later version cannot reproduce. `assumed`: the search was resumed without a proof that its spec was unchanged.
+    `meaning`: the `MEANING` with which all expanded states were checked.
     """
 
     engine: str
@@ -110,6 +115,7 @@ class SearchIdentity:
     layout: str = ""
     version: str = "0.1.0"
     assumed: bool = False
+    meaning: int = 1
 
 
 @frozen

@@ -8,16 +8,19 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import fields, is_dataclass, replace
 from functools import partial
+from itertools import islice
 
 from quorate.explore.problem import Options, Problem
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.program import Program
 from quorate.native.disk.checkpoint import (
+    MEANING,
     NOT_BEGUN,
     Manifest,
     RowRange,
     SearchIdentity,
     StateFile,
+    StepTotals,
     digest,
     engine_digest,
     rows_of,
@@ -26,7 +29,7 @@ from quorate.native.disk.errors import ListsTooShort, Suspended
 from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.merging import FAN_IN, merged
 from quorate.native.disk.shards import Shards
-from quorate.native.library import Settings
+from quorate.native.library import Settings, Stop
 from quorate.support.version import __version__
 
 STATES_IF_IDENTIFIED, STATES_IF_NOT = 100_000, 10_000_000
@@ -35,6 +38,7 @@ STATES_IF_IDENTIFIED, STATES_IF_NOT = 100_000, 10_000_000
 CHANGED = "the spec, the instance or a value of `--set` has changed"
 
 _SAMPLES, _SAMPLE_ROWS = 8, 256  # for each file of the other levels
+_PARTS_AT_ONCE, _PART_ROWS = 64, 1 << 16  # whose successors are on disk at the same time
 
 
 def identify(problem: Problem, options: Options, program: Program) -> SearchIdentity:
@@ -61,6 +65,7 @@ def identify(problem: Problem, options: Options, program: Program) -> SearchIden
         instance=_digest(values),
         layout=_digest((program.layout, program.sorts, [str(bound) for bound in program.bounds])),
         version=__version__,
+        meaning=MEANING,
     )
 
 
@@ -101,11 +106,25 @@ def is_identified(was: SearchIdentity, now: SearchIdentity) -> bool:
     return bool(was.instance) and was.program == now.program
 
 
-class Recomputation:
-    """Compares the files of a checkpoint with what this program computes. It writes no checkpoint."""
+def is_corrected(was: SearchIdentity, now: SearchIdentity, problem: Problem) -> bool:
+    """Whether the findings of a checkpoint may be wrong for its own spec, because it has an earlier `MEANING`."""
+    instance = problem.interpreter.instance
+    faults = problem.deadlock and not all(action.prevents_deadlock for action in instance.spec.actions)
+    retyped = was.source == now.source and was.program != now.program
+    return was.meaning < now.meaning and (faults or bool(instance.decl.constraints) or retyped)
 
-    def __init__(self, shards: Shards, stored: Manifest, problem: Problem, settings: Settings) -> None:
+
+class Recomputation:
+    """Compares the files of a checkpoint with what this program computes. It writes no checkpoint.
+
+    If the checkpoint is `corrected`, `agrees` compares only states and steps.
+    """
+
+    def __init__(self, shards: Shards, stored: Manifest, problem: Problem, settings: Settings, corrected: bool) -> None:
+        if corrected:
+            settings = replace(settings, stop_on=[Stop.NEVER] * len(settings.stop_on))
         self._shards, self._stored, self._problem, self._settings = shards, stored, problem, settings
+        self._corrected = corrected
         self.search = LevelSearch(shards, Manifest(stored.identity, stored.room, stored.parts), settings, None)
 
     @property
@@ -129,12 +148,13 @@ class Recomputation:
         return not any(merged(self._shards, group, self._stored.files)[0] for group in groups)
 
     def _same_totals(self) -> bool:
+        was, now = ((rows_of(each.files), each.totals.taken) for each in (self._stored, self.search.state))
+        return was == now and (self._corrected or self._same_findings())
+
+    def _same_findings(self) -> bool:
         """Probes are left out: each version chooses its own, and the search continues with the new totals."""
         count = FIRST_GOAL + sum(goal.kind != "probe" for goal in self._problem.goals)
-        was, now = (
-            (rows_of(each.files), each.totals.taken, {s for s in each.totals.sightings if s.finding < count})
-            for each in (self._stored, self.search.state)
-        )
+        was, now = ({s for s in m.totals.sightings if s.finding < count} for m in (self._stored, self.search.state))
         return was == now
 
     def _same_beginning(self) -> bool:
@@ -144,7 +164,7 @@ class Recomputation:
         early = {each for each in was.sightings if each.depth < depth}
         return (
             least <= rows_of(self.search.state.files) <= most
-            and early <= set(now.sightings) <= set(was.sightings)
+            and (self._corrected or early <= set(now.sightings) <= set(was.sightings))
             and all(each.finding < len(self._settings.stop_on) for each in was.sightings)
             and (len(was.taken), len(was.bounds)) == (len(now.taken), len(now.bounds))
         )
@@ -164,10 +184,38 @@ class Recomputation:
             if shards.stopped is not None:
                 raise Suspended(shards.stopped)
             cut -= sum(work.totals.bounds)
-            if cut < 0 or work.totals.sightings or not self._are_stored(work.spills):
+            if cut < 0 or (work.totals.sightings and not self._corrected) or not self._are_stored(work.spills):
                 return False
             shards.tidy(())
         return True
+
+    def has_all_findings(self) -> bool:
+        """After `agrees`: whether the expanded states, all of them, have the stored steps and no other findings.
+
+        A stored finding counts as another one if it could now have a shorter run. Raises Suspended.
+        """
+        if self.is_whole:
+            return self._same_findings()
+        stored, shards, goals = self._stored, self._shards, self._problem.goals
+        known = {each.finding for each in stored.totals.sightings if not self._problem.interpreter.beyond}
+        settled = [i for i, goal in enumerate(goals, start=FIRST_GOAL) if i in known or not goal.is_violation]
+        ranges = (rows for file in stored.files if file.depths[-1] < stored.depth for rows in _parts(file))
+        totals = StepTotals()
+        while not totals.sightings and (batch := list(islice(ranges, _PARTS_AT_ONCE))):
+            tasks = ((shards.owners[r.file.part], partial(self.search.successors, r, settled)) for r in batch)
+            try:
+                totals += sum(shards.run(tasks), NOT_BEGUN).totals
+            except ListsTooShort:
+                return False
+            if shards.stopped is not None:
+                raise Suspended(shards.stopped)
+            shards.tidy(())
+        return not totals.sightings and (totals.expanded, totals.taken) == (stored.totals.expanded, stored.totals.taken)
+
+
+def _parts(file: StateFile) -> Iterator[RowRange]:
+    for start in range(0, file.rows, _PART_ROWS):
+        yield RowRange(file, start, min(file.rows, start + _PART_ROWS))
 
 
 def _samples(file: StateFile) -> Iterator[RowRange]:

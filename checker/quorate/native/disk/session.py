@@ -32,6 +32,11 @@ _ASSUMED = (
     "search; its first levels and a sample of the others were computed again, and are the same"
 )
 _CONFIRMED = "another version of Quorate wrote the checkpoint; all its states were computed again, and are the same"
+_CHECKED = "an earlier version of Quorate, which could miss some findings, wrote the checkpoint; it has missed none"
+_CORRECTED = (
+    "an earlier version of Quorate wrote the checkpoint, and may have missed a finding in its states; the search "
+    "started again, to find the shortest run"
+)
 
 _T = TypeVar("_T")
 
@@ -98,30 +103,51 @@ class DiskSession:
         notes = [f"resumed from a checkpoint with {rows_of(stored.files):,} states"]
         identified = resuming.is_identified(was, identity)
         identity = replace(identity, assumed=was.assumed or not identified)
-        if (was.engine != identity.engine or not identified) and (again := self._recomputed(task, state, identified)):
-            state, identity = again, replace(identity, assumed=False)
-            notes.append(_CONFIRMED)
+        corrected = resuming.is_corrected(was, identity, task.problem)
+        if was.engine != identity.engine or not identified or corrected:
+            again = resuming.Recomputation(self._shards, state, task.problem, task.settings, corrected)
+            outdated = corrected or (was.meaning < identity.meaning and not identified)
+            if not self._confirms(task, again, stored, identity, outdated):
+                self._resumed = None
+                answer = self._begin(
+                    task, Manifest(replace(identity, assumed=False), stored.room, len(self._shards.members))
+                )
+                return replace(answer, notes=(_CORRECTED, *answer.notes))
+            if again.is_whole:
+                state, identity = again.search.state, replace(identity, assumed=False)
+                notes.append(_CONFIRMED)
+            elif outdated:
+                state = replace(state, level=NOT_BEGUN)
+                notes.append(_CHECKED)
         level = NOT_BEGUN if state.depth == task.options.depth else state.level
         state = replace(state, identity=identity, level=level, finished=False)
         self._shards.commit(state)
         answer = self._on_disk(task, state)
         return replace(answer, notes=(*notes, *[_ASSUMED] * identity.assumed, *answer.notes))
 
-    def _recomputed(self, task: _Task, stored: Manifest, identified: bool) -> Manifest | None:
-        """Compare a checkpoint of another version with this program. Returns a new one if all of it was computed."""
-        again = resuming.Recomputation(self._shards, stored, task.problem, task.settings)
+    def _confirms(
+        self, task: _Task, again: resuming.Recomputation, stored: Manifest, now: SearchIdentity, outdated: bool
+    ) -> bool:
+        """Compare a checkpoint of another version with this program. All states are checked if it is `outdated`.
+
+        Returns False if it belongs to this search, but its findings are not right. Raises DiskError if it does not.
+        """
+        was = stored.identity
+        identified, corrected = resuming.is_identified(was, now), resuming.is_corrected(was, now, task.problem)
         states = resuming.STATES_IF_IDENTIFIED if identified else resuming.STATES_IF_NOT
         estimator = Estimator(self._shards, again.search.state, task.seconds, False)
         try:
             agrees = self._watched(task, again.search, estimator, partial(again.agrees, states))
+            if agrees and (not outdated or self._watched(task, again.search, estimator, again.has_all_findings)):
+                return True
         except Suspended:
             self._shards.tidy(())
             raise
-        if agrees:
-            return again.search.state if again.is_whole else None
         self._shards.tidy(())
+        if corrected and (agrees or (was.source == now.source and not identified)):
+            return False
         if identified:
-            reason = f"Quorate {stored.identity.version} computed other states for this spec"
+            reason = f"Quorate {was.version} computed other states for this spec"
             raise not_resumable(self._storage.directory, reason, "use the Quorate that started it")
         raise not_resumable(self._storage.directory, resuming.CHANGED)
 

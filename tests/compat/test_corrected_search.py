@@ -1,0 +1,69 @@
+"""A stored search whose version could miss a finding is checked again, and continues only if it has missed none."""
+
+import json
+from pathlib import Path
+
+import pytest
+from quorate.cli import run
+from quorate.interpret.interpreter import Interpreter
+from quorate.language import ir
+from quorate.native.build import find_compiler
+from quorate.native.disk import resuming
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(find_compiler() is None, reason="no C compiler")]
+
+SPEC = """
+spec Walkers
+sort Walker
+role Walker
+    durable place: 0..40 = 0
+    volatile tired: Bool = false
+    durable lost: Bool = false
+    action walk
+        require place < 40 and not lost
+        place := place + 1
+        tired := true
+    action stray
+        require place == 3 and not lost
+        lost := true
+invariant Found
+    forall w in Walker: not w.lost
+reachable Walks
+    exists w in Walker: w.tired
+terminal
+    exists w in Walker: w.place != 3 or {stuck}
+instance three
+    Walker = 3
+    {lines}
+"""
+KEPT = "constraint forall w in Walker: not w.lost"
+CASES = {
+    "deadlock": (SPEC.format(stuck="not w.lost", lines="check Deadlock"), {"Deadlock": 12}),
+    "cut state": (SPEC.format(stuck="true", lines=KEPT), {"Found": 4}),
+    "nothing": (SPEC.format(stuck="true", lines=f"{KEPT}\n    check Deadlock"), {}),
+}
+
+
+def verdict(*options):
+    run(["check", "walkers.spec", "--engine", "native", "--threads", "1", "--json=verdict.json", *options])
+    return json.loads(Path("verdict.json").read_text())["verdicts"][0]
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_a_resumed_search_has_the_findings_of_a_new_one(case, tmp_path, monkeypatch):
+    text, expected = CASES[case]
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("os.fsync", lambda _: None)
+    monkeypatch.setattr(resuming, "STATES_IF_IDENTIFIED", 2)
+    monkeypatch.setattr(resuming, "_SAMPLE_ROWS", 1)
+    Path("walkers.spec").write_text(text)
+    with monkeypatch.context() as earlier:
+        earlier.setattr(resuming, "MEANING", 1)
+        earlier.setattr(ir.ActionDecl, "prevents_deadlock", True)
+        earlier.setattr(Interpreter, "beyond", None)
+        assert verdict("--disk", "states", "--memory", "1M", "--depth", "15")["assurance"] == "bounded"
+    found, new = verdict("--disk", "states", "--resume", "--depth", "18"), verdict("--depth", "18")
+    assert (found["census"], found["properties"]) == (new["census"], new["properties"])
+    assert {p["name"]: len(p["trace"]["steps"]) for p in found["properties"] if p["status"] == "violated"} == expected
+    assert found["notes"][0].startswith("an earlier version" if expected else "resumed from a checkpoint")
+    assert "it has missed none" in " ".join(found["notes"]) or expected
