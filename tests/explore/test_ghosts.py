@@ -177,6 +177,7 @@ instance few
 
 
 # Regression: computations in ghost updates disabled steps even if no property read the ghost state.
-def test_unread_ghost_state_is_not_updated() -> None:
-    verdict = verdict_of(UNREAD)
+def test_unread_ghost_state_disables_no_step_and_hides_no_error() -> None:
+    assert [p.code for p in verdict_of(UNREAD).violations] == ["Q0607"]
+    verdict = verdict_of(UNREAD.replace("let t = now.next", "let t = now"))
     assert verdict.violations == () and verdict.census.states == 8

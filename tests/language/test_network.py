@@ -122,6 +122,7 @@ def test_the_bag() -> None:
         "flying Pong": "Bag[Pong]",
         "flying Ask": "Bag[Ask]",
         "sent Note": "Set[Note]",
+        "sent Told": "Set[Told]",
     }
     assert shown(variable(of, "flying Ping").initial or pytest.fail()) == "Empty()"
     assert parameters(of, "Node.on Ping") == ["self in Node", "m in BagItems(flying Ping)"]
@@ -135,6 +136,7 @@ def test_the_bag() -> None:
         "{Ping(Node.count[self], self, p) for p in Node.peers[self] where (p != self)})",
         "sent Ping := (sent Ping union {Ping(Node.count[self], self, p) for p in Node.peers[self] where (p != self)})",
         "sent Note := (sent Note union {Note(Node.count[self], self)})",
+        "sent Told := (sent Told union {Told(self, c) for c in Client})",
     ]
     assert "lose Ping" not in [a.qualified for a in of.actions]
 
@@ -164,6 +166,7 @@ def test_queues() -> None:
         "channels Node Node": "Map[Node, Map[Node, Queue[Ping, Pong]]]",
         "channels Client Node": "Map[Client, Map[Node, Queue[Ask]]]",
         "sent Note": "Set[Note]",
+        "sent Told": "Set[Told]",
     }
     initial = variable(of, "channels Client Node").initial
     assert initial is not None and shown(initial) == "[n in Client -> [n in Node -> Empty()]]"
@@ -179,6 +182,7 @@ def test_queues() -> None:
         f"then Enqueue({queues}[self][p], Ping(Node.count[self], self, p)) else {queues}[self][p])]]",
         "sent Ping := (sent Ping union {Ping(Node.count[self], self, p) for p in Node.peers[self] where (p != self)})",
         "sent Note := (sent Note union {Note(Node.count[self], self)})",
+        "sent Told := (sent Told union {Told(self, c) for c in Client})",
     ]
     assert body(of, "Node.on Ask")[1] == (
         f"{queues} := {queues}[self := [n in Node -> Enqueue({queues}[self][n], Ping(1, self, n))]]"

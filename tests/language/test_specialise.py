@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 from quorate.language import ir
-from quorate.language.specialise import for_instance, with_limits, without_history
+from quorate.language.history import without_history
+from quorate.language.specialise import for_instance, with_limits
 from quorate.language.types import show
 from typed import action, body, shown, spec, variable
 

@@ -11,7 +11,7 @@ from quorate.explore.check import check
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options
 from quorate.hunt import walker
-from quorate.language import ir, specialise
+from quorate.language import history, ir, specialise
 from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist, Constructs, Form, named
@@ -60,7 +60,7 @@ SPEC = spec_of("""
 """)
 OPTIONS = Options(symmetry=True)
 ALL = (
-    *(native, disk, walker, fair_runs, widening, kernel, specialise, polarity, locality, parts, ghost_fields),
+    *(native, disk, walker, fair_runs, widening, kernel, history, polarity, locality, parts, ghost_fields),
     *(interchangeable_sorts, affected_properties, local_properties, footprints),
 )
 EVERYTHING = Constructs()
@@ -216,6 +216,6 @@ def test_ghost_state_is_kept(monkeypatch):
     assert widening.with_smaller_ghosts(question) is not question
     without(monkeypatch, ghost_fields)
     assert widening.with_smaller_ghosts(question) is question
-    without(monkeypatch, specialise)
+    without(monkeypatch, history)
     assert "unused" in [v.name for v in specialise.for_instance(SPEC, first(SPEC)).variables]
     assert "all ghost state is kept" in check(SPEC, first(SPEC)).notes[0]

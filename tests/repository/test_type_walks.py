@@ -16,6 +16,7 @@ OPEN_ON_PURPOSE = {
     "overrides.py: _value",  # None refuses the value
     "overrides.py: _wanted",  # words the refusal
     "candidates.py: of_value",  # only suggests rankings
+    "failures.py: fits",  # any other form fits only if it reads a place of the same type
     "coercions.py: conversion",  # not recursive: only words a hint
 }
 

@@ -11,6 +11,7 @@ from dataclasses import replace
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine, ReducedAnswer
 from quorate.explore.expectations import expectations, notes
+from quorate.explore.history_errors import interpreter_of
 from quorate.explore.left_out import with_left_out
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
 from quorate.explore.liveness.results import of_fault
@@ -20,13 +21,11 @@ from quorate.explore.reference import INTERPRETER
 from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, OnProgress
 from quorate.explore.unchecked import with_unchecked_deadlock
 from quorate.interpret.evaluation_errors import shallow
-from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
 from quorate.interpret.witness import fault_at, why_false, why_stuck, why_true
 from quorate.language import ir
 from quorate.language.liveness import without_liveness
-from quorate.language.specialise import for_instance
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict
 
@@ -46,8 +45,10 @@ def check(
     """
     options = options or Options()
     with shallow(spec):
-        safety = for_instance(without_liveness(spec), decl)
-        interpreter, whole = Interpreter(instantiate(safety, decl)), bool(_liveness(spec, decl))
+        (interpreter, remarks), whole = (
+            interpreter_of(without_liveness(spec), decl, options),
+            bool(_liveness(spec, decl)),
+        )
         question = wanted = problem(interpreter, options, whole=whole)
         if Preserves.DEADLOCKS not in engine.preserves:
             question = problem(interpreter, replace(options, deadlock=False), whole=whole)
@@ -57,9 +58,9 @@ def check(
             question, answer = replace(question, deadlock=False), replace(answer, notes=(unchecked, *answer.notes))
         found = _liveness_results(spec, decl, engine, answer, options.after(answer.seconds), progress)
         verdict = to_verdict(question, answer, extent(answer, options), found)
-    if wanted.deadlock and not question.deadlock and decl.only is not None:
+    if wanted.deadlock and not question.deadlock and decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
-    return replace(verdict, notes=(*notes(spec, decl), *answer.notes, *found.notes))
+    return replace(verdict, notes=(*notes(spec, decl), *answer.notes, *remarks, *found.notes))
 
 
 # --- liveness ---------------------------------------------------------------------------------------

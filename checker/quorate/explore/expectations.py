@@ -11,7 +11,7 @@ from typing import assert_never
 from quorate.explore.capabilities import Preserves
 from quorate.interpret.replay import place
 from quorate.language import ir
-from quorate.language.specialise import why_history_is_kept
+from quorate.language.history import why_history_is_kept
 from quorate.verdict import Expectation, PropertyResult, Status
 
 

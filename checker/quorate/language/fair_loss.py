@@ -15,6 +15,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.history import HistoryErrors
 from quorate.language.specialise import for_instance
 from quorate.language.traverse import everything, freshened
 from quorate.support.frozen import frozen
@@ -33,7 +34,7 @@ def needs_losses(spec: ir.Spec) -> bool:
 def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """The spec whose runs decide the liveness properties of an instance. It has no other claims, and no limits yet."""
     relevant = replace(spec, properties=tuple(p for p in spec.properties if p.kind == "assume"))
-    unlimited = for_instance(relevant, replace(decl, limits=()))
+    unlimited = for_instance(relevant, replace(decl, limits=()), errors=HistoryErrors.OF_SENDS)
     return _with_losses(unlimited, counted="messages" in dict(decl.limits)) if needs_losses(unlimited) else unlimited
 
 

@@ -14,8 +14,8 @@ from quorate.language import types as t
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.elaborate import build
-from quorate.language.specialise import if_changed, unused_uids
-from quorate.language.traverse import substitute
+from quorate.language.specialise import if_changed
+from quorate.language.traverse import substitute, unused_uids
 
 ALLOWED = Allowlist(
     "the check of `taken` and `initially`",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import fields, is_dataclass, replace
 from functools import cache
@@ -143,6 +144,11 @@ def everything(part: object) -> Iterator[object]:
             kind: Any = type(here)
             for name in _contents(kind):
                 todo.append(getattr(here, name))
+
+
+def unused_uids(part: object) -> Iterator[int]:
+    """Uids for new bound names, which no name in this part of a spec has."""
+    return itertools.count(1 + max((each.uid for each in everything(part) if isinstance(each, ir.Binder)), default=0))
 
 
 @cache

@@ -21,6 +21,7 @@ from quorate.interpret.instance import Computed, Instance, World, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.endless import reached
+from quorate.language.history import HistoryErrors
 from quorate.language.specialise import for_instance
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
@@ -129,7 +130,7 @@ def without_properties(spec: ir.Spec) -> ir.Spec:
     """The spec without properties, and without the ghost variables that only they read."""
     assumed = tuple(p for p in spec.properties if p.kind == "assume")
     decl = ir.InstanceDecl("trace", spec.span, (), (), (), (), ())
-    return for_instance(replace(spec, properties=assumed, liveness=()), decl)
+    return for_instance(replace(spec, properties=assumed, liveness=()), decl, errors=HistoryErrors.OF_SENDS)
 
 
 class Surveyor:

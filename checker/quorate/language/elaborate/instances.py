@@ -50,6 +50,7 @@ class _Lines:
     limits: dict[str, int] = field(default_factory=dict)
     expected: list[ir.Expected] = field(default_factory=list)
     only: list[str] | None = None
+    unnamed: int = 0  # the lines `check without lemmas`
     allow_deadlock: bool = False
     engine: ir.EngineName | None = None
     constraints: list[ir.Expr] = field(default_factory=list)
@@ -82,6 +83,7 @@ class _Instance:
             lines.allow_deadlock,
             lines.engine,
             tuple(lines.constraints),
+            (lines.only or []).count(DEADLOCK) == lines.unnamed > 0,
         )
 
     def _line(self, line: s.InstanceLine) -> None:
@@ -117,6 +119,7 @@ class _Instance:
                 if not names:
                     others = (p.name for p in self.properties if p.kind not in ("assume", "terminal", "lemma"))
                     lines.only += [*others, DEADLOCK]
+                    lines.unnamed += 1
                 for word in names:
                     with self.report.recovering():
                         lines.only.append(self._checkable(word))

@@ -504,6 +504,12 @@ class InstanceDecl(Declared):
     allow_deadlock: bool = False
     engine: EngineName | None = field(repr=False, default=None)  # not part of the identity of a search on disk
     constraints: tuple[Expr, ...] = ()
+    implied_deadlock: bool = field(repr=False, default=False)  # `only` has it because of `check without lemmas` alone
+
+    @property
+    def names_deadlock(self) -> bool:
+        """Whether the instance asks for the deadlock check by its name."""
+        return "Deadlock" in (self.only or ()) and not self.implied_deadlock
 
     @property
     def is_hunted(self) -> bool:

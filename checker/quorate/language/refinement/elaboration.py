@@ -17,12 +17,12 @@ from quorate.language.elaborate import build
 from quorate.language.elaborate.context import Failed, Scope, Symbols
 from quorate.language.elaborate.liveness import LivenessProperties
 from quorate.language.elaborate.properties import Properties
+from quorate.language.history import HistoryErrors, without_assertions, without_history
 from quorate.language.refinement.mapping import RefinementMapping, target
 from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.refinement.ranges import within
 from quorate.language.refinement.steps import abstract_steps, afterwards, formula
 from quorate.language.refinement.translation import Part
-from quorate.language.specialise import without_assertions, without_history
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import everything
 from quorate.source import Span
@@ -239,7 +239,7 @@ def _visible(abstract: ir.Spec, mapped: set[str]) -> ir.Spec:
         return abstract
     reads = Analysis(abstract).reads
     kept = tuple(p for p in abstract.properties if all(ghosts.isdisjoint(reads(clause)) for clause in p.clauses))
-    return without_history(replace(abstract, properties=kept))
+    return without_history(replace(abstract, properties=kept), errors=HistoryErrors.OF_SENDS)
 
 
 def _before(image: ir.Expr) -> ir.Expr:

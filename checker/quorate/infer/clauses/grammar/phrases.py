@@ -10,8 +10,7 @@ from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.specialise import unused_uids
-from quorate.language.traverse import substitute
+from quorate.language.traverse import substitute, unused_uids
 from quorate.support.frozen import frozen_by_identity
 
 Head: TypeAlias = str

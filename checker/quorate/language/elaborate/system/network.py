@@ -43,7 +43,7 @@ class Networking:
         """The state of the network, which is empty initially."""
         found: dict[str, ir.VariableDecl] = {}
         for decl in self.symbols.messages.values():
-            if self.remembers(decl):
+            if self._records(decl):
                 sent = self.sent(decl, decl.span)
                 found[sent.name] = build.variable(self.symbols, sent, "sent", decl.name)
             if self._transports(decl) and self.network.kind == "fifo":
@@ -90,6 +90,11 @@ class Networking:
         """Whether the state includes all messages of this kind ever sent."""
         return self.network.kind == "set" or decl.name in self.symbols.history
 
+    def _records(self, decl: ir.MessageDecl) -> bool:
+        """Whether a `send` adds to the set of sent messages. It does for a kind that nothing reads, because the message
+        can be undefined or pass a bound. A search removes that set."""
+        return self.remembers(decl) or not self._transports(decl)
+
     def _transports(self, decl: ir.MessageDecl) -> bool:
         """Whether the state includes the messages of this kind in transit."""
         return self.network.kind != "set" and decl.name in self.symbols.handled
@@ -110,7 +115,7 @@ class Networking:
             deliver = self._enqueue if self.network.kind == "fifo" else self._put
             statements.append(deliver(decl, message, each, span))
             message, each = self.again(message, each)
-        if self.remembers(decl):  # last, because the new message may depend on the messages sent before
+        if self._records(decl):  # last, because the new message may depend on the messages sent before
             sent = self.sent(decl, span)
             new = build.set_operation("union", sent, messages_of(message, each, span))
             statements.append(ir.Assign(sent.name, new, span))

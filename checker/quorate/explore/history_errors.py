@@ -1,0 +1,44 @@
+"""Errors in the updates of history variables that a search does not store, because no checked property reads them.
+
+The variables would multiply the states. So the interpreter looks for such an error in the first states, and the verdict
+says if these are not all.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.explore.problem import Options
+from quorate.explore.search import FAULT, End, Limits, search
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
+from quorate.language import ir
+from quorate.language.history import HistoryErrors
+from quorate.language.specialise import for_instance
+
+MOST_STATES = 500
+
+
+def interpreter_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tuple[Interpreter, tuple[str, ...]]:
+    """The interpreter for a search of an instance, and notes for its verdict.
+
+    It has the history variables on which an error can depend only if there is an error.
+    """
+    small, whole = for_instance(spec, decl), for_instance(spec, decl, HistoryErrors.ALL)
+    usual = Interpreter(instantiate(small, decl))
+    stored = {variable.name for variable in small.variables}
+    if not (others := [f"`{variable.name}`" for variable in whole.variables if variable.name not in stored]):
+        return usual, ()
+    trial = Interpreter(instantiate(whole, decl))
+    limits = Limits(options.depth, options.memory, options.timeout, frozenset({FAULT}), deadlock=False)
+    answer = search(trial, len(whole.actions), (), replace(limits, states=MOST_STATES))
+    if answer.end is End.INTERRUPTED:
+        raise KeyboardInterrupt
+    if answer.found:
+        return trial, ()
+    if answer.end in (End.COMPLETE, End.DEPTH):
+        return usual, ()
+    return usual, (
+        f"no checked property reads {', '.join(others)}, so undefined operations and values out of range that depend "
+        f"on {'them' if len(others) > 1 else 'it'} were looked for only in the first states",
+    )
