@@ -1,0 +1,99 @@
+"""Deadlocks, constraints and errors, against their definitions. All engines share the code that this check avoids."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from random import Random
+
+from quorate.engines import engine, has_compiler
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
+from quorate.language import ir
+from quorate.language.analysis import Analysis
+from quorate.language.liveness import without_liveness
+from quorate.language.specialise import with_limits
+from quorate.verdict import Status
+
+from tests.fuzz.case import CLAIMS, STATES, Case, Finding
+
+_FAULT = re.compile(r"(crash|stop|partition)$|(crash|stop) in |(lose|lie|cut) ")
+ERROR = "an error"
+
+
+class _Undecided(Exception):
+    """The instance has too many states, or none."""
+
+
+def findings_match_definitions(case: Case, name: str = "interpreter") -> Finding | None:
+    """The shortest violations are those of the spec with all ghost state, where constraints only stop the search.
+
+    The instance checks deadlocks, and perhaps only some properties. It gets a constraint that tends to cut a violation.
+    """
+    spec = without_liveness(case.spec)
+    decl = _varied(spec, case.decl, Random(case.text))
+    expected = _shortest(spec, decl)
+    if expected is None:
+        return None
+    verdict = check(spec, decl, Options(stop_at_first=False, threads=1), engine=engine(name))
+    violated = (p for p in verdict.violations if p.status is Status.VIOLATED)
+    found = {ERROR if p.kind in ("undefined", "range") else p.name: len(p.trace.steps) for p in violated}
+    if found == expected:
+        return None
+    added = "; ".join(each.span.text for each in decl.constraints)
+    return Finding("meaning", name, f"with `{added}` for {decl.only}, {name} finds {found}, and not {expected}")
+
+
+def compiled_findings_match_definitions(case: Case) -> Finding | None:
+    return findings_match_definitions(case, "native") if has_compiler() else None
+
+
+def _varied(spec: ir.Spec, decl: ir.InstanceDecl, random: Random) -> ir.InstanceDecl:
+    analysis, ghosts = Analysis(spec), {v.name for v in spec.variables if v.kind == "ghost"}
+    clauses = [clause for p in spec.properties if p.kind in ("invariant", "lemma") for clause in p.clauses]
+    fitting = [clause for clause in clauses if analysis.total(clause) and not analysis.reads(clause) & ghosts]
+    only = [p.name for p in spec.properties if p.kind in CLAIMS and random.random() < 0.7]
+    constraints = (*decl.constraints, *random.sample(fitting, min(2, len(fitting))))
+    return replace(decl, only=(*only, "Deadlock"), allow_deadlock=False, expected=(), constraints=constraints)
+
+
+def _shortest(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int] | None:
+    """The steps to each violation. None if there are many states or none, or if a formula is undefined."""
+    free = replace(decl, constraints=())
+    model = Interpreter(instantiate(with_limits(spec, dict(decl.limits)), free))
+    found: dict[str, int] = {}
+    try:
+        for name, steps in _violations(model, decl):
+            found[name] = min(steps, found.get(name, steps))
+    except (Fault, _Undecided):
+        return None
+    return found
+
+
+def _violations(model: Interpreter, decl: ir.InstanceDecl) -> Iterator[tuple[str, int]]:
+    claims = [p for p in model.spec.properties if p.name in decl.only]
+    depths = dict.fromkeys(model.few_initial(STATES) or (), 0)
+    if not any(model.holds(decl.constraints, state) for state in depths):
+        raise _Undecided
+    for state in (todo := list(depths)):
+        depth = depths[state]
+        yield from ((p.name, depth) for p in claims if p.kind != "step" and not model.holds(p.clauses, state))
+        if not model.holds(decl.constraints, state):
+            continue
+        steps = list(model.steps(state))
+        if all(_FAULT.match(model.spec.actions[step.action].label) for step in steps) and not model.may_stop(state):
+            yield "Deadlock", depth
+        if any(isinstance(step, FailedStep) for step in steps):
+            yield ERROR, depth
+        for after in (step.state for step in steps if isinstance(step, Taken)):
+            broken = (p for p in claims if p.kind == "step" and not model.holds(p.clauses, after, state))
+            yield from ((p.name, depth + 1) for p in broken)
+            if after not in depths:
+                depths[after] = depth + 1
+                todo.append(after)
+        if len(depths) > STATES:
+            raise _Undecided
