@@ -96,8 +96,7 @@ class ProofPlan:
     reason for all that cannot be proved because of an unsupported construct. `offered` has the `invariants` that a
     proof can use without naming them. The paths that are `left_out` have no transition.
     `ends` has the liveness properties whose assumptions may need an order to end.
-    proof can use without naming them. The paths that are `left_out` have no transition. The facts about sizes
-    are about the `thresholds`, and the sizes of the `constant_sets`.
+    The facts about sizes are about the `thresholds`, and the sizes of the `constant_sets`.
     """
 
     spec: ir.Spec
