@@ -37,6 +37,7 @@ class Reference:
         self._evaluator = _Metered(instance, sampler)
         self._executor = Executor(self._evaluator, self.spec.variables)
         self._expressions: dict[int, tuple[ir.Expr, Eval]] = {}
+        self._domains: dict[int, tuple[ir.Binder, Eval]] = {}
         self._actions: dict[int, tuple[Sequence[Eval], CompiledBody]] = {}
 
     def value(self, expr: ir.Expr, state: State, names: Env | None = None, old: State | None = None) -> Value:
@@ -60,6 +61,13 @@ class Reference:
         clauses = (clause for p in self.spec.properties if p.kind == "assume" for clause in p.clauses)
         return next((value for clause in clauses if not (value := self.truth(clause, nothing))), True)
 
+    def choices(self, binder: ir.Binder, state: State, names: Env) -> Sequence[Value]:
+        """All values of a binder. Raises Fault and CutOff."""
+        if id(binder) not in self._domains:
+            self._domains[id(binder)] = binder, self._evaluator.choices(binder)
+        values: Sequence[Value] = self._domains[id(binder)][1](state, {**names, OLD: state})
+        return values
+
     def with_initial_values(self, state: State) -> State:
         """The state with all declared initial values. Raises Fault if one is undefined or out of range."""
         values = list(state)
@@ -75,10 +83,7 @@ class Reference:
 
         The choices of an undefined step include those of its `pick`s.
         """
-        decl, evaluator = self.spec.actions[action], self._evaluator
-        if action not in self._actions:
-            self._actions[action] = [*map(evaluator.shuffled, decl.parameters)], self._executor.step(decl)
-        parameters, body = self._actions[action]
+        decl, (parameters, body) = self.spec.actions[action], self._action(action)
         trail: list[tuple[ir.Binder, Value]] = []
 
         def outcomes(position: int, env: Env) -> Iterator[BodyEnd]:
@@ -101,8 +106,24 @@ class Reference:
             if not isinstance(end, CutOff)
         )
 
+    def outcomes(self, action: int, state: State, parameters: Env) -> list[State | None]:
+        """The states after all steps with these parameters; None for one past the end of an order. Raises Fault."""
+        self._meter.spend(2 * _CHOICE)
+        found: list[State | None] = []
+        for end in ends(self._action(action)[1], list(state), {**parameters, OLD: state, _TRAIL: [], _FIRST: None}):
+            if isinstance(end, Fault):
+                raise end
+            found.append(tuple(end[0]) if isinstance(end, tuple) else None)
+        return found
 
-# Keys of `Env`: the choices of the step so far, and the values to try first.
+    def _action(self, action: int) -> tuple[Sequence[Eval], CompiledBody]:
+        if action not in self._actions:
+            decl = self.spec.actions[action]
+            self._actions[action] = [*map(self._evaluator.shuffled, decl.parameters)], self._executor.step(decl)
+        return self._actions[action]
+
+
+# Keys of `Env`: the choices of the step so far, and the values to try first, or None to try all values.
 _TRAIL, _FIRST = OLD + 8, OLD + 9
 
 
@@ -183,6 +204,8 @@ class _Metered(Evaluator):
         is_large = binder.domain is None and domains.size(binder.type) > _MOST_CHOICES
 
         def sample(s: StateValues, e: Env) -> list[Value]:
+            if e[_FIRST] is None:
+                return [*listed(s, e)]
             first = [value for b, value in e[_FIRST] if _is_alike(b, binder)]
             if is_large:
                 first = [value for value in first if domains.has(binder.type, value)]

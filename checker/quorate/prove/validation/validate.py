@@ -14,6 +14,7 @@ from random import Random
 from quorate.interpret.interpreter import FailedStep, State, Taken
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.validation.directed import Seed, seeds
+from quorate.prove.validation.rankings import RankingRules
 from quorate.prove.validation.reference import Choices, Reference
 from quorate.prove.validation.rules import Rules
 from quorate.prove.validation.samples import MOST_ELEMENTS, NoValue, Sampler
@@ -44,13 +45,14 @@ def validate(plan: ProofPlan, seed: int = 0, work: int | None = None, *, text: b
     """
     work = usual_work(plan) if work is None else work
     sampler = Sampler(plan.spec, Random(seed), meter := Meter(0))
-    rules = Rules(plan, sampler, max(3_000, work // 100), text)
+    rules = RankingRules(plan, sampler, max(3_000, work // 100), text)
     search, situations = _Search(rules, sampler), [rules.situations.start, *rules.situations.steps]
     with closing(rules.formulas.solver):
         search.at_random(work // 2)
         search.directed(situations, max(work // 2, _DIRECTED))
         search.at_random(work - meter.spent)
     goals = [o for each in (*situations, rules.situations.state) for o in each.goals if not o.decided]
+    goals += [o for each in rules.own.values() for o in each if not o.decided]
     return Validation(
         states=rules.situations.state.tests,
         steps=sum(path.tests for path in rules.situations.steps),

@@ -1,0 +1,225 @@
+"""The comparison of the obligations of liveness properties with the interpreter.
+
+An obligation states a condition of the proof rule. If the interpreter finds the premises of this condition true, the
+facts of the obligation must be true. If it finds the conclusion false, the goal must be false. No finite state can
+test that a set is finite, so these obligations are left out.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from functools import partial
+from typing import TypeAlias
+
+from quorate.interpret.closures import Env
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.interpreter import Taken
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.prove.assumptions import Basis
+from quorate.prove.liveness.claim import Claim, claims
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import FairParameter, Owner, Quantified, SampleElement
+from quorate.prove.obligations import Obligation, ProofPlan
+from quorate.prove.transitions import ObligationKind, Transition
+from quorate.prove.validation.progress import Help, Progress
+from quorate.prove.validation.rules import Rules
+from quorate.prove.validation.samples import NoValue, Sampler
+from quorate.prove.validation.situations import Situation
+
+_Condition: TypeAlias = Callable[[], tuple[bool, bool]]
+"""Chooses the arbitrary values of an obligation, and tells whether its premises are true, and its conclusion."""
+
+_Conditions: TypeAlias = Iterator[tuple[ObligationKind, _Condition]]
+"""Those of one kind are in the order of their obligations."""
+
+_AT_A_TIME = 4  # obligations
+
+
+class RankingRules(Rules):
+    """Also compares the obligations of rankings, in each state and step for one property."""
+
+    def __init__(self, plan: ProofPlan, sampler: Sampler, one_test: int, text: bool = False) -> None:
+        super().__init__(plan, sampler, one_test, text)
+        self.claims = claims(plan.spec)
+        self.own: dict[tuple[str, int], list[Obligation]] = defaultdict(list)
+        """The obligations by their property and the identity of their path."""
+        for o in plan.obligations:
+            if o.about in self.claims and o.kind not in ("finite", "refused"):
+                self.own[o.about, id(o.path)].append(o)
+        self.planned = [claim for name, claim in self.claims.items() if (name, id(None)) in self.own]
+        self.shared = {id(fact) for fact in (*plan.axioms, *plan.ranges, *plan.initial)}
+
+    def initial(self) -> None:
+        super().initial()
+        self._compare(None, self._of_state)
+
+    def any_state(self) -> None:
+        super().any_state()
+        self._compare(None, self._of_state)
+
+    def step(self, step: Taken) -> Situation | None:
+        path = super().step(step)
+        if path is not None:
+            self._compare(path.transition, partial(self._of_step, step))
+        return path
+
+    # --- comparisons
+
+    def _compare(self, step: Transition | None, conditions: Callable[[Progress], _Conditions]) -> None:
+        """Compare some obligations of one property, for random values of its names."""
+        if not self.planned:
+            return
+        claim = self.chance.choice(self.planned)
+        name, own = claim.liveness.name, self.own[claim.liveness.name, id(step and step.path)]
+        with self.meter.at_most(_AT_A_TIME * self.one_test), suppress(Fault, CutOff, NoValue):
+            progress = Progress(claim, self.reference, self._drawn(claim.clause.binders, {}, partial(Quantified, name)))
+            if step is None:
+                self._definedness(progress, [o for o in own if o.kind == "defined"])
+            pairs, left = dict[Obligation, _Condition](), list(own)
+            for kind, condition in conditions(progress):
+                if (o := next((o for o in left if o.kind == kind), None)) is None:
+                    raise self._alarm(f"`{name}` lacks an obligation of the kind {kind}")
+                left.remove(o)
+                pairs[o] = condition
+            for o in self._least_tried(pairs, _AT_A_TIME):
+                with self.meter.at_most(self.one_test), suppress(Fault, CutOff, NoValue):
+                    self._obligation(o, step, *pairs[o]())
+
+    def _obligation(self, o: Obligation, step: Transition | None, premises: bool, conclusion: bool) -> None:
+        """A goal that is true by its form may rely on the premises, as when a step does not change a formula."""
+        known = self.shared.union(map(id, step.guards if step else ()))
+        for fact in o.givens if premises else ():
+            if id(fact) not in known and fact.basis is not Basis.CHECKED and not self.formulas.holds(fact.formula):
+                raise self._alarm(f"the fact `{fact.name}` of `{o.name}` is false, although what it states is true")
+        if not conclusion and (premises or not o.decided):
+            if not self.formulas.holds(t.not_(o.goal)):
+                raise self._alarm(f"the goal of `{o.name}` is true, although the interpreter refutes it")
+            self.tests[id(o)] += 1
+
+    def _definedness(self, p: Progress, obligations: Sequence[Obligation]) -> None:
+        clause, ranking = p.claim.clause, p.claim.ranking
+        try:
+            for formula in (
+                clause.initially,
+                clause.premise,
+                clause.goal,
+                ranking.condition,
+                *p.claim.liveness.assumed,
+            ):
+                p.true(formula, self.state)
+            for each in ranking.sets if p.is_pending(self.state) else ():
+                p.elements(each, self.state)
+        except (Fault, CutOff):
+            self._some_fails(obligations, f"a formula of `{p.claim.liveness.name}` is undefined", self._givens)
+
+    def _drawn(self, binders: Sequence[ir.Binder], names: Env, owner: Callable[[str], Owner]) -> Env:
+        """The names together with random values for the binders, which their symbols get too. Raises NoValue."""
+        for binder in binders:
+            if not (values := self.reference.choices(binder, self.state, names)):
+                raise NoValue
+            names = {**names, binder.uid: self.chance.choice(values)}
+            self.formulas.interpretation.assign(owner(binder.name), binder.type, names[binder.uid])
+        return names
+
+    # --- the conditions about one state
+
+    def _of_state(self, p: Progress) -> _Conditions:
+        ranking, state = p.claim.ranking, self.state
+        if ranking.condition is not None:
+            yield "start", partial(self._start, p)
+        for hint in ranking.least:
+            yield from (("order", partial(self._order, p, hint, is_total)) for is_total in (True, False))
+        if ranking.strong is None:
+            yield "helpful", lambda: (p.is_pending(state) and p.has_least_elements(state), p.can_progress(state))
+        else:
+            yield from self._of_source(p, ranking.strong, self.claims[ranking.strong.source])
+
+    def _start(self, p: Progress) -> tuple[bool, bool]:
+        clause, state = p.claim.clause, self.state
+        if clause.premise is None and self.reference.with_initial_values(state) != state:
+            return False, True
+        first = (clause.premise,) if clause.premise is not None else (*self.spec.initially, clause.initially)
+        starts = all(p.true(formula, state) for formula in first)
+        return starts and not p.true(clause.goal, state), p.true(p.claim.ranking.condition, state)
+
+    def _order(self, p: Progress, hint: ir.Least, is_total: bool) -> tuple[bool, bool]:
+        drawn = (self._drawn((hint.least,), p.names, partial(_sample, i)) for i in range(3))
+        a, b, c = (names[hint.least.uid] for names in drawn)
+        before, is_pending = partial(p.is_before, hint, self.state), p.is_pending(self.state)
+        if is_total:
+            return is_pending, before(a, b) or before(b, a)
+        return is_pending and before(a, b) and before(b, c), before(a, c)
+
+    def _of_source(self, p: Progress, strong: ir.StrongStep, source: Claim) -> _Conditions:
+        """The source has its premise and its assumptions, and its goal enables the strongly fair step."""
+        state, binders = self.state, source.clause.binders
+        own = {(b.name, ty.erased(b.type)): p.names[b.uid] for b in p.claim.clause.binders}
+        shared = {b.uid: own[b.name, ty.erased(b.type)] for b in binders if (b.name, ty.erased(b.type)) in own}
+
+        def has_premise(premise: ir.Expr) -> tuple[bool, bool]:
+            agreeing = (names for names in p.bindings(binders, state, {}) if shared.items() <= names.items())
+            return p.is_pending(state), any(self.reference.value(premise, state, names) for names in agreeing)
+
+        def assumes(formula: ir.Expr) -> tuple[bool, bool]:
+            return p.is_pending(state), p.true(formula, state)
+
+        def enables() -> tuple[bool, bool]:
+            free = [b for b in binders if b.uid not in shared]
+            names = self._drawn(free, {**shared}, partial(Quantified, strong.source))
+            reached = p.is_pending(state) and self.reference.value(source.clause.goal, state, names)
+            return reached, bool(p.outcomes(p.number(strong.action), p.arguments(strong, state), state))
+
+        assert source.clause.premise is not None
+        yield "strong", partial(has_premise, source.clause.premise)
+        yield from (("strong", partial(assumes, formula)) for formula in source.liveness.assumed)
+        yield "strong", enables
+
+    # --- the conditions about a step
+
+    def _of_step(self, step: Taken, p: Progress) -> _Conditions:
+        claim, before, after = p.claim, self.state, step.state
+        clause, strong, action = claim.clause, claim.ranking.strong, self.spec.actions[step.action]
+
+        def stays_pending() -> bool:
+            return p.is_pending(before) and not p.true(clause.goal, after) and p.is_assumed(after)
+
+        def stable() -> tuple[bool, bool]:
+            reached = p.true(clause.premise, before) and p.true(clause.goal, before)
+            return reached and p.is_assumed(before) and p.is_assumed(after), p.true(clause.goal, after)
+
+        def never_grows(position: int) -> tuple[bool, bool]:
+            *earlier, own = claim.ranking.sets[: position + 1]
+            return stays_pending() and not p.shrinks(earlier, before, after), not p.shrinks([own], after, before)
+
+        def stays_helpful(fair: int) -> tuple[bool, bool]:
+            parameters = self.spec.actions[fair].parameters
+            names = self._drawn(parameters, {}, FairParameter)
+            helps = partial(p.helps, fair, tuple(names[b.uid] for b in parameters))
+            stays = p.shrinks(claim.ranking.sets, before, after) or helps(after) is not Help.NO
+            return stays_pending() and helps(before) is Help.SHRINKS, stays
+
+        def is_smaller(arguments: ir.StrongStep) -> tuple[bool, bool]:
+            is_it = p.arguments(arguments, before) == tuple(x for _, x in step.choices[: len(action.parameters)])
+            return is_it and stays_pending(), p.shrinks(claim.ranking.sets, before, after)
+
+        if claim.condition is not None:
+            yield (
+                "pending",
+                lambda: (p.is_open(before) and not p.true(clause.goal, after), p.true(claim.condition, after)),
+            )
+        if action.qualified in claim.liveness.excluded:
+            return
+        if clause.form == "eventually always":
+            yield "stable", stable
+        yield from (("ranking", partial(never_grows, i)) for i in range(len(claim.ranking.sets)))
+        if strong is None:
+            yield from (("stays", partial(stays_helpful, fair)) for fair in p.fair_actions)
+        elif strong.action == action.qualified:
+            yield "strong", partial(is_smaller, strong)
+
+
+def _sample(number: int, name: str) -> Owner:
+    return SampleElement(number)

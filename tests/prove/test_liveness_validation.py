@@ -1,0 +1,149 @@
+"""The validation of liveness obligations: it notices planted faults, and accepts the real formulas."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from quorate.prove.cross_check import FalseProof
+from quorate.prove.liveness.helpful import HelpfulSteps, _Course
+from quorate.prove.liveness.obligations import RankingObligations
+from quorate.prove.liveness.ranking import FiniteSets
+from quorate.prove.logic import terms as t
+from quorate.prove.prove import planned
+from quorate.prove.validation.validate import validate
+
+from tests.prove.proving import spec, verdict
+from tests.prove.random_rankings import Generator
+from tests.prove.test_liveness_soundness import FALSE
+
+STEPS = """
+spec Chores
+sort Node
+order Turn from zero
+state todo: Set[Node] = any
+state awake: Set[Node] = any
+state turn: Map[Node, Turn] = [n in Node -> zero]
+state calm: Bool = false
+state chief: Node? = none
+action work(n in awake)
+    fair where calm
+    pick m in Node
+    todo := todo minus {m}
+action rest(n in Node)
+    strongly fair
+    require n in awake
+    todo := todo minus {n}
+    turn[n] := turn[n].next
+action disturb(n in Node)
+    calm := not calm
+    todo := if calm then todo union {n} else todo
+    awake := awake minus {n}
+"""
+WEAK = f"""{STEPS}
+liveness Done
+    assuming awake != {{}}
+    forall n in Node: n in todo leads to n not in todo and calm
+proof Done
+    while n in awake or calm
+    decreases {{m in Node | m in todo}}, {{m in awake | m != n}}
+    least a, b in todo by turn[a] < turn[b] or a in awake
+"""
+STABLE = f"{STEPS}liveness Calm\n    eventually always calm\nproof Calm\n    decreases todo\n"
+STRONG = f"""{STEPS}
+liveness Wakes
+    assuming calm
+    forall n in Node: todo != {{}} and not calm leads to n in todo
+proof Wakes
+    decreases {{b in Bool | false}}
+liveness Rests
+    forall n in Node: eventually n not in todo
+proof Rests
+    by strong rest(n) from Wakes
+    decreases awake
+"""
+PARTIAL = STABLE.replace("always calm", "always turn[max n in todo by turn[n]] == zero")
+ONE_STEP = WEAK.replace("    strongly fair\n", "")
+
+
+def instead(owner, name, change):
+    """A fault that changes the result of a method. `change` gets the right result, and the arguments."""
+    right = getattr(owner, name)
+    return owner, name, lambda *given, **named: change(right(*given, **named), *given)
+
+
+def with_arguments(owner, name, change):
+    """A fault that changes the arguments of a method."""
+    right = getattr(owner, name)
+    return owner, name, lambda *given: right(*change(*given))
+
+
+def in_obligations(kind, change):
+    def changed(found, _):
+        return tuple(change(o) if o.kind == kind else o for o in found)
+
+    return instead(RankingObligations, "all", changed)
+
+
+def trivial(kind):
+    return in_obligations(kind, lambda o: replace(o, goal=t.TRUE, decided="form"))
+
+
+def last_fact_denied(kind):
+    def change(o):
+        return replace(o, givens=(*o.givens[:-1], replace(o.givens[-1], formula=t.not_(o.givens[-1].formula))))
+
+    return in_obligations(kind, change)
+
+
+def unconditional(helpful, step, env):
+    return helpful, replace(step, fairness=replace(step.fairness, where=None)), env
+
+
+FAULTS = {
+    "a lucky pick helps": (ONE_STEP, instead(HelpfulSteps, "all_help", lambda *_: t.TRUE)),
+    "`fair where` is ignored": (ONE_STEP, with_arguments(HelpfulSteps, "condition", unconditional)),
+    "guards are ignored": (WEAK, (_Course, "under", lambda _, condition, rest: rest)),
+    "domains are ignored": (WEAK, instead(FiniteSets, "member", lambda *_: t.TRUE)),
+    "each step is progress": (WEAK, instead(RankingObligations, "progress", lambda *_: t.TRUE)),
+    "before and after are swapped": (WEAK, with_arguments(FiniteSets, "loses", lambda s, e, a, b, w: (s, e, b, a, w))),
+    "a set reads nothing": (WEAK, with_arguments(FiniteSets, "loses", lambda s, e, a, b, _: (s, e, a, b, set()))),
+    "a step changes nothing": (WEAK, (RankingObligations, "at", lambda proof, _: proof.here)),
+    "an obligation is missing": (WEAK, (RankingObligations, "kept", lambda *_: None)),
+    **{f"no {kind} goal": (WEAK, trivial(kind)) for kind in ("start", "pending", "order", "ranking", "helpful")},
+    **{f"a wrong {kind} fact": (WEAK, last_fact_denied(kind)) for kind in ("start", "ranking", "helpful", "stays")},
+    "no stays goal": (ONE_STEP, trivial("stays")),
+    "no stable goal": (STABLE, trivial("stable")),
+    "no strong goal": (STRONG, trivial("strong")),
+    "no defined goal": (PARTIAL, trivial("defined")),
+}
+
+
+@pytest.mark.parametrize(("text", "fault"), FAULTS.values(), ids=FAULTS)
+def test_a_planted_fault_is_noticed(text, fault, monkeypatch) -> None:
+    monkeypatch.setattr(*fault)
+    with pytest.raises(FalseProof):
+        validate(planned(spec(text)), work=2_000_000)
+
+
+def test_each_proof_is_validated(monkeypatch) -> None:
+    text = STEPS + "liveness Done\n    eventually todo == {}\nproof Done\n    decreases todo\n"
+    monkeypatch.setattr(*instead(RankingObligations, "all", lambda found, _: tuple(map(proved_by_form, found))))
+    with pytest.raises(FalseProof):
+        verdict(text)
+
+
+def proved_by_form(o):
+    return replace(o, goal=t.TRUE, decided="form")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("text", [WEAK, ONE_STEP, STABLE, STRONG, PARTIAL], ids=range(5))
+def test_the_real_formulas_agree_with_the_interpreter(text) -> None:
+    assert validate(planned(spec(text)), work=400_000).steps > 50
+
+
+@pytest.mark.slow
+def test_wrong_and_random_rankings_raise_no_alarm() -> None:
+    texts = [*(text for _, text in FALSE.values()), *(Generator(seed).spec(3) for seed in range(20))]
+    assert all(validate(planned(spec(text)), work=60_000).states for text in texts)
