@@ -20,6 +20,7 @@ from quorate.interpret.interpreter import State
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import BuildError, Compilation, Work, build, compiler_notes, kept
+from quorate.native.comparison import StoredStates, compare
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.shapes import Unsupported
 from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
@@ -63,7 +64,7 @@ ENDS = {
 }
 
 
-class SearchResults(Protocol):
+class SearchResults(StoredStates, Protocol):
     """The results of a search that has ended; see `Search`."""
 
     def counts(self) -> Counts: ...
@@ -211,12 +212,12 @@ def nothing(problem: Problem, end: End) -> Answer:
 
 
 def answer_of(problem: Problem, program: Program, library: Library, search: SearchResults, end: End) -> Answer:
-    """The results of a search as Python values."""
+    """The results of a search as Python values. Raises EnginesDiffer if a sample contradicts a "holds"."""
     counts = search.counts()
     taken, discovered, bounds = search.by_action()
     actions = len(problem.interpreter.spec.actions)
     named = zip(program.bounds, bounds, strict=True)
-    return Answer(
+    answer = Answer(
         end=end,
         states=counts.states,
         transitions=counts.transitions,
@@ -229,6 +230,9 @@ def answer_of(problem: Problem, program: Program, library: Library, search: Sear
         notes=(_loss(counts.states),) if library.shape.hash_compact and counts.states > 1 else (),
         symmetry=tuple(sort.name for sort in program.sorts),
     )
+    if end in (End.COMPLETE, End.DEPTH) and all(each.subject != FAULT for each in answer.found):
+        compare(problem, program, library, search, answer)
+    return answer
 
 
 def _loss(states: int) -> str:

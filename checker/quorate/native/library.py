@@ -109,6 +109,34 @@ class Counts:
     bytes: int
 
 
+SAMPLES = 128
+"""The rows in a table of samples, as in runtime.h."""
+
+
+@frozen
+class LevelSample:
+    """The packed state with the least hash at a depth."""
+
+    depth: int
+    hash: int
+    packed: bytes
+
+
+def samples_in(table: int, state_bytes: int) -> list[LevelSample]:
+    """The samples in the table at an address; see `search_samples`."""
+    row = 8 * (2 + (state_bytes + 7) // 8)
+    heads = ((at, *(ctypes.c_uint64 * 2).from_address(at)) for at in range(table, table + SAMPLES * row, row))
+    return [
+        LevelSample(depth - 1, hash_, ctypes.string_at(at + 16, state_bytes)) for at, depth, hash_ in heads if depth
+    ]
+
+
+def _words(packed: bytes) -> ctypes.Array[ctypes.c_uint64]:
+    words = (ctypes.c_uint64 * ((len(packed) + 7) // 8))()
+    ctypes.memmove(words, packed, len(packed))
+    return words
+
+
 class OutOfMemory(MemoryError):
     """The system does not provide the memory that a search needs to start, or to give its results."""
 
@@ -143,7 +171,8 @@ class Library:
 
     def __init__(self, library: ctypes.CDLL) -> None:
         self._c = library
-        library.search_new.restype = ctypes.c_void_p
+        library.search_new.restype = library.search_samples.restype = ctypes.c_void_p
+        library.search_has.restype, library.search_successors.restype = ctypes.c_bool, ctypes.c_uint64
         library.search_trace.restype = ctypes.c_int64
         library.search_adopt.restype = library.search_choose_witness.restype = ctypes.c_bool
         self.shape = _Shape.in_dll(library, "kernel")
@@ -154,10 +183,8 @@ class Library:
 
         It is the least packed state that results from renaming elements.
         """
-        words = (len(packed) + 7) // 8
-        state, least = (ctypes.c_uint64 * words)(), (ctypes.c_uint64 * words)()
-        ctypes.memmove(state, packed, len(packed))
-        self._c.model_canonical(state, least)
+        least = _words(packed)
+        self._c.model_canonical(_words(packed), least)
         return bytes(least)[: len(packed)]
 
     def search(self, settings: Settings) -> Search:
@@ -246,6 +273,25 @@ class Search:
         while self._c.search_choose_witness(self._search, number, witness):
             yield self.run_to(number, room)
             witness += 1
+
+    def samples(self) -> list[LevelSample]:
+        """A state of each level that was expanded, up to `SAMPLES`. They do not depend on the threads."""
+        return samples_in(self._c.search_samples(self._search), self._shape.state_bytes)
+
+    def has(self, packed: bytes) -> bool:
+        """Whether the search has stored a state, which must be canonical."""
+        return bool(self._c.search_has(self._search, _words(packed)))
+
+    def successors(self, packed: bytes, most: int) -> set[bytes] | None:
+        """The canonical states after the steps from any state, or None if there are more than `most` steps.
+
+        Steps to the same state may be missing. The search must be one that never runs.
+        """
+        state = _words(packed)
+        out = (ctypes.c_uint64 * (len(state) * (most + 1)))()
+        count = self._c.search_successors(self._search, state, out, ctypes.c_uint64(most))
+        joined, size = bytes(out), 8 * len(state)
+        return None if count > most else {joined[i * size : i * size + len(packed)] for i in range(count)}
 
     def fair_graph(self, observed: bytes, strong: Sequence[bool]) -> NativeFairGraph:
         """The steps of all stored states with their fairness; see fair_runs.c. `observed` are the bits of a state whose

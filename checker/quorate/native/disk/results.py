@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import struct
 from functools import partial
 
 from quorate.native.disk.checkpoint import Manifest, Sighting, StateFile, rows_of, sums
 from quorate.native.disk.local.operations import StoredState, packed
 from quorate.native.disk.shards import Member, Shards
-from quorate.native.library import Counts, Library
+from quorate.native.library import SAMPLES, Counts, LevelSample, Library
 
 
 class DiskResults:
@@ -39,6 +40,20 @@ class DiskResults:
             run.append(self._parent(run[-1]))
         states = [*(each.words for each in reversed(run)), sighting.after][:room]
         return [packed(words)[: self._shape.state_bytes] for words in states if words]
+
+    def samples(self) -> list[LevelSample]:
+        def of_file(file: StateFile, owner: Member) -> list[LevelSample]:
+            return owner.shard.samples(file, self._state.depth)
+
+        found = self._shards.run((self._shards.owners[file.part], partial(of_file, file)) for file in self._state.files)
+        descending = sorted((each for some in found for each in some), key=lambda each: -each.hash)
+        return [*{each.depth % SAMPLES: each for each in descending}.values()]
+
+    def has(self, packed: bytes) -> bool:
+        padded = packed + bytes(-len(packed) % 8)
+        words = struct.unpack(f"<{len(padded) // 8}Q", padded)
+        files = (file for file in self._state.files if file.first <= padded.hex() <= file.last)
+        return any(self._shards.owners[file.part].shard.link(file, words) for file in files)
 
     def _stored(self, sighting: Sighting) -> StoredState:
         files = self._state.files_at(sighting.depth)

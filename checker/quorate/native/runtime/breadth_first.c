@@ -61,7 +61,9 @@ static inline void overflow(Worker *w)
 
 static inline void pursue(Pursuit *pursuit, const Candidate *c)
 {
-    if (c->hash != pursuit->hash) return;
+    if (pursuit->all && pursuit->count++ < pursuit->room)
+        memcpy(pursuit->all + (pursuit->count - 1) * STATE_WORDS, &c->state, sizeof(State));
+    if (pursuit->all || c->hash != pursuit->hash) return;
     if (pursuit->target && memcmp(pursuit->target, &c->state, sizeof(State)) != 0) return;
     if (pursuit->hit && compare_states(&c->state, (const State *)(const void *)pursuit->best) >= 0) return;
     pursuit->hit = true;
@@ -116,6 +118,7 @@ static inline void expand_state(Worker *w, const State *s)
     uint64_t steps = w->steps;
     w->state = s;
     w->parent = hash_of(s);
+    if (w->parent < __atomic_load_n(&w->search->least_hash, __ATOMIC_RELAXED)) keep_sample(w->search, w->parent, s->w);
     w->cuts = 0;
     w->failed = false;
     expand_protocol(w, s);

@@ -50,6 +50,14 @@ void keep_witness(Search *search, const uint64_t *state)
     pthread_mutex_unlock(&search->mutex);
 }
 
+void keep_sample(Search *search, uint64_t hash, const uint64_t *state)
+{
+    pthread_mutex_lock(&search->mutex);
+    offer_sample(search->samples, search->kernel.state_words, search->depth, hash, state);
+    if (hash < search->least_hash) __atomic_store_n(&search->least_hash, hash, __ATOMIC_RELAXED);
+    pthread_mutex_unlock(&search->mutex);
+}
+
 /* --- levels and threads -------------------------------------------------------------------------------------------- */
 
 /* Wait until no worker has work left, and help to grow the table in the meantime. */
@@ -131,6 +139,7 @@ static void expand_level(Search *search)
     bool parallel = search->options.threads > 1 && size * search->pace > WORTH_WAKING;
     if (parallel && !search->helpers) start_helpers(search);
     search->cursor = search->level_start;
+    search->least_hash = UINT64_MAX;
     pthread_mutex_lock(&search->mutex);
     search->active = parallel ? search->helpers + 1 : 1;
     search->finished = 0;
@@ -140,6 +149,7 @@ static void expand_level(Search *search)
     }
     pthread_mutex_unlock(&search->mutex);
     work(&search->workers[0]);
+    search->least_hash = 0;
     search->pace = (now() - start) * search->active / size;
 }
 
@@ -246,7 +256,9 @@ static bool new_search(Search *search, const Kernel *kernel, const Options *opti
     search->stop_on = calloc(kernel->shape.findings, 1);
     search->records = calloc(kernel->shape.findings, record_bytes(kernel->state_words));
     search->witnesses = calloc(MOST_WITNESSES + 1, kernel->state_words * sizeof *search->witnesses);
-    if (!search->workers || !search->levels || !search->stop_on || !search->records || !search->witnesses) return false;
+    search->samples = calloc(SAMPLES, (2 + kernel->state_words) * sizeof *search->samples);
+    if (!search->workers || !search->levels || !search->stop_on || !search->records || !search->witnesses || !search->samples)
+        return false;
     if (options->stop_on) memcpy(search->stop_on, options->stop_on, kernel->shape.findings);
     for (uint32_t f = 0; f < kernel->shape.findings; f++) {
         if (search->stop_on[f] != STOP_IGNORED) continue;
@@ -278,6 +290,7 @@ void search_free(Search *search)
     free(search->stop_on);
     free(search->records);
     free(search->witnesses);
+    free(search->samples);
     pthread_cond_destroy(&search->changed);
     pthread_mutex_destroy(&search->mutex);
     free(search);
@@ -343,6 +356,26 @@ void search_finding(const Search *search, uint32_t finding, Finding *out)
 {
     const Record *record = record_at(search->records, finding, search->kernel.state_words);
     *out = (Finding){record->found, record->depth, record->action, record->is_step};
+}
+
+const uint64_t *search_samples(const Search *search)
+{
+    return search->samples;
+}
+
+bool search_has(const Search *search, const uint64_t *state)
+{
+    return find_entry(search, search->kernel.hash_state(state), search->kernel.shape.hash_compact ? NULL : state) != NO_INDEX;
+}
+
+uint64_t search_successors(Search *search, const uint64_t *state, uint64_t *out, uint64_t room)
+{
+    Pursuit pursuit = {.all = out, .room = room};
+    search->workers->pursuit = &pursuit;
+    search->kernel.expand_one(search->workers, state);
+    search->kernel.flush(search->workers);
+    search->workers->pursuit = NULL;
+    return pursuit.count;
 }
 
 bool search_choose_witness(Search *search, uint32_t finding, uint32_t number)

@@ -29,6 +29,7 @@ typedef enum {
 } Outcome;
 
 #define MOST_WITNESSES 64 /* of STOP_TARGET */
+#define SAMPLES 128       /* rows of `search_samples` */
 
 typedef struct {
     uint32_t threads;       /* at least 1 */
@@ -92,6 +93,13 @@ int64_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t
 /* Let `search_trace` lead to another witness of the finding with STOP_TARGET: the least MOST_WITNESSES states that show
  * it are numbered from 0. Returns false if there is no witness with this number. */
 bool search_choose_witness(Search *search, uint32_t finding, uint32_t number);
+/* For each level that was expanded, the state with the least hash. Levels that are SAMPLES apart share a row. A row has the
+ * depth plus one, or 0 if it is empty, then the hash, then the words of the state. */
+const uint64_t *search_samples(const Search *search);
+bool search_has(const Search *search, const uint64_t *state); /* after the search: whether it has stored the state */
+/* Write the canonical states after the steps from any state into `out`, at most `room`. Returns the number of all. Steps
+ * to the same state may be missing. The search must be one that never runs. */
+uint64_t search_successors(Search *search, const uint64_t *state, uint64_t *out, uint64_t room);
 /* Continue with other code for the same model, also while the search runs. So a search can start with code that was
  * compiled quickly. `other` belongs to a library that was compiled from the same text and macros with more
  * optimisation. This library must stay loaded until the search is freed. Returns false, and does nothing, if it is

@@ -46,13 +46,25 @@ typedef struct {
 enum { IN_EXPANDED = 0, IN_STORED = 1 };
 
 /* The state to look for when a trace is built. New states are then not stored. Instead, the least one with this hash is
- * kept in `best`. If `target` is set, the state must also be equal to it. */
+ * kept in `best`. If `target` is set, the state must also be equal to it. If `all` is set, every state is counted instead,
+ * and kept there if there is `room`. */
 typedef struct {
     uint64_t hash;
     const uint64_t *target;
     uint64_t *best;
     bool hit;
+    uint64_t *all, count, room;
 } Pursuit;
+
+/* Keep a state in a table of samples (`search_samples`), if its hash is less than that of the one in its place. */
+static inline void offer_sample(uint64_t *samples, uint32_t words, uint64_t depth, uint64_t hash, const uint64_t *state)
+{
+    uint64_t *row = samples + depth % SAMPLES * (2 + (size_t)words);
+    if (row[0] && row[1] <= hash) return;
+    row[0] = depth + 1;
+    row[1] = hash;
+    memcpy(row + 2, state, words * sizeof *state);
+}
 
 /* The descriptor of a kernel, which is compiled with a model and so knows the size of a state. */
 struct Kernel {
@@ -116,6 +128,7 @@ struct Search {
     uint64_t segment_mask, segment_capacity;
 
     /* written while workers run */
+    uint64_t least_hash; /* of the states of this level that were expanded; 0 outside of a level */
     const Kernel *code; /* the code that workers run: `kernel`, or the same with more optimisation */
     uint64_t cursor __attribute__((aligned(CACHE_LINE))); /* next state to expand */
     uint64_t used __attribute__((aligned(CACHE_LINE)));   /* entries that workers have allocated */
@@ -146,6 +159,7 @@ struct Search {
     uint8_t *stop_on;
     uint64_t *witnesses;   /* the least states that show the finding with STOP_TARGET, in order; needs `mutex` */
     uint32_t witness_count;
+    uint64_t *samples;     /* needs `mutex` */
     void (*before_level)(void); /* NULL, or called before each level is expanded; for disk/ */
     Range arena_range, table_range, frontier_ranges[2], segment_range, segment_table_range;
     double start;
@@ -212,6 +226,7 @@ bool take_block(Worker *w);        /* allocates a block of entries; false: the s
 bool share_segment(Search *search, const Segment *segment, uint32_t *number); /* false: the search must end */
 void halt(Search *search, Outcome outcome);
 void keep_witness(Search *search, const uint64_t *state);
+void keep_sample(Search *search, uint64_t hash, const uint64_t *state);
 void meet_to_grow(Worker *w);      /* waits for all workers, and grows the table with them */
 void look_at_clock(Search *search);
 

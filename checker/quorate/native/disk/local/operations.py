@@ -14,7 +14,7 @@ from quorate.native.build import Work, build
 from quorate.native.disk.checkpoint import RowRange, Sighting, StateFile, StepTotals, engine_digest
 from quorate.native.disk.errors import ListsTooShort, Suspended, damaged
 from quorate.native.disk.local.directory import SearchDirectory, file_names
-from quorate.native.library import Library, Search
+from quorate.native.library import SAMPLES, LevelSample, Library, Search, samples_in
 
 _DAMAGED, _CANCELLED, _OVER_QUOTA, _LISTS_TOO_SHORT = -1, -2, -3, -4
 
@@ -149,6 +149,12 @@ class DiskOperations:
     def link(self, file: StateFile, words: Sequence[int]) -> int:
         """The link of a state, or 0 if the file does not have it."""
         return self._call("link", _files(file), self._state(packed(words)))
+
+    def samples(self, file: StateFile, end: int) -> list[LevelSample]:
+        """The states of a file with the least hash in each level before `end`, as in `Search.samples`."""
+        table = (ctypes.c_uint64 * (SAMPLES * (2 + self._words)))()
+        self._call("samples", _files(file), end, table)
+        return samples_in(ctypes.addressof(table), self.library.shape.state_bytes)
 
     def matching(self, file: StateFile, link: int) -> Iterator[StoredState]:
         """The states whose hashes match a link."""

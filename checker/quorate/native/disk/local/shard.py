@@ -20,7 +20,7 @@ from quorate.native.disk.errors import DamagedFile, Suspended, no_cluster
 from quorate.native.disk.local.directory import SearchDirectory
 from quorate.native.disk.local.operations import DiskOperations, ShardControl, StoredState
 from quorate.native.engine import PATIENCE, THOROUGH, libraries
-from quorate.native.library import Library, OutOfMemory, Search, Settings
+from quorate.native.library import LevelSample, Library, OutOfMemory, Search, Settings
 from quorate.support import machine
 from quorate.support.frozen import frozen
 
@@ -106,6 +106,9 @@ class Shard:
 
     def link(self, file: StateFile, words: Sequence[int]) -> int:
         return self.operations.link(file, words)
+
+    def samples(self, file: StateFile, end: int) -> list[LevelSample]:
+        return self.operations.samples(file, end)
 
     def parents(self, file: StateFile, state: StoredState) -> list[StoredState]:
         """The states of the level before that match the link of a state, and have a step to it."""

@@ -149,6 +149,18 @@ void disk_row(Job *job, const File *file, uint64_t position, void *row)
     close_reader(&reader);
 }
 
+/* Offer all states of the levels before `end` to a table of samples (`search_samples`). */
+void disk_samples(Job *job, const File *file, uint64_t end, uint64_t *samples)
+{
+    Reader reader = new_reader(job, *file);
+    uint32_t words = job->kernel->state_words;
+    for (uint64_t at = 0; read_row(&reader, at); at++) {
+        uint64_t depth = reader.row[words] >> 32;
+        if (depth < end) offer_sample(samples, words, depth, job->kernel->hash_state(reader.row), reader.row);
+    }
+    close_reader(&reader);
+}
+
 /* The link of a state, or 0 if the file does not contain it. */
 uint64_t disk_link(Job *job, const File *file, const uint64_t *state)
 {

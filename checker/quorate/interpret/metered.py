@@ -1,0 +1,100 @@
+"""An interpreter that counts its work, and gives up at a limit. Unlike a limit on time, this one is reproducible."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from quorate.interpret.closures import Env, Eval, StateValues
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.evaluate import OLD, Evaluator
+from quorate.interpret.evaluation_errors import CutOff, Fault
+from quorate.interpret.execute import Executor
+from quorate.interpret.expansion import Expansion
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import Interpreter, Machine, State, reads
+from quorate.language import ir
+from quorate.language import types as ty
+
+_COMPILING = 40  # the work to make the closure for one expression
+
+
+class OutOfWork(Exception):
+    """A `Meter` is used up."""
+
+
+@dataclass
+class Meter:
+    """The work that is `left`. Its unit is one operation of the interpreter."""
+
+    left: float
+
+    def spend(self, work: int) -> None:
+        """Raises OutOfWork."""
+        self.left -= work
+        if self.left < 0:
+            raise OutOfWork
+
+
+class MeteredInterpreter(Interpreter):
+    """Each method can raise OutOfWork, also the constructor."""
+
+    def __init__(self, instance: Instance, meter: Meter) -> None:
+        self.meter = meter
+        super().__init__(instance)
+
+    def _compiled(self, domains: Domains) -> Machine:
+        evaluator = _MeteredEvaluator(domains, reads(self.instance), self.meter)
+        return _Machine(self.spec, evaluator, Executor(evaluator, self.spec.variables))
+
+    def expand_action(self, action: int, state: State) -> Expansion:
+        """The steps of one action, without the bounds that disable others."""
+        machine = self.machine(state)
+        assert isinstance(machine, _Machine)
+        return machine.expand_action(action, state)
+
+
+class _Machine(Machine):
+    def expand_action(self, action: int, state: State) -> Expansion:
+        outcomes: list[list[Value] | CutOff | Fault] = []
+        self._actions[action](state, {OLD: state}, lambda _, outcome, __: outcomes.append(outcome))
+        steps = [(action, tuple(each)) for each in outcomes if isinstance(each, list)]
+        return Expansion(steps, faulty=any(isinstance(each, Fault) for each in outcomes))
+
+
+class _MeteredEvaluator(Evaluator):
+    def __init__(self, domains: Domains, reads: Mapping[str, Eval], meter: Meter) -> None:
+        super().__init__(domains, reads)
+        self._meter = meter
+
+    def _compile(self, expr: ir.Expr) -> Eval:
+        self._meter.spend(_COMPILING)
+        inner, meter = super()._compile(expr), self._meter
+        if isinstance(expr.type, ty.Set | ty.Bag):
+            return self._by_size(inner)
+        if isinstance(expr, ir.Const | ir.Local | ir.Read):
+            return inner
+
+        def counted(s: StateValues, e: Env) -> Any:
+            meter.left -= 1
+            if meter.left < 0:
+                raise OutOfWork
+            return inner(s, e)
+
+        return counted
+
+    def choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
+        if binder.domain is None:
+            self._meter.spend(self.domains.size(binder.type))
+        return self._by_size(super().choices(binder))
+
+    def _by_size(self, inner: Eval) -> Eval:
+        spend = self._meter.spend
+
+        def counted(s: StateValues, e: Env) -> Any:
+            items = inner(s, e)
+            spend(2 + len(items) // 2)
+            return items
+
+        return counted

@@ -1,0 +1,115 @@
+"""Compares a plain search with the interpreter, in states of all levels and on random runs from these.
+
+Each such state must be stored, and must have the same successors in compiled code.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Iterator
+from contextlib import closing
+from typing import Protocol
+
+from quorate.explore.problem import Problem
+from quorate.explore.sample import EnginesDiffer, SampledSteps, work_for
+from quorate.explore.search import Answer, End
+from quorate.interpret.domains import Value
+from quorate.interpret.expansion import Expansion
+from quorate.interpret.interpreter import State
+from quorate.native.compiler.program import Program
+from quorate.native.compiler.shapes import bits
+from quorate.native.compiler.state_packing import TooLong, encode
+from quorate.native.library import LevelSample, Library, Search, Settings
+
+_RUNS = 4  # from the initial states
+_CALL = 30  # the work of a call of compiled code, or of the other bookkeeping for a state
+_LOOKUP = 300  # the work to look up a state, which may be on disk
+
+
+class StoredStates(Protocol):
+    """The states of a search that has ended; see `Search`."""
+
+    def samples(self) -> list[LevelSample]: ...
+
+    def has(self, packed: bytes) -> bool: ...
+
+
+def compare(problem: Problem, program: Program, library: Library, stored: StoredStates, answer: Answer) -> None:
+    """Test the answer of a search that is complete, or complete to its depth. Raises EnginesDiffer and OutOfMemory."""
+    sample = SampledSteps(problem, {each.subject for each in answer.found}, work_for(answer.transitions))
+    last = answer.depth if answer.end is End.DEPTH else None
+    with closing(library.search(Settings(1, (), memory=1 << 20, slots=1))) as stepper, sample.exploring():
+        comparison = _Comparison(sample, program, library, stored, stepper, last)
+        levels = sorted(stored.samples(), key=lambda each: each.hash)
+        levels.sort(key=lambda each: each.depth != max(answer.depth - (last is not None), 0))
+        runs = deque(map(comparison.run, (None, *levels, *[None] * (_RUNS - 1))))
+        while runs:
+            if next(run := runs.popleft(), False):
+                runs.append(run)
+
+
+class _Comparison:
+    """`last`: the depth whose states were not expanded, if there is one."""
+
+    def __init__(
+        self,
+        sample: SampledSteps,
+        program: Program,
+        library: Library,
+        stored: StoredStates,
+        stepper: Search,
+        last: int | None,
+    ) -> None:
+        self._sample, self._program, self._library = sample, program, library
+        self._stored, self._stepper, self._last = stored, stepper, last
+        self._codes: list[dict[Value, int]] = [{} for _ in program.layout.fields]
+
+    def run(self, start: LevelSample | None) -> Iterator[bool]:
+        """Compare the states of a random run from a stored or an initial state. Pauses after each."""
+        sample = self._sample
+        state, depth = (sample.initial(), 0) if start is None else (self._unpacked(start.packed), start.depth)
+        while sample.reach(state):
+            sample.meter.spend(_LOOKUP)
+            if not self._stored.has(self._canonical(self._packed(state))):
+                raise EnginesDiffer(sample.problem, f"it has missed a state that {depth} steps lead to")
+            if depth == self._last:
+                return
+            self._compare_steps(state, depth, expansion := sample.expand(state))
+            if (after := sample.new_successor(expansion)) is None:
+                return
+            state, depth = after, depth + 1
+            yield True
+
+    def _compare_steps(self, state: State, depth: int, expansion: Expansion) -> None:
+        """Compiled code does not report the steps to the same state."""
+        packed, problem = self._packed(state), self._sample.problem
+        actions = {after: action for action, after in expansion.steps if after != state}
+        wanted = {self._canonical(self._packed(after)): action for after, action in actions.items()}
+        found, same = self._stepper.successors(packed, len(expansion.steps)), {packed, self._canonical(packed)}
+        if found is None or not found <= wanted.keys() | same:
+            raise EnginesDiffer(problem, f"a state at depth {depth} has a successor too many")
+        for missing in wanted.keys() - found - same:
+            name = problem.interpreter.spec.actions[wanted[missing]].qualified
+            raise EnginesDiffer(problem, f"a state at depth {depth} lacks a step of `{name}`")
+
+    def _canonical(self, packed: bytes) -> bytes:
+        return self._library.canonical(packed) if self._program.sorts else packed
+
+    def _packed(self, state: State) -> bytes:
+        """Like `Layout.encode`. A step changes few variables, so their codes are remembered."""
+        layout, spend, number = self._program.layout, self._sample.meter.spend, 0
+        spend(_CALL + 2 * len(state) + layout.state_bytes // 64)
+        for field, codes, value in zip(layout.fields, self._codes, state, strict=False):
+            if (code := codes.get(value)) is None:
+                try:
+                    code = codes[value] = encode(field.shape, value) << field.at
+                except TooLong:
+                    raise EnginesDiffer(self._sample.problem, f"it has missed a long `{field.name}`") from None
+                spend(_CALL + 6 * code.bit_count() + bits(field.shape) // 16)
+            number |= code
+        return number.to_bytes(layout.state_bytes, "little")
+
+    def _unpacked(self, packed: bytes) -> State:
+        self._sample.meter.spend(_CALL + 6 * int.from_bytes(packed).bit_count() + 2 * len(packed))
+        values = self._program.layout.decode(packed)
+        return values if self._program.has_world else (*values, 0)
