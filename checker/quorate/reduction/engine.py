@@ -8,7 +8,8 @@ from dataclasses import replace
 
 from quorate.explore.engine import ReducedAnswer, ReducedProgress, Unavailable
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import Answer, End, Found, OnProgress, Progress
+from quorate.explore.sample import WORK, SampledSteps
+from quorate.explore.search import FAULT, Answer, End, Found, OnProgress, Progress
 from quorate.native.engine import explore as plain_search
 from quorate.reduction.cut_steps import has_cut_steps, is_covered, with_cut_steps
 from quorate.reduction.native.engine import search
@@ -61,6 +62,8 @@ def explore(
     answer = attempt(lenient := with_repeated_lies(wider))
     if answer.unconfirmed and lenient is not wider:  # a repeated lie may violate a step property
         answer = attempt(wider)
+    if lenient is not problem:
+        _test_widening(problem, answer)
     for settle in (_short_search, _short_hunt):
         if answer.unconfirmed and answer.end in (End.COMPLETE, End.FOUND):
             question = replace(problem, deadlock=False, stop_on=frozenset(), enough=answer.unconfirmed, exact=False)
@@ -69,6 +72,15 @@ def explore(
                 return replace(plain, seconds=time.monotonic() - start, notes=(_DECIDED_PLAINLY, *plain.notes))
             answer = _settled(answer, plain)
     return replace(answer, seconds=time.monotonic() - start)
+
+
+def _test_widening(problem: Problem, answer: ReducedAnswer) -> None:
+    """Raise EnginesDiffer if a random run of the declared problem shows something that the wider one did not."""
+    found = answer.unconfirmed | {each.subject for each in answer.found}
+    if answer.end is End.COMPLETE and FAULT not in found:
+        sample = SampledSteps(problem, found, WORK // 4)
+        with sample.exploring():
+            sample.random_runs([])
 
 
 def _short_search(question: Problem, options: Options, progress: OnProgress) -> Answer:

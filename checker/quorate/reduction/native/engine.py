@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from quorate.explore.engine import GOALS, Unavailable, require
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import End, Found, OnProgress, Progress, memory_used
+from quorate.explore.search import FAULT, End, Found, OnProgress, Progress, memory_used
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun
 from quorate.language.constructs import groups
@@ -19,7 +19,7 @@ from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.shapes import Unsupported
 from quorate.native.engine import FIRST_ROOM, MOST_ROOM
 from quorate.native.library import OutOfMemory
-from quorate.reduction.native import parts
+from quorate.reduction.native import coverage, parts
 from quorate.reduction.native.description import Description, subjects
 from quorate.reduction.native.library import ReducedEnd, ReducedSearch, Treatment, compiled
 from quorate.reduction.native.program import generate
@@ -43,7 +43,7 @@ def search(
 
     Of the options, only the threads and the limits on memory, time and states count. With `census`, the result has
     the `combinations`. Raises Unavailable if there is no compiler or the engine does not support something, and
-    SpecError if an initial value is undefined.
+    SpecError if an initial value is undefined. Without `census`, a sample tests a complete search.
     """
     require(ALLOWED, problem)
     require(parts.ALLOWED, problem)
@@ -70,7 +70,12 @@ def search(
         with closing(running):
             ending = _run(running, options.timeout, began, progress)
             if ending not in (ReducedEnd.FULL, ReducedEnd.CAREFUL):
-                return _results(description, running, End[ending.name])
+                searched = _results(description, running, End[ending.name])
+                found = {each.subject for each in searched.found}
+                if searched.end is not End.COMPLETE or FAULT in found or census:
+                    return searched
+                ending = coverage.compare(description, running, found, task.renaming_count)
+                return replace(searched, end=End[ending.name])
         room *= 2 if ending is ReducedEnd.FULL else 1
         careful |= ending is ReducedEnd.CAREFUL
     raise Unavailable(f"a collection may have more than {MOST_ROOM} items")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ctypes
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import ExitStack, closing
 from ctypes import POINTER, c_char_p, c_uint64, c_void_p
 from enum import IntEnum, IntFlag
@@ -18,7 +18,7 @@ from quorate.native.library import OutOfMemory, in_thread
 from quorate.support.digests import source_digest
 
 SOURCES = Path(__file__).parent / "runtime"
-MOST_NODES, NO_KIND = 63, (1 << 32) - 1
+MOST_NODES, MOST_SAMPLES, NO_KIND = 63, 512, (1 << 32) - 1
 
 
 class ReducedEnd(IntEnum):
@@ -140,6 +140,19 @@ class ReducedSearch:
         variables = c_void_p()
         count = self._c.reduced_census(self._search, ctypes.byref(variables))
         return _pieces(variables, count, self._task.variable_words)
+
+    def first_uncovered(self, states: Sequence[bytes], begins: Sequence[bool]) -> tuple[ReducedEnd, int | None]:
+        """How the test of a complete search ended, and the position of the first state that it does not cover.
+
+        Each packed state has the messages that are new in its run. `begins`: whether it is the first one of a run.
+        """
+        missed, joined = c_uint64(), b"".join(states)
+        words = (c_uint64 * (len(joined) // 8)).from_buffer_copy(joined)
+        cover = partial(
+            self._c.reduced_cover, self._search, words, bytes(begins), c_uint64(len(states)), ctypes.byref(missed)
+        )
+        ending = ReducedEnd(in_thread(cover, lambda: None, EVERY, partial(self.stop, ReducedEnd.INTERRUPTED)))
+        return ending, missed.value if ending is ReducedEnd.COMPLETE and missed.value < len(states) else None
 
     def close(self) -> None:
         self._c.reduced_free(self._search)

@@ -37,6 +37,7 @@ typedef struct {
 /* --- the task ------------------------------------------------------------------------------------------------------ */
 
 #define MOST_NODES 63
+#define MOST_SAMPLES 512
 #define NO_KIND UINT32_MAX
 
 enum { EAGER = 1, DEAD = 2, SUBSUMPTION = 4, LAZY = 8 };
@@ -111,6 +112,9 @@ int reduced_occurs(const Search *search, uint32_t mark);
 /* The number of states in the run to a finding, or -1 if it was not found. Each has the messages that its step sends. */
 int64_t reduced_finding(const Search *search, uint32_t finding, const uint64_t **states);
 uint64_t reduced_census(const Search *search, const uint64_t **variables);
+/* After a complete search: set `missed` to the first of these packed states that it does not cover, or to `count`. Each has
+ * the messages that are new in its run, which `begins` with some of them. Returns END_COMPLETE, unless it is stopped. */
+End reduced_cover(Search *search, const uint64_t *states, const uint8_t *begins, uint64_t count, uint64_t *missed);
 void reduced_free(Search *search);
 
 #endif

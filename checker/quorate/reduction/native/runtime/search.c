@@ -7,6 +7,7 @@
 #include "alone.h"
 #include "classes.h"
 #include "containers/queue.h"
+#include "coverage.h"
 #include "runs.h"
 
 #define STACK_BYTES ((size_t)64 << 20) /* generated code has whole states on its stack */
@@ -247,6 +248,18 @@ uint64_t reduced_census(const Search *search, const uint64_t **variables)
 {
     *variables = search->census.items;
     return search->census.count / search->task->variable_words;
+}
+
+End reduced_cover(Search *search, const uint64_t *states, const uint8_t *begins, uint64_t count, uint64_t *missed)
+{
+    Coverage coverage = {.states = states, .begins = begins, .count = count};
+    search->coverage = &coverage;
+    SET(search->end, RUNNING);
+    if (run(search, read_samples, 1)) run(search, cover_samples, search->task->threads);
+    reduced_stop(search, END_COMPLETE);
+    search->coverage = NULL;
+    for (*missed = 0; *missed < count && !(GET(coverage.open[*missed / 64]) & BIT(*missed % 64));) ++*missed;
+    return GET(search->end);
 }
 
 void reduced_free(Search *search)

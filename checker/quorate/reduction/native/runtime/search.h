@@ -107,6 +107,7 @@ struct Local {
     const uint32_t *_Atomic views;  /* for each part */
     Edge *_Atomic edges;
     const Classes *latest;          /* of the last analysis */
+    uint64_t *samples;              /* see coverage.h */
     /* key */
     uint64_t node, words[];
 };
@@ -323,6 +324,7 @@ struct Search {
     _Atomic uint64_t stored, expanded, waiting, rounds, bytes, cursor;
     struct Analysis *analysis;
     struct Alone *alone;
+    struct Coverage *coverage;
     Words census;
 };
 

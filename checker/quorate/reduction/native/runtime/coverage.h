@@ -1,0 +1,143 @@
+/* A test of a complete search: whether it covers given states, which the interpreter has reached.
+ *
+ * A state is covered if one of its images is at most an element of the product of a stored state. This follows the
+ * definition, and tries all stored states. Each local state knows the samples that have it in an image, so for nearly all
+ * of them the closure of one node is enough to go on.
+ */
+#ifndef COVERAGE_H
+#define COVERAGE_H
+
+#include "expansion.h"
+
+#define SAMPLE_WORDS (MOST_SAMPLES / 64)
+#define BUCKETS_AT_ONCE 256
+
+typedef struct {
+    Local **locals;    /* of each node and the centre */
+    size_t first, end; /* its sent messages, among those of the coverage */
+} Sample;
+
+typedef struct Coverage {
+    const uint64_t *states;
+    const uint8_t *begins;
+    uint64_t count;
+    Sample *samples;
+    Messages sent;
+    Bucket **buckets;
+    _Atomic uint64_t open[SAMPLE_WORDS]; /* the samples that are not known to be covered */
+} Coverage;
+
+static void mark_images(Worker *w, Local *local, uint64_t sample)
+{
+    if (local->samples && has_bit(local->samples, (unsigned)sample)) return;
+    for (uint32_t r = 0; r < w->task->renaming_count; r++) {
+        Local *image = local_image(w, local, r);
+        if (!image->samples) image->samples = allocate(w, LASTING, 8 * SAMPLE_WORDS);
+        put_bit(image->samples, (unsigned)sample);
+    }
+}
+
+static void read_samples(Worker *w)
+{
+    Coverage *coverage = w->search->coverage;
+    coverage->samples = allocate(w, ROUND, coverage->count * sizeof(Sample));
+    for (uint64_t i = 0, first = 0; i < coverage->count; i++) {
+        const uint64_t *packed = coverage->states + i * w->task->state_words;
+        Local **locals = allocate(w, ROUND, (w->centre + 1) * sizeof *locals);
+        leave_if_ended(w);
+        if (coverage->begins[i]) first = coverage->sent.count;
+        gather_new(w, w->alone, packed);
+        APPEND(w, coverage->sent, w->gathered.items, w->gathered.count);
+        for (uint32_t node = 0; node <= w->centre; node++) mark_images(w, locals[node] = local_in(w, node, packed), i);
+        coverage->samples[i] = (Sample){locals, first, coverage->sent.count};
+        coverage->open[i / 64] |= BIT(i % 64);
+    }
+    coverage->buckets = (Bucket **)entries_of(w, BUCKETS);
+}
+
+/* Whether a message is dead in a component, or an equivalent one is in its inbox. */
+static bool has_equivalent(Worker *w, const Component *component, Message *message)
+{
+    const Classes *classes = component->local->latest;
+    uint32_t slot = slot_of(w, message, component->local->node), wanted = class_of(classes, slot);
+    if (!wanted || has_slot(component, slot)) return true;
+    FOR_EACH_SLOT(other, component)
+        if (class_of(classes, other) == wanted) return true;
+    return false;
+}
+
+/* Whether a component has all messages of the image of a sample for its node and, in the centre, no other exact ones. */
+static bool has_messages(Worker *w, const Sample *sample, uint32_t renaming, Component *component)
+{
+    uint64_t node = component->local->node, exact = 0;
+    for (size_t i = sample->first; i < sample->end; i++) {
+        Message *message = message_image(w, w->search->coverage->sent.items[i], renaming);
+        if (message->readers & BIT(node) && !has_equivalent(w, component, message)) return false;
+        exact += message->exact;
+    }
+    if (node != w->centre) return true;
+    return exact == count_bits(exact_part(component)->inbox, 0, 64 * inbox_words(exact_part(component)));
+}
+
+/* Whether the product of the `closures` covers an image of a sample. Their local states are in `covered`. */
+static bool covers(Worker *w, const Sample *sample, uint32_t renaming)
+{
+    Local *images[MOST_NODES + 1];
+    for (uint32_t node = 0; node <= w->centre; node++) {
+        images[node] = local_image(w, sample->locals[sources_of(w, renaming)[node]], renaming);
+        if (!is_stamped(&w->covered, images[node]->entry.number)) return false;
+    }
+    for (uint32_t node = w->centre + 1; node--;) {
+        bool is_covered = false;
+        FOR_EACH_ITEM(member, w->closures[node])
+            is_covered = is_covered
+                         || (member->component->local == images[node] && has_messages(w, sample, renaming, member->component));
+        if (!is_covered) return false;
+    }
+    return true;
+}
+
+/* Keep the `candidates` that have a local state of the closure of a node. Returns whether there are any. */
+static bool narrow(Worker *w, const Stored *state, uint32_t node, uint64_t *candidates)
+{
+    uint64_t some[SAMPLE_WORDS] = {0}, any = 0;
+    find_closure(w, state->components, node, &w->closures[node], NULL);
+    FOR_EACH_ITEM(member, w->closures[node]) {
+        const uint64_t *samples = member->component->local->samples;
+        for (int i = 0; samples && i < SAMPLE_WORDS; i++) some[i] |= samples[i];
+    }
+    for (int i = 0; i < SAMPLE_WORDS; i++) any |= candidates[i] &= some[i];
+    return any;
+}
+
+static void cover_with(Worker *w, const Stored *state)
+{
+    Coverage *coverage = w->search->coverage;
+    uint64_t candidates[SAMPLE_WORDS];
+    for (int i = 0; i < SAMPLE_WORDS; i++) candidates[i] = GET(coverage->open[i]);
+    for (uint32_t node = w->centre + 1; node--;)
+        if (!narrow(w, state, node, candidates)) return;
+    clear_stamps(&w->covered);
+    for (uint32_t node = 0; node <= w->centre; node++)
+        FOR_EACH_ITEM(member, w->closures[node]) stamp(w, &w->covered, member->component->local->entry.number);
+    FOR_EACH_BIT_IN_ROW(i, candidates, 0, MOST_SAMPLES) {
+        uint32_t r = 0;
+        while (r < w->task->renaming_count && !covers(w, &coverage->samples[i], r)) r++;
+        if (r < w->task->renaming_count) coverage->open[i / 64] &= ~BIT(i % 64);
+    }
+}
+
+/* A job for all threads, after `read_samples`. */
+static void cover_samples(Worker *w)
+{
+    Search *search = w->search;
+    for (uint64_t first, count = count_of(search, BUCKETS); (first = BUCKETS_AT_ONCE * search->cursor++) < count;) {
+        leave_if_ended(w);
+        for (uint64_t i = first; i < count && i < first + BUCKETS_AT_ONCE; i++) {
+            const Antichain *states = GET(search->coverage->buckets[i]->states);
+            for (uint32_t k = states ? GET(states->count) : 0; k--;) cover_with(w, GET(states->items[k].state));
+        }
+    }
+}
+
+#endif

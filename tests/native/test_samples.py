@@ -1,0 +1,226 @@
+"""Each compiled "holds" is compared with the interpreter, which finds planted faults that are common."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from unittest.mock import patch
+
+import pytest
+from quorate.explore import sample
+from quorate.explore.problem import Options, Problem
+from quorate.explore.sample import EnginesDiffer
+from quorate.explore.search import End
+from quorate.interpret.metered import Meter, MeteredInterpreter, OutOfWork
+from quorate.language import control_paths
+from quorate.native import engine as native
+from quorate.native.build import find_compiler
+from quorate.native.compiler import affected_properties
+from quorate.native.library import Search
+from quorate.reduction import engine as reduced
+from quorate.reduction import widening
+
+from tests.effort import counted
+from tests.explore.exploring import first, spec_of
+from tests.fuzz.planted_reductions import REDUCTION_FAULTS, Fault, planted_reduction
+from tests.native import on_disk
+from tests.native.agreeing import question_of
+
+pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+
+OPTIONS = Options(threads=2)
+CLIMB = """
+    sort Node
+    state time: 0..400 = 0
+    state marked: Set[Node] = {{}}
+    action tick
+        require {guard}
+        time := time + 1
+    action mark(n in Node)
+        require time == 0
+        marked := marked union {{n}}
+    invariant Early
+        {invariant}
+    instance three
+        Node = 3
+        {deadlock}
+"""
+
+
+def question(text: str, options: Options = OPTIONS) -> Problem:
+    spec = spec_of(text)
+    return question_of(spec, first(spec), options)
+
+
+def climb(guard="time < 400", invariant="time <= 400", deadlock="allow deadlock") -> Problem:
+    return question(CLIMB.format(guard=guard, invariant=invariant, deadlock=deadlock))
+
+
+def miscompile(monkeypatch, other: Problem) -> None:
+    """Let the compiler translate another problem with the same variables."""
+    generate = native.generate
+    monkeypatch.setattr(native, "generate", lambda _, *arguments: generate(other, *arguments))
+
+
+SEARCHES = {
+    "with symmetry": lambda asked, _: native.explore(asked, OPTIONS),
+    "to a depth": lambda asked, _: native.explore(asked, replace(OPTIONS, depth=390)),
+    "without symmetry": lambda asked, _: native.explore(asked, replace(OPTIONS, symmetry=False)),
+    "with hashes": lambda asked, _: native.explore(asked, replace(OPTIONS, hash_compact=True)),
+}
+
+
+@pytest.mark.parametrize(
+    "name", [*[*SEARCHES][:2], *(pytest.param(n, marks=pytest.mark.slow) for n in [*SEARCHES][2:])]
+)
+def test_a_violation_that_compiled_code_overlooks_at_great_depth_is_found(name, monkeypatch, tmp_path):
+    assert SEARCHES[name](climb(), tmp_path).end in (End.COMPLETE, End.DEPTH)
+    miscompile(monkeypatch, climb())
+    with pytest.raises(EnginesDiffer, match="`Early` is violated"):
+        SEARCHES[name](climb(invariant="time < 300"), tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("changes", "said"),
+    [
+        ({"guard": "time < 300"}, "has a successor too many"),
+        ({"guard": "true"}, "a step is undefined or out of range"),
+        ({"deadlock": ""}, "there is a deadlock"),
+        ({"invariant": "1 / (400 - time) >= 0"}, "`Early` is undefined"),
+    ],
+)
+def test_other_differences_are_found(changes, said, monkeypatch):
+    monkeypatch.setattr(sample, "WORK", 3 * sample.WORK)  # to walk from each sample to the end
+    miscompile(monkeypatch, climb())
+    with pytest.raises(EnginesDiffer, match=said):
+        native.explore(climb(**changes), OPTIONS)
+
+
+def test_a_missing_step_is_found(monkeypatch):
+    miscompile(monkeypatch, climb(guard="time < 9"))
+    with pytest.raises(EnginesDiffer, match="lacks a step of `tick`"):
+        native.explore(climb(), OPTIONS)
+
+
+def test_a_state_that_the_search_has_lost_is_found(monkeypatch):
+    monkeypatch.setattr(Search, "has", lambda self, packed, has=Search.has: has(self, packed) and any(packed))
+    with pytest.raises(EnginesDiffer, match="it has missed a state that 0 steps lead to"):
+        native.explore(climb(), OPTIONS)
+
+
+@pytest.mark.slow
+def test_a_property_that_is_wrongly_not_evaluated_again_is_found(monkeypatch):
+    monkeypatch.setattr(affected_properties.Touch, "by", lambda *_: 0)
+    with pytest.raises(EnginesDiffer, match="`Early` is violated"):
+        native.explore(climb(invariant="size(marked) < 2"), OPTIONS)
+
+
+SKIPPED = """
+    sort Node
+    state owner: Node? = none
+    state shut: Bool = false
+    state warned: Set[Node] = {}
+    define to_warn(n in Node) = if shut then {} else {n}
+    action own(n in Node)
+        owner := n
+    action shut_down
+        shut := true
+        warned := to_warn(the owner)
+    invariant NobodyIsWarned
+        warned == {}
+    instance two
+        Node = 2
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("explore", [native.explore, reduced.explore], ids=["plain", "reduced"])
+def test_an_undefined_argument_that_compiled_code_skips_is_found(explore, monkeypatch):
+    monkeypatch.setattr(control_paths._Lowering, "_after", lambda _, __, body: body, raising=False)
+    with pytest.raises(EnginesDiffer, match="a step is undefined"):
+        explore(replace(question(SKIPPED), deadlock=False), OPTIONS)
+
+
+@pytest.mark.slow
+def test_a_search_on_disk_has_the_same_samples_and_is_compared(monkeypatch, tmp_path):
+    on_disk.shrink(monkeypatch)
+    compare, seen = native.compare, []
+
+    def noting(problem, program, library, stored, answer):
+        seen.append((type(stored).__name__, set(stored.samples())))
+        compare(problem, program, library, stored, answer)
+
+    monkeypatch.setattr(native, "compare", noting)
+    asked = on_disk.commit()
+    depth = native.explore(asked, replace(on_disk.OPTIONS, memory=None, threads=1)).depth
+    native.explore(asked, replace(on_disk.OPTIONS, memory=None))
+    on_disk.on_disk(asked, tmp_path / "right")
+    assert [name for name, _ in seen] == ["Search", "Search", "DiskResults"]
+    assert seen[0][1] == seen[1][1] == seen[2][1] and {each.depth for each in seen[0][1]} == set(range(depth + 1))
+    miscompile(monkeypatch, asked)
+    witness = next(goal for goal in asked.goals if goal.kind == "reachable")
+    goals = tuple(replace(goal, clauses=witness.clauses) if goal.is_violation else goal for goal in asked.goals)
+    with pytest.raises(EnginesDiffer, match="is violated"):
+        on_disk.on_disk(replace(asked, goals=goals), tmp_path / "wrong")
+    assert seen[-1][0] == "DiskResults"
+
+
+TOKEN = """
+    sort Node
+    constant first: Node
+    message Token to Node
+    network {network}
+    role Node
+        durable inside: Bool = false
+        on Token
+            inside := true
+        action pass(n in Node)
+            require inside and n != self
+            inside := false
+            send Token to n
+    initially
+        send Token to first
+    invariant Fine
+        {invariant}
+    instance three
+        Node = 3
+        first = n0
+        allow deadlock
+"""
+
+
+@pytest.mark.slow
+def test_states_that_the_reduced_search_does_not_cover_are_found():
+    """The property is true, so only the test of the states can notice that the messages of `initially` are dropped."""
+    asked = question(TOKEN.format(network="lossy, duplicating, reordering", invariant="true"))
+    assert reduced.explore(asked, OPTIONS).end is End.COMPLETE
+    dropped = Fault(0, "expansion.h", (("send(w, state, sent, true)", "send(w, state, w->search->no_messages, true)"),))
+    with (
+        patch.dict(REDUCTION_FAULTS, dropped=dropped),
+        planted_reduction("dropped"),
+        pytest.raises(EnginesDiffer, match="does not cover a state that 0 steps lead to"),
+    ):
+        reduced.explore(asked, OPTIONS)
+
+
+@pytest.mark.slow
+def test_a_wider_problem_that_lacks_runs_is_found(monkeypatch):
+    reload = widening.reload
+
+    def without_handlers(spec, network):
+        wider = reload(spec, network)
+        return replace(wider, actions=tuple(action for action in wider.actions if not action.handles))
+
+    monkeypatch.setattr(widening, "reload", without_handlers)
+    with pytest.raises(EnginesDiffer, match="`Fine` is violated"):
+        reduced.explore(question(TOKEN.format(network="reordering", invariant="not first.inside")), OPTIONS)
+
+
+def test_the_interpreter_gives_up_within_one_costly_property():
+    asked = climb(invariant="forall a, b, c in 0..99: a + b + c >= 0")
+    interpreter = MeteredInterpreter(asked.interpreter.instance, Meter(10_000))
+
+    def evaluate():
+        with pytest.raises(OutOfWork):
+            interpreter.holds(asked.goals[0].clauses, next(asked.initial()))
+
+    assert counted(evaluate)[1] < 50_000
