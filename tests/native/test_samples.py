@@ -95,6 +95,14 @@ def test_other_differences_are_found(changes, said, monkeypatch):
         native.explore(climb(**changes), OPTIONS)
 
 
+@pytest.mark.slow
+def test_a_violation_just_outside_of_a_constraint_is_found(monkeypatch):
+    lines = "allow deadlock\n        constraint time < 5"
+    miscompile(monkeypatch, climb(deadlock=lines))
+    with pytest.raises(EnginesDiffer, match="`Early` is violated"):
+        native.explore(climb(invariant="time < 5", deadlock=lines), OPTIONS)
+
+
 def test_a_missing_step_is_found(monkeypatch):
     miscompile(monkeypatch, climb(guard="time < 9"))
     with pytest.raises(EnginesDiffer, match="lacks a step of `tick`"):
@@ -217,7 +225,7 @@ def test_a_wider_problem_that_lacks_runs_is_found(monkeypatch):
 
 def test_the_interpreter_gives_up_within_one_costly_property():
     asked = climb(invariant="forall a, b, c in 0..99: a + b + c >= 0")
-    interpreter = MeteredInterpreter(asked.interpreter.instance, Meter(10_000))
+    interpreter = MeteredInterpreter(asked.interpreter, Meter(10_000))
 
     def evaluate():
         with pytest.raises(OutOfWork):

@@ -24,7 +24,6 @@ WORK = 300_000
 STEPS_PER_WORK = 2_000
 """A long search gets one more unit of work for this many of its steps."""
 
-_PREPARING = 400_000  # the most work to compile the actions
 _LONGEST = 200  # steps of a run
 _IDLE_RUNS = 3  # in a row without a new state
 
@@ -54,13 +53,11 @@ class SampledSteps:
         self.meter, self.chance = Meter(0), random.Random(0)
         self._reached: dict[State, None] = {}
         self._steps: dict[tuple[State, State], None] = {}
+        self._cut_steps: list[tuple[State, State]] = []  # by a constraint
 
     @cached_property
     def _interpreter(self) -> MeteredInterpreter:
-        left, self.meter.left = self.meter.left, _PREPARING
-        interpreter = MeteredInterpreter(self.problem.interpreter.instance, self.meter)
-        self.meter.left = left
-        return interpreter
+        return MeteredInterpreter(self.problem.interpreter, self.meter)
 
     @contextmanager
     def exploring(self) -> Iterator[None]:
@@ -102,7 +99,9 @@ class SampledSteps:
     def expand(self, state: State) -> Expansion:
         """All steps from a reachable state."""
         expansion = self._noted(state, self._interpreter.expand(state))
-        if self.problem.deadlock and not expansion.steps and not expansion.cut and not expansion.faulty:
+        if expansion.beyond:
+            self._cut_steps.append((state, self.chance.choice(expansion.beyond)))
+        if self.problem.deadlock and expansion.stuck:
             try:
                 if not self._interpreter.may_stop(state):
                     self._expect(DEADLOCK, "there is a deadlock")
@@ -156,13 +155,13 @@ class SampledSteps:
             (i, g) for i, g in enumerate(self.problem.goals) if i not in self._found and not self.problem.ignores(i)
         ]
         goals.sort(key=lambda each: each[1].is_violation)  # these matter most, and get what is left
-        states, steps = [(None, state) for state in self._reached], [*self._steps]
-        self.chance.shuffle(states)
-        self.chance.shuffle(steps)
+        states: list[tuple[State | None, State]] = [(None, state) for state in self._reached]
         for number, (subject, goal) in enumerate(goals):
             share = work / (len(goals) - number) / (1 if goal.is_violation else 4)
+            cases = [*(self._steps if goal.kind == "step" else states), *(self._cut_steps if goal.is_violation else ())]
             with self._at_most(share):
-                self._evaluate(subject, goal, steps if goal.kind == "step" else states)
+                self.meter.spend(len(cases))
+                self._evaluate(subject, goal, self.chance.sample(cases, len(cases)))
             work -= share - max(0, self.meter.left)
 
     def _evaluate(self, subject: int, goal: Goal, cases: Iterable[tuple[State | None, State]]) -> None:

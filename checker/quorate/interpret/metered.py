@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any
 
 from quorate.interpret.closures import Env, Eval, StateValues
@@ -12,12 +13,12 @@ from quorate.interpret.evaluate import OLD, Evaluator
 from quorate.interpret.evaluation_errors import CutOff, Fault
 from quorate.interpret.execute import Executor
 from quorate.interpret.expansion import Expansion
-from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, Machine, State, reads
 from quorate.language import ir
 from quorate.language import types as ty
 
 _COMPILING = 40  # the work to make the closure for one expression
+_PREPARING = 400_000  # the most work to make those of all actions
 
 
 class OutOfWork(Exception):
@@ -38,11 +39,19 @@ class Meter:
 
 
 class MeteredInterpreter(Interpreter):
-    """Each method can raise OutOfWork, also the constructor."""
+    """A copy of an interpreter. Each method can raise OutOfWork. So can the constructor, which has its own limit."""
 
-    def __init__(self, instance: Instance, meter: Meter) -> None:
-        self.meter = meter
-        super().__init__(instance)
+    def __init__(self, original: Interpreter, meter: Meter) -> None:
+        self._original, self.meter = original, meter
+        left, meter.left = meter.left, _PREPARING
+        try:
+            super().__init__(original.instance)
+        finally:
+            meter.left = left
+
+    @cached_property
+    def beyond(self) -> Interpreter | None:
+        return None if self._original.beyond is None else MeteredInterpreter(self._original.beyond, self.meter)
 
     def _compiled(self, domains: Domains) -> Machine:
         evaluator = _MeteredEvaluator(domains, reads(self.instance), self.meter)
