@@ -255,8 +255,10 @@ def _needed(
                 if rest or any(body or stays(test) for test, body in inner):
                     used.update(*(free(test) for test, _ in branches))
                     kept.append(ir.Choice(inner, rest, span))
-            case _:
+            case ir.Let():
                 pass
+            case _:
+                raise TypeError(f"`{type(update).__name__}` is not a ghost update")
     return tuple(reversed(kept))
 
 
