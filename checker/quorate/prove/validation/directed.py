@@ -13,8 +13,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Name, Term
 from quorate.prove.logic.values import NotInLogic
 from quorate.prove.obligations import ProofPlan
-from quorate.prove.solver import budget
-from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, scope
+from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, FiniteUnknown, scope
 from quorate.prove.solver.grounding import Circuit, FiniteScope
 from quorate.prove.structure import Decoder, Structure
 from quorate.prove.validation.reference import Choices
@@ -24,7 +23,7 @@ from quorate.prove.validation.work import PER_SECOND, Meter
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
-_SECONDS = 0.05  # of the solver's work for one query
+_SECONDS = 0.02  # of the solver's work for one query
 _QUERY, _CLAUSE = 1_500, 8  # units of work to ask, and to send a clause
 _COUNTED = (7, 11)  # elements, if the spec compares sizes
 
@@ -54,10 +53,10 @@ def seeds(plan: ProofPlan, sampler: Sampler, situations: Sequence[Situation]) ->
 
 
 def _seed(plan: ProofPlan, sampler: Sampler, check: FiniteCheck, situation: Situation) -> Seed | None:
-    guards = plan.initial if situation.transition is None else situation.transition.guards
-    before, clauses = check.spent, check.given
+    step, clauses = situation.transition, check.given
+    guards = plan.initial if step is None else (*step.guards, *step.conditions)
     model = check.decide((*plan.axioms, *plan.ranges, *guards), t.FALSE, smallest=False)
-    solving = max(0, check.spent - before) * PER_SECOND // budget.PER_SECOND
+    solving = int(_SECONDS * PER_SECOND) if isinstance(model, FiniteUnknown) else 0
     sampler.meter.spent_already(solving + _CLAUSE * max(0, check.given - clauses))
     if not isinstance(model, FiniteModel):
         return None

@@ -13,7 +13,7 @@ from typing import Protocol, TypeAlias
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import Objects
+from quorate.prove.logic.symbols import Objects, Uninterpreted
 from quorate.prove.logic.terms import Name, Term
 from quorate.prove.validation.interpretation import Interpretation, Table
 
@@ -105,6 +105,8 @@ class _Planner:
         """The variables that are arguments of a relation, with their positions."""
         if f.op != "app" or self.compiler.relation(f) is None:
             return {}
+        if isinstance(f.name, Uninterpreted) and isinstance(f.name.owner, Objects) and f.args[0].free & unbound.keys():
+            return {}  # the table has the contents of only those objects that are listed
         return {a.name: i for i, a in enumerate(f.args) if a.op == "var" and a.name in unbound}
 
     def has_candidates(self, literal: Literal, unbound: _Unbound) -> bool:

@@ -102,6 +102,8 @@ class _Pins:
         for sort, size in self.sizes.items():
             for symbol in (Auxiliary("top", sort), BuiltIn("size", sort)):
                 yield from [f"(= {name(symbol)} {size})"] if name(symbol) in self.declared else []
+            if (ends := name(Auxiliary("ends", sort))) in self.declared:
+                yield ends
         applications = {x.name: x for f in formulas for x in t.subterms(f) if x.op == "app"}
         for x in applications.values():
             if _is_of_state(x) and f"(declare-fun {name(x.symbol)} " in self.declared:

@@ -38,7 +38,7 @@ Truth: TypeAlias = Callable[[ClauseKey], bool | None]
 T = TypeVar("T")
 
 _AFTER = 1  # the moment of the symbols that have the state after a step
-_AXIOMS, _PREMISES, _GOALS, _FRAMES = 6, 6, 8, 1  # the most that are tried at a time
+_AXIOMS, _PREMISES, _GOALS, _FRAMES = 10, 6, 8, 1  # the most that are tried at a time
 _SCRIPT = 200_000  # the most units of work for the text of one obligation
 
 
@@ -46,7 +46,7 @@ class Rules:
     """Applies the comparisons to states and steps, and raises FalseProof at the first difference.
 
     `tests` counts the comparisons of each fact and obligation, by identity. `one_test` limits the work of each. With
-    `text`, the solver's text of obligations that the interpreter refutes is tested too.
+    `text`, the solver's text of true facts and refuted obligations is tested too.
     """
 
     reference: Reference
@@ -60,6 +60,7 @@ class Rules:
         self.state: State = ()
         self.choices: Choices = ()
         self._tried: Counter[int] = Counter()
+        self._asked: Counter[int] = Counter()
         self._made: dict[object, Term | None] = {}
         self._reads = cache(lambda key: plan.evaluator.analysis.reads(self.situations.clause(key)))
         groups = (self.situations.start, self.situations.state, *self.situations.steps)
@@ -80,7 +81,7 @@ class Rules:
         """Compare the assumptions, and some axioms."""
         assumed = self.reference.assumed
         if assumed is None and not any(p.name in self.plan.refused for p in self.spec.properties if p.kind == "assume"):
-            self._some_fails(self.situations.assumed.checks, "an assumption is undefined", lambda _: ())
+            self._some_fails(self.situations.assumed.checks, "an assumption is undefined")
         for axiom in self._least_tried(self.plan.axioms if assumed else (), _AXIOMS):
             self._fact(axiom)
 
@@ -92,7 +93,7 @@ class Rules:
             is_initial = all(self.reference.value(formula, self.state) for formula in self.spec.initially)
         except Fault as fault:
             if self.plan.refused.keys().isdisjoint([DEFINEDNESS, *(range_of(v.name) for v in self.spec.variables)]):
-                self._some_fails(start.checks, fault.message, lambda _: ())
+                self._some_fails(start.checks, fault.message)
             return
         self._load_after(self.state, self.plan.start)
         for v in self.spec.variables:
@@ -139,7 +140,7 @@ class Rules:
         action = self.spec.actions[step.action].qualified
         if action not in self._incomplete:
             checks = [o for path in self._paths(action, step.choices) for o in path.checks]
-            self._some_fails(checks, f"a step of `{action}` is undefined ({step.fault.message})", self._givens)
+            self._some_fails(checks, f"a step of `{action}` is undefined ({step.fault.message})")
 
     def _paths(self, action: str, choices: Choices) -> list[Situation]:
         """Give values to the symbols of the choices. Returns the paths that begin with such choices."""
@@ -167,14 +168,15 @@ class Rules:
             self._made[situation, name] = found
         return found
 
-    def _givens(self, o: Obligation) -> list[Term]:
+    def _some_fails(self, checks: Sequence[Obligation], what: str) -> None:
+        """The goal of some check must be false, and its facts true. Axioms and premises have tests of their own."""
         axioms = {id(fact) for fact in self.plan.axioms}
-        return [fact.formula for fact in o.facts if not is_premise(fact) and id(fact) not in axioms]
 
-    def _some_fails(
-        self, checks: Sequence[Obligation], what: str, givens: Callable[[Obligation], Iterable[Term]]
-    ) -> None:
-        position = self.formulas.first([t.not_(o.goal), *givens(o)] for o in checks)
+        def formulas(o: Obligation) -> Iterable[Term]:
+            yield t.not_(o.goal)
+            yield from (fact.formula for fact in o.facts if not is_premise(fact) and id(fact) not in axioms)
+
+        position = self.formulas.first(map(formulas, checks))
         if position is None:
             raise self._alarm(f"{what}, but no obligation fails")
         self.tests[id(checks[position])] += 1
@@ -227,6 +229,8 @@ class Rules:
             if not self.formulas.holds(formula):
                 raise self._alarm(f"the fact `{fact.name}` is false, although what it states is true")
             self.tests[id(fact)] += 1
+        if self.text:
+            self._text(fact, [fact], t.FALSE, f"refutes the fact `{fact.name}`, although what it states is true")
 
     def _goal(self, o: Obligation, now: Truth | None) -> None:
         """The goal must be false, for some values that hints leave arbitrary and that are least in an induction."""
@@ -245,20 +249,23 @@ class Rules:
             self._script(o, now)
 
     def _script(self, o: Obligation, now: Truth) -> None:
-        """The solver must not prove an obligation from facts that are true here. Each is tried once, in some style."""
-        if not self.text or not self.reference.assumed or o.decided or ("script", id(o)) in self._made:
-            return
-        self._made["script", id(o)] = None
+        """The solver must not prove an obligation from facts that are true here."""
 
         def is_true(fact: Assumption) -> bool:
             truth = now if fact.basis is Basis.NEXT else self.before
             return not is_premise(fact) or bool(truth((fact.source, fact.clause)))
 
-        with self.meter.at_most(_SCRIPT):
-            encoding = self.chance.choice([*ENCODINGS])
-            facts = [(fact.name, fact.formula) for fact in o.facts if is_true(fact)]
-            if self.formulas.solver.proves(facts, o.goal, ENCODINGS[encoding].style):
-                raise self._alarm(f"the solver proves `{o.name}` ({encoding}), although the interpreter refutes it")
+        if self.text and not o.decided and self.reference.assumed:
+            self._text(o, filter(is_true, o.facts), o.goal, f"proves `{o.name}`, although the interpreter refutes it")
+
+    def _text(self, about: Assumption | Obligation, facts: Iterable[Assumption], goal: Term, what: str) -> None:
+        """Ask the solver in some encoding. This is slow, so it happens the first, second, fourth, … time."""
+        self._asked[id(about)] += 1
+        if self._asked[id(about)].bit_count() == 1:
+            with self.meter.at_most(_SCRIPT):
+                encoding = self.chance.choice([*ENCODINGS])
+                if self.formulas.solver.proves([(f.name, f.formula) for f in facts], goal, ENCODINGS[encoding].style):
+                    raise self._alarm(f"in the encoding `{encoding}`, the solver {what}")
 
     # --- alarms
 

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache
 from random import Random
 from typing import assert_never
 
+from quorate.interpret.closures import Eval
 from quorate.interpret.domains import Domains, Value
+from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff, Fault
-from quorate.interpret.instance import Instance, default_instance, instantiate
+from quorate.interpret.instance import Instance, World, default_instance
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
@@ -42,7 +44,7 @@ class Sampler:
         self.integers = sorted({*range(-2, 8), *(n + near for n in literals for near in (-1, 0, 1))})
         self.types = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Set | ty.Map | ty.Seq))]
         self.unions = {each.name: ty.case_layouts(each) for each in spec.records if isinstance(each, ir.UnionDecl)}
-        self._unassumed = replace(spec, properties=())
+        self._ranges = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Range))]
         self._density = 2
 
     # --- instances
@@ -56,26 +58,44 @@ class Sampler:
 
         The world need not satisfy `assume`: a translation must be right without it.
         """
-        self.meter.spend(100 + 150 * len(self.spec.constants))
+        spec = self.spec
+        self.meter.spend(50 + 20 * len(self._ranges))
         self._density = self.chance.choice((1, 2, 4, 8))
-        quorums = tuple((q.name, self._family(sizes[ty.show(q.of)])) for q in self.spec.quorums)
-        decl = replace(default_instance(self.spec), name="random", sizes=tuple(sizes.items()), quorums=quorums)
-        constants = {c.name: partial(self.value, type_=c.type) for c in self.spec.constants}
+        families = {q.name: self._family(sizes[ty.show(q.of)]) for q in spec.quorums}
+        if not all(a & b for q in spec.quorums for other in q.meets for a in families[q.name] for b in families[other]):
+            return None
+
+        @cache
+        def constant(name: str) -> Value:
+            return self.value(domains, next(c.type for c in spec.constants if c.name == name))
+
+        @cache
+        def bounds(range_: ty.Range) -> tuple[int, int]:
+            return evaluator.compile(range_.low)((), {}), evaluator.compile(range_.high)((), {})
+
+        def read(name: str) -> Eval:
+            return lambda s, e: constant(name)
+
+        domains = Domains(spec, sizes, families, bounds)
+        evaluator = Evaluator(domains, {c.name: read(c.name) for c in spec.constants})
         try:
-            found = replace(instantiate(self._unassumed, decl, computed=constants), spec=self.spec)
-            return found if self.is_small(found.worlds[0].domains) else None
+            world = World({c.name: constant(c.name) for c in spec.constants}, domains)
+            for range_ in self._ranges:
+                bounds(range_)
         except (SpecError, NoValue, Fault, CutOff):
             return None
+        decl = replace(default_instance(spec), name="random", sizes=tuple(sizes.items()))
+        return Instance(spec, decl, (world,), frozenset(world.constants)) if self.is_small(domains) else None
 
     def is_small(self, domains: Domains) -> bool:
         """Whether the keys of all maps can be listed."""
         return all(domains.size(each.key) <= _MOST_KEYS for each in self.types if isinstance(each, ty.Map))
 
-    def _family(self, size: int) -> ir.Listed:
+    def _family(self, size: int) -> tuple[frozenset[int], ...]:
         """A few sets. Most families have only majorities, so that their quorums meet."""
         least = self.chance.choice((1, size // 2 + 1, size // 2 + 1))
-        counts = (self.chance.choice((least, self.chance.randint(least, size))) for _ in range(3))
-        return ir.Listed(tuple(tuple(sorted(self.chance.sample(range(size), count))) for count in counts))
+        counts = [self.chance.choice((least, self.chance.randint(least, size))) for _ in range(3)]
+        return tuple(dict.fromkeys(frozenset(self.chance.sample(range(size), count)) for count in counts))
 
     # --- values
 

@@ -29,7 +29,7 @@ _FAILURES = 4  # tests that may be too costly in one instance
 _INSTANCE = 100  # units of work for an instance, even if it fails
 _NEIGHBOURS = 30  # of a state from the solver
 _ACTIONS, _STEPS = 3, 2  # from one state, and of one action
-_ONE_SEARCH = 2_000  # the most units of work to find steps
+_ONE_SEARCH = 4_000  # the most units of work to find steps from a random state
 _DIRECTED = 60_000  # the least units of work for states from the solver, if some are needed
 
 
@@ -129,8 +129,9 @@ class _Search:
                     rules.instance()
 
     def around(self, situation: Situation, seed: Seed, until: int) -> None:
-        """Compare a state from the solver, and some of its neighbours until the meter reaches this value."""
-        rules, reference = self.rules, Reference(seed.instance, self.sampler)
+        """Compare a state from the solver, and others with the same choices until the meter reaches this value."""
+        rules, sampler, reference = self.rules, self.sampler, Reference(seed.instance, self.sampler)
+        domains = reference.domains
         rules.enter(reference, seed.state)
         if situation.transition is None:
             rules.instance()
@@ -141,7 +142,8 @@ class _Search:
                 self.steps(situation.transition.path.action, seed.choices)
             if self.meter.spent > until:
                 break
-            rules.enter(reference, self.sampler.near(reference.domains, seed.state))
+            is_near = self.chance.random() < 0.7
+            rules.enter(reference, sampler.near(domains, seed.state) if is_near else sampler.state(domains))
 
     def actions(self) -> list[str]:
         """Some actions, above all those with a path that has few tests."""
@@ -157,9 +159,8 @@ class _Search:
         """Compare some steps of an action from the current state, and return the states after them."""
         rules = self.rules
         self.tried[action] += 1
-        found = self.some_steps(rules.reference, action, rules.state, first, 4 * _STEPS)
-        kinds = {_kind(rules.state, step): step for step in reversed(found)}  # the first one has the given choices
-        for step in [*kinds.values()][-_STEPS:]:
+        found = self.some_steps(rules.reference, action, rules.state, first, 1 if first else 4 * _STEPS)
+        for step in islice({_kind(rules.state, step): step for step in found}.values(), _STEPS):
             with self.meter.at_most(self.one_state):
                 rules.step(step) if isinstance(step, Taken) else rules.failure(step)
         return [step.state for step in found if isinstance(step, Taken)]
@@ -170,7 +171,7 @@ class _Search:
         found: list[Taken | FailedStep] = []
         with self.meter.at_most(self.one_state):
             steps = reference.steps(self.numbers[action], state, first)
-            with self.meter.at_most(_ONE_SEARCH, is_test=False):
+            with self.meter.at_most(self.one_state if first else min(self.rules.one_test, _ONE_SEARCH), is_test=False):
                 found += islice(steps, most)
         return found
 
