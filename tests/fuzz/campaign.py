@@ -26,6 +26,7 @@ from tests.fuzz.checks import (
     safety,
     steering,
     temporal,
+    validation,
     variants,
 )
 from tests.fuzz.counting_specs import counting_text
@@ -50,6 +51,7 @@ SAFETY: Mapping[Check, int] = {
     safety.steps_agree: 1,
     safety.meanings_agree: 1,
     safety.proofs_hold: 1,
+    validation.formulas_agree: 3,
     safety.compiled_code_agrees: 1,
     meaning.findings_match_definitions: 1,
     meaning.compiled_findings_match_definitions: 11,
@@ -77,7 +79,7 @@ LIVENESS: Mapping[Check, int] = {
     interruption.cuts_prove_nothing: 3,
 }
 LINKS: Mapping[Check, int] = {liveness.losses_agree: 1, export.export_agrees: 3, liveness.fair_runs_agree: 5}
-FORMULAS: Mapping[Check, int] = {export.export_agrees: 2, renaming.names_for_tla: 1}
+FORMULAS: Mapping[Check, int] = {export.export_agrees: 2, renaming.names_for_tla: 1, validation.formulas_agree: 3}
 QUANTIFIERS: Mapping[Check, int] = {renaming.names_for_solvers: 1, interruption.cuts_prove_nothing: 5}
 TEMPORAL: Mapping[Check, int] = {
     temporal.initial_states_agree: 1,
@@ -91,6 +93,7 @@ TEMPORAL: Mapping[Check, int] = {
 }
 HINTS: Mapping[Check, int] = {
     guidance.hints_prove_nothing_false: 1,
+    validation.formulas_agree: 3,
     safety.proofs_hold: 3,
     safety.history_changes_nothing: 3,
     safety.induction_agrees: 5,
@@ -102,6 +105,7 @@ PROTOCOLS: Mapping[Check, int] = {reduction.reductions_agree: 1}
 COUNTING: Mapping[Check, int] = {
     counting.sizes_are_removed_exactly: 1,
     counting.counts_hold: 1,
+    validation.formulas_agree: 3,
     safety.meanings_agree: 1,
 }
 

@@ -207,7 +207,7 @@ def _cross_checked(spec: ir.Spec, found: Verdict) -> Verdict:
     if not holding:
         return found
     claims = [p for p in spec.properties if p.name in holding]
-    seconds = max(_CROSS_CHECK, min(found.seconds, sum(o.seconds for o in found.obligations)) / 24)
+    seconds = max(_CROSS_CHECK, min(found.seconds, sum(o.seconds for o in found.obligations)) / 25)
     if cross_check(spec, claims, seconds, complete=found.assurance is Assurance.PROVED):
         return found
     return replace(found, notes=(*found.notes, "the interpreter did not test this proof: no instance is small enough"))

@@ -1,0 +1,20 @@
+"""Validation: the formulas of a plan, and the solver's text, agree with the interpreter in arbitrary states."""
+
+from __future__ import annotations
+
+from quorate.prove.cross_check import FalseProof
+from quorate.prove.prove import planned
+from quorate.prove.validation.validate import validate
+
+from tests.fuzz.case import Case, Finding
+
+WORK = 120_000
+
+
+def formulas_agree(case: Case) -> Finding | None:
+    """Unlike the validation in a proof, this does not need a property that is true."""
+    try:
+        validate(planned(case.spec), work=WORK, text=True)
+    except FalseProof as alarm:
+        return Finding("", "validation", str(alarm))
+    return None

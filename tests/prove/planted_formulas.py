@@ -1,0 +1,277 @@
+"""Planted faults between a spec and the solver's text. Each comes with a small spec whose formulas it changes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+
+from quorate.language.analysis import Analysis
+from quorate.language.control_paths import _Lowering
+from quorate.prove import guidance, obligations, transitions
+from quorate.prove.counting import facts, thresholds
+from quorate.prove.logic import choices, definedness, evaluate, normal_forms, values
+from quorate.prove.solver import smtlib
+
+from tests.fuzz.planted import Edit
+
+
+@dataclass(frozen=True)
+class Planted:
+    spec: str
+    edit: Edit
+
+    @contextmanager
+    def planted(self) -> Iterator[None]:
+        function, code = self.edit.function, self.edit.function.__code__
+        function.__code__ = self.edit.code()
+        choices._axiom.cache_clear()
+        try:
+            yield
+        finally:
+            function.__code__ = code
+            choices._axiom.cache_clear()
+
+
+def fault(spec: str, function: object, right: str, wrong: str) -> Planted:
+    return Planted("spec S\n" + spec, Edit(function, right, wrong))
+
+
+# --- faults that once gave false proofs -------------------------------------------------------------
+
+HANDOVER = """
+sort Node
+state heir: Node? = none
+state retired: Bool = false
+state waiting: Set[Node] = {}
+define to_wake(n in Node) = if retired then {} else {n}
+action name(n in Node)
+    heir := n
+action retire(PARAMETERS)
+    require GUARD
+    retired := true
+    waiting := to_wake(the heir)
+invariant NobodyWaits
+    waiting == {}
+"""
+
+RENEWAL = """
+order Round from zero
+state token: Bool? = true
+state round: Round = zero
+state held: Bool = true
+state seen: Round = zero
+action advance
+    require token != none
+    round := round.next
+    if forall r in Round: r <= round
+        token := none
+action renew
+    held := the token
+    round := round.next
+    seen := round
+invariant TokenEndsLast
+    token == none => forall r in Round: r <= round
+"""
+
+SUMMARY = """
+sort Node
+order Time from zero
+state times: Map[Node, Set[Time]] = [n in Node -> {zero}]
+state reports: Set[Map[Node, Time]] = {}
+action note(n in Node, t in Time)
+    times[n] := times[n] union {t}
+action report
+    reports := reports union {[n in Node -> max t in times[n]]}
+lemma HasZero
+    forall n in Node: zero in times[n]
+invariant AllAgree
+    forall r in reports, a, b in Node: r[a] == r[b]
+"""
+
+NEWEST = """
+order Time from zero
+state times: Set[Time] = {}
+state newest: Time? = none
+state failed: Bool = false
+action note(t in Time)
+    times := times union {t}
+action look
+    require times == {} or (max t in times) != newest
+    failed := times == {}
+invariant NeverFails
+    not failed
+"""
+
+
+def _unused_argument(parameters: str, guard: str) -> Planted:
+    spec = HANDOVER.replace("PARAMETERS", parameters).replace("GUARD", guard)
+    return fault(spec, _Lowering._after, "if not tests:", "if True:")
+
+
+_ONE_KEY = "expr.binder.uid, self.signature.arbitrary(expr.binder.type))"
+
+REVERTED = {
+    "map_of_max": fault(SUMMARY, evaluate.SymbolicEvaluator.map_value, "expr.binder.uid, k)", _ONE_KEY),
+    "max_says_that_there_is_one": fault(NEWEST, choices.Chosen.exists.fget, "or _is_inhabited(s)", "or True"),
+    "skipped_argument": _unused_argument("a, b, c in Node", "a != b and b != c and a != c"),
+    "needs_five_nodes": _unused_argument("group in Set[Node]", "size(group) > 4"),
+    "needs_seven_nodes": _unused_argument("group in Set[Node]", "size(group) > 6"),
+    "needs_exact_integers": _unused_argument("a, b, c in 0..9999", "a == 4711 and b == 815 and c == a + 1"),
+    "order_of_effects": fault(RENEWAL, _Lowering._shared, "if variable in at.pending and", "if False and"),
+}
+"""Each of these specs is false, and the solver proves it with the fault."""
+
+# --- other faults -----------------------------------------------------------------------------------
+
+OFFERS = """
+sort Node
+order Price from zero
+state offer: Map[Node, Price?] = [n in Node -> none]
+state best: Price? = none
+state bidders: Set[Node] = {}
+state winner: Node? = none
+state sales: 0..3 = 0
+action bid(n in Node, p in Price)
+    require offer[n] <= best
+    offer[n] := p
+    bidders := bidders union {n}
+action sell(n in bidders)
+    require winner == none or the winner != n
+    if offer[n] == best
+        winner := n
+    sales := sales + 1
+action raise_price
+    best := (the best).next
+invariant Sold
+    (winner != none) <=> (exists n in bidders: offer[n] == best)
+invariant Bounded
+    forall n in Node: offer[n] <= best
+invariant Lowest
+    forall n in Node where n in bidders: the offer[n] >= zero
+"""
+
+STEPS = """
+sort Node
+constant Limit: Int
+assume Limit > 0
+state a: 0..20 = 1
+state b: 0..40 = 0
+state first: Node? = none
+state log: Seq[0..3, Node] = []
+define total = a + b
+procedure somebody
+    pick n in Node
+    require first != n
+action twice
+    require a < Limit
+    a := a + 1
+    a := a * 2
+    b := total
+action share
+    require 6 / a < Limit
+    require a > 0
+    b := 0
+action choose_two
+    somebody()
+    pick n in Node
+    require first == n
+    log := append(log, n)
+invariant Small
+    total < 5
+invariant Low
+    a < 9
+"""
+
+VOTES = """
+sort Node
+constant F: Int
+assume F >= 0 and size(Node) > 2 * F
+state votes: Set[Node] = {}
+state done: Bool = false
+action vote(n in Node)
+    votes := votes union {n}
+action finish
+    require 2 * size(votes) > size(Node)
+    done := true
+action give_up
+    require size(votes) <= F
+    done := false
+invariant Enough
+    done => size(votes) > F
+"""
+
+QUORUMS = """
+sort Node
+quorum Readers of Node meets Writers
+quorum Writers of Node meets Readers
+state written: Set[Node] = {}
+action write(q in Writers)
+    written := {n for n in Node where n in q}
+invariant Seen
+    written == {} or forall q in Readers: exists n in q: n in written
+"""
+
+HINTED = """
+order Slot from zero
+state full: Set[Slot] = {}
+action fill(s in Slot)
+    full := full union {s}
+lemma Below
+    forall s in Slot: s in full and s != zero => s.prev in full
+lemma First
+    forall s in Slot: s in full => zero in full
+proof First
+    from Below(s)
+    induction on s
+"""
+
+Evaluator, Signature, Planner = evaluate.SymbolicEvaluator, values.Signature, obligations._Planner
+
+FORMULAS = {
+    "none_is_not_least": fault(OFFERS, evaluate.at_most, "t.and_(q, at_most(x, y))", "at_most(x, y)"),
+    "domain_is_ignored": fault(OFFERS, Evaluator.member, "self.contains(binder.domain, env)(value)", "t.TRUE"),
+    "none_equals_all": fault(OFFERS, Signature.equal, "t.iff(some_a, some_b)", "t.implies(some_a, some_b)"),
+    "range_lacks_its_end": fault(OFFERS, Signature.in_range, "t.le(value, self", "t.lt(value, self"),
+    "range_is_not_checked": fault(OFFERS, transitions._Taking.assigned, "if has_range(", "if False and has_range("),
+    "unwrap_is_total": fault(OFFERS, definedness._operation, "e.option(expr.operand, env).some", "t.TRUE"),
+    "or_guards_like_and": fault(OFFERS, definedness._in_turn, "t.not_(value) if until else value", "value"),
+    "clause_is_taken_as_total": fault(OFFERS, Analysis._total_root, "_ALWAYS_DEFINED.has_root(expr)", "True"),
+    "negated_iff": fault(OFFERS, normal_forms.negation_normal, "t.or_(a, b), t.or_", "a, t.or_"),
+    "else_ends_the_step": fault(OFFERS, _Lowering.choice, "choice.otherwise + rest", "choice.otherwise"),
+    "check_assumes_later_guards": fault(STEPS, transitions._Taking.check, "tuple(self.facts)", "self.facts"),
+    "first_assignment_wins": fault(STEPS, transitions._Taking.assigned, " and known[0] == expr", ""),
+    "definition_reads_old_state": fault(STEPS, _Lowering._opened, "e.name) & written", "e.name) <= written"),
+    "choices_share_a_symbol": fault(STEPS, transitions._Taking.parameter, "(binder.name, count,", "(binder.name, 1,"),
+    "append_loses_the_item": fault(STEPS, Evaluator.sequence_value, "t.eq(p, last)", "t.eq(p, whole.length)"),
+    "frame_is_too_large": fault(STEPS, Planner.is_untouched, "path.writes.isdisjoint(", "not path.writes.issubset("),
+    "initial_value_is_zero": fault(
+        STEPS,
+        Planner.initial_value,
+        "self.e.value(v.initial, self.here)",
+        "t.integer(0) if isinstance(v.type, ty.Range) else self.e.value(v.initial, self.here)",
+    ),
+    "opposite_threshold": fault(VOTES, thresholds.Levels.negated, "(1, {ONE: 1})", "(2, {ONE: 1})"),
+    "one_element_too_many": fault(
+        VOTES + "assume size(Node) > 1\n", facts.FactSearch.at_least, "range(number)", "range(number + 1)"
+    ),
+    "fact_about_sizes": fault(
+        VOTES, facts.CountingFact.formula.fget, "t.implies(passing, self.conclusion)", "self.conclusion"
+    ),
+    "all_quorums_meet": fault(QUORUMS, Planner.quorum_axioms, "ty.Quorum(other)", "ty.Quorum(family.name)"),
+    "min_is_max": fault(NEWEST, choices._is_extreme, 'limit.kind == "max"', 'limit.kind == "min"'),
+    "induction_assumes_the_goal": fault(HINTED, guidance.Guide._below, "found = t.FALSE", "found = t.TRUE"),
+    "instance_lacks_its_premise": fault(
+        HINTED,
+        guidance.Guide._at,
+        "t.implies(only(env), e.truth(clause, env))",
+        "t.and_(only(env), e.truth(clause, env))",
+    ),
+}
+
+TEXT = {
+    "order_is_reversed": fault(OFFERS, smtlib._Text._comparison, "{a} {b})", "{b} {a})"),
+    "witness_is_universal": fault(QUORUMS, normal_forms._flat, 'case "forall":', 'case "forall" | "exists":'),
+    "minus_for_plus": fault(STEPS, smtlib._Text._term, '"add": "+"', '"add": "-"'),
+}
+"""These change only the text for the solver."""
