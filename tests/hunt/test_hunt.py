@@ -9,6 +9,7 @@ import pytest
 import quorate
 from quorate.explore.problem import Options
 from quorate.explore.search import End, memory_used
+from quorate.hunt import shortening
 from quorate.hunt.hunt import hunt, question_of
 from quorate.hunt.rounds import PORTFOLIO, Hunt, search
 from quorate.native import build
@@ -56,6 +57,31 @@ def test_a_deep_violation_is_found_and_shrunk():
     assert (verdict.assurance, verdict.outcome, verdict.seed) == (Assurance.VIOLATED, Outcome.VIOLATED, 1)
     assert (steps(verdict, "Closed"), steps(verdict, "Halfway")) == (30, 15)
     assert result(verdict, "Bounded").status is Status.UNKNOWN
+
+
+DETOUR = """
+sort Node
+role Node
+    durable place: 0..3 = 0
+    action walk
+        require place < 3
+        place := place + 1
+    timeout jump
+        require place == 0
+        place := 3
+invariant Away
+    forall n in Node: n.place < 3
+instance i
+    Node = 1
+    timeouts <= 1
+"""
+
+
+def test_shortening_ends_if_the_shortest_run_is_not_the_cheapest(monkeypatch):
+    shrunk, attempts = shortening._shrunk, iter(range(10))
+    monkeypatch.setattr(shortening, "SHRINKING", 10_000)
+    monkeypatch.setattr(shortening, "_shrunk", lambda *arguments: (next(attempts), shrunk(*arguments))[1])
+    assert steps(hunted(DETOUR, threads=1), "Away") == 1
 
 
 def test_a_seed_repeats_a_hunt_on_any_number_of_threads():

@@ -37,7 +37,10 @@ def shortened(
         return states
     chance = Random(allowance.seed)
     for each in (successful, usual_tactic(walker.terrain, chance)):
-        while True:
+        # Each new hunt saves a costly step, but shrinking may bring it back.
+        rivals, most = set[Trail](), trail.length
+        while trail not in rivals and len(rivals) <= most:
+            rivals.add(trail)
             steps = min(allowance.steps, REHUNTING * trail.length**2)
             again = replace(allowance, seed=chance.getrandbits(64), steps=steps, only=subject)
             walking = walker.novelty(again, each, rival=trail)
