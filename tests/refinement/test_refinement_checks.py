@@ -45,6 +45,21 @@ def test_a_violation_shows_the_image_and_the_guard() -> None:
     ]
 
 
+def test_a_violation_is_reported_if_an_image_that_does_not_decide_it_is_undefined() -> None:
+    abstract = "state a: 0..3 = 0\nstate b: 0..3 = 0\naction add\n    require a < 3\n    a := a + 1\n    b := 1\n"
+    concrete = """
+        state x: 0..3 = 0
+        state some: Set[0..3] = {0}
+        action jump
+            x := 2
+            some := {}
+        refinement R of abstract
+            a = x
+            b = max w in some
+    """
+    assert violated(checked(concrete, abstract))["R"] == 1
+
+
 def test_two_abstract_steps_at_once_are_a_violation() -> None:
     verdict = checked(halves(end=4, by=4))
     assert violated(verdict) == {"R": 1}

@@ -32,7 +32,8 @@ def why_false(
     for clause in clauses:
         if not interpreter.holds([clause], state, old):
             if old is not None and (refinement := _stated_by(clause, interpreter.spec)) is not None:
-                return _why_no_abstract_step(_Reasons(interpreter, state, old, flags=True), refinement)
+                with suppress(Fault):  # an image that does not decide the clause may be undefined
+                    return _why_no_abstract_step(_Reasons(interpreter, state, old, flags=True), refinement)
             return (_explained(interpreter, clause, state, old, False),)
     return ()
 
