@@ -35,6 +35,8 @@ from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
 from tests.fuzz.hint_specs import hints_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
+from tests.fuzz.mapping_specs import mappings_text
+from tests.fuzz.partial_specs import arguments_text, extremes_text
 from tests.fuzz.protocol_specs import protocol_text
 from tests.fuzz.temporal_specs import temporal_text
 from tests.fuzz.value_specs import values_text
@@ -108,6 +110,22 @@ COUNTING: Mapping[Check, int] = {
     validation.formulas_agree: 3,
     safety.meanings_agree: 1,
 }
+PARTIAL: Mapping[Check, int] = {
+    safety.proofs_hold: 1,
+    safety.meanings_agree: 1,
+    safety.steps_agree: 1,
+    safety.bounded_runs_agree: 3,
+    safety.induction_agrees: 3,
+    safety.compiled_code_agrees: 7,
+    export.export_agrees: 5,
+}
+MAPPINGS: Mapping[Check, int] = {
+    refinement.mappings_agree: 1,
+    safety.easy_proofs_hold: 1,
+    safety.proofs_hold: 6,
+    safety.compiled_code_agrees: 7,
+    export.export_agrees: 5,
+}
 
 KINDS = {
     "safety": (spec_text, SAFETY),
@@ -121,11 +139,14 @@ KINDS = {
     "hints": (hints_text, HINTS),
     "protocols": (protocol_text, PROTOCOLS),
     "counting": (counting_text, COUNTING),
+    "extremes": (extremes_text, PARTIAL),
+    "arguments": (arguments_text, PARTIAL),
+    "mappings": (mappings_text, MAPPINGS),
 }
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th
 spec."""
 
-CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS, *LINKS, *TEMPORAL, *HINTS, *COUNTING)}
+CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS, *LINKS, *TEMPORAL, *HINTS, *COUNTING, *MAPPINGS)}
 
 ALIKE = 3
 """The maximum number of similar findings that are shown, because they may have different causes."""

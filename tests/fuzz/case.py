@@ -18,6 +18,7 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.load import load_source
+from quorate.language.syntax.parser import read_source
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
@@ -91,7 +92,7 @@ class Case:
 
     def __init__(self, text: str) -> None:
         self.text = re.sub(r"^#.*\n", "", text, flags=re.MULTILINE)
-        self.spec = load_source(Source("random.spec", text)).spec
+        self.spec = load_source(Source("random.spec", text), read=_abstract).spec
         (self.decl,) = self.spec.instances
         self.proved: set[str] = set()
 
@@ -150,6 +151,12 @@ class Case:
                     yield Explored(decl, changed, check_few(self.spec, decl))
                 except SpecError:
                     continue  # quorums or constants do not fit the sizes
+
+
+def _abstract(name: str) -> Source:
+    """The spec that a case refines: one of `abstract/`, or else a file in the working directory."""
+    known = Path(__file__).parent / "abstract" / name
+    return Source(name, read_source(known if known.exists() else name).text)
 
 
 def items(text: str) -> list[str]:

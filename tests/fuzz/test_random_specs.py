@@ -72,6 +72,17 @@ def test_proofs_about_sizes_hold() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    ("kind", "numbers"), [("extremes", (5, 11, 13)), ("arguments", (2, 12, 19, 30)), ("mappings", (1, 24, 44))]
+)
+def test_proofs_with_partial_operations_and_mappings_hold(kind: str, numbers: tuple[int, ...]) -> None:
+    """Most of these specs have a false claim that a wrong translation would prove."""
+    campaign = Campaign(0, ["easy_proofs_hold", "mappings_agree"] if kind == "mappings" else ["proofs_hold"])
+    assert [campaign.compare(number, kind) for number in numbers] == [None] * len(numbers)
+    assert campaign.outcomes["proved"] and not campaign.refused and not campaign.unsupported.total()
+
+
+@pytest.mark.slow
 def test_exported_formulas_agree() -> None:
     campaign = compare(seed=1, specs=30, kind="formulas")
     assert campaign.checked["names_for_tla"] - campaign.unsupported["names_for_tla"] > 20
@@ -86,7 +97,10 @@ def test_engines_agree_where_they_did_not(path: Path) -> None:
         assert campaign.check(check, case) is None
 
 
-@pytest.mark.parametrize(("kind", "specs"), [("safety", 40), ("liveness", 20), ("formulas", 10), ("counting", 10)])
+@pytest.mark.parametrize(
+    ("kind", "specs"),
+    [("safety", 40), ("liveness", 20), ("formulas", 10), ("counting", 10), ("extremes", 10), ("arguments", 10)],
+)
 def test_most_specs_have_no_errors(kind: str, specs: int) -> None:
     refused = 0
     for number in range(specs):

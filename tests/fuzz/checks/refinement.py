@@ -1,11 +1,12 @@
-"""Refinements between a random spec and a variant of it, compared with the definition of a refinement."""
+"""Refinements of a variant of a random spec, or by a random mapping, compared with the definition of a refinement."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import chdir, suppress
 from dataclasses import replace
+from functools import partial
 from itertools import islice
 from pathlib import Path
 from random import Random
@@ -21,6 +22,8 @@ from quorate.source import SpecError
 
 from tests.fuzz.case import Case, Finding
 from tests.fuzz.checks import export, safety
+
+View = Callable[[State], State]
 
 STATES = 40
 """How many states of the refining spec are compared."""
@@ -69,31 +72,57 @@ def _variant(text: str, random: Random) -> str:
     return text[: match.start()] + match.expand(new) + text[match.end() :]
 
 
+def mappings_agree(case: Case) -> Finding | None:
+    """A refinement with a mapping is violated by exactly those steps whose images the abstract spec does not have."""
+    (refinement,) = case.spec.refinements
+    spec, name = abstract_of(case.spec, refinement), refinement.name
+    sizes = tuple(
+        (each, size) for each, size in case.decl.sizes if each in {x.name for x in (*spec.sorts, *spec.orders)}
+    )
+    concrete = Interpreter(instantiate(case.spec, case.decl))
+    abstract = Interpreter(instantiate(spec, replace(case.decl, sizes=sizes)))
+
+    def image(state: State) -> State:
+        return (*(concrete.evaluate(expr, state) for _, expr in refinement.images), state[-1])
+
+    return _compared(name, concrete, abstract, image, lambda state: state, image)
+
+
 def _by_definition(case: Case) -> Finding | None:
     """Both specs have the same variables, so the image of a state is the state without its ghost variables."""
     spec, decl = case.spec, replace(case.decl, limits=())
     concrete = Interpreter(instantiate(spec, decl))
     abstract = Interpreter(instantiate(abstract_of(spec, spec.refinements[0]), decl))
-    clauses = {p.name: p.clauses for p in spec.properties}
+    return _compared("Same", concrete, abstract, partial(_image, spec), partial(_image, spec), lambda state: state)
 
+
+def _compared(
+    name: str, concrete: Interpreter, abstract: Interpreter, image: View, visible: View, counterpart: View
+) -> Finding | None:
+    """Compare the `image` of concrete states with the `visible` part of abstract ones.
+
+    `counterpart` gives the abstract state from which the steps of a concrete one are matched.
+    """
+    clauses = {p.name: p.clauses for p in concrete.spec.properties}
     for state in islice(concrete.initial(), STATES):
         with suppress(Fault):
-            starts = (_image(spec, each) for each in abstract.initial())
-            if concrete.holds(clauses["Same.initially"], state) != (_image(spec, state) in starts):
-                return Finding("refinement", "initially", f"`Same.initially` is wrong about {state}")
+            if concrete.holds(clauses[f"{name}.initially"], state) != (
+                image(state) in map(visible, abstract.initial())
+            ):
+                return Finding("refinement", "initially", f"`{name}.initially` is wrong about {state}")
     for before, after in _steps(concrete):
         with suppress(Fault):
-            steps = list(abstract.steps(before))
+            steps = list(abstract.steps(counterpart(before)))
             if any(isinstance(step, FailedStep) for step in steps):
                 continue
-            allowed = [before, *(step.state for step in steps if isinstance(step, Taken))]
-            expected = _image(spec, after) in (_image(spec, state) for state in allowed)
+            allowed = [counterpart(before), *(step.state for step in steps if isinstance(step, Taken))]
+            expected = image(after) in map(visible, allowed)
             try:
-                holds = not why_false(concrete, clauses["Same"], after, before)
+                holds = not why_false(concrete, clauses[name], after, before)
             except Fault as fault:
-                return Finding("refinement", "undefined", f"`Same` is undefined from {before} to {after}: {fault}")
+                return Finding("refinement", "undefined", f"`{name}` is undefined from {before} to {after}: {fault}")
             if holds != expected:
-                return Finding("refinement", "step", f"`Same` is {holds} from {before} to {after}")
+                return Finding("refinement", "step", f"`{name}` is {holds} from {before} to {after}")
     return None
 
 

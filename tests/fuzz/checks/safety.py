@@ -212,6 +212,13 @@ def proofs_hold(case: Case) -> Finding | None:
     return None
 
 
+def easy_proofs_hold(case: Case) -> Finding | None:
+    """The same without the search for hard proofs, which takes most of the time if obligations stay undecided."""
+    found = case.prove(portfolio=False)
+    case.proved |= {p.name for p in found.properties if p.status is Status.HOLDS}
+    return _contradiction("prove", found, case.sizes, case.spec)
+
+
 def _claims(case: Case, prover: Callable[[Case], Verdict]) -> Iterator[tuple[Case, Verdict]]:
     """The verdict for a spec, and then for the spec without the properties whose own obligations failed."""
     for _ in range(ROUNDS):
@@ -219,9 +226,10 @@ def _claims(case: Case, prover: Callable[[Case], Verdict]) -> Iterator[tuple[Cas
         yield case, found
         stated = {p.name for p in found.properties if p.kind in CLAIMS}
         failed = stated & {o.property for o in found.obligations if o.status is not Status.HOLDS}
-        if not failed or failed == stated:
+        rest = without(case.text, failed)
+        if failed == stated or items(rest) == items(case.text):  # a refinement stays, even if it fails
             return
-        case = Case(without(case.text, failed))
+        case = Case(rest)
 
 
 def _contradiction(engine: str, claimed: Verdict, explored: Iterable[Explored], spec: ir.Spec) -> Finding | None:
@@ -247,7 +255,7 @@ def _false_alarm(case: Case, claimed: Verdict) -> Finding | None:
     """A property that is reported as violated, but holds in all instances of these sizes."""
     for o in claimed.obligations:
         if o.failure is not None and o.failure.run is not None and not case.spec.quorums:
-            sizes = tuple((name, int(size)) for name, size in o.failure.sizes)
+            sizes = tuple((name, int(size)) for name, size in o.failure.larger or o.failure.sizes)
             decl = replace(case.decl, sizes=sizes, constants=(), limits=())
             false = _false_anywhere(case.spec, decl, len(o.failure.run.steps))
             if false is not None and o.property not in false:
