@@ -95,6 +95,10 @@ static void check_step(Worker *w, uint64_t touched, const State *s, uint32_t act
     if (sum(next) == COUNTERS * TOP && action == 2) found_step(w, LAST_STEP, s, action, next);
 }
 
+static void expand_protocol(Worker *w, const State *s) { expand(w, s); }
+static void expand_faults(Worker *w UNUSED, const State *s UNUSED) {}
+static void check_beyond(Worker *w UNUSED, const State *s UNUSED) {}
+
 static bool terminal(Worker *w, const State *s)
 {
     (void)w, (void)s;
