@@ -140,13 +140,15 @@ def _time_limit(seconds: float) -> Iterator[None]:
     """Raise _OutOfTime in the body after some seconds of CPU time, because one formula can take minutes to evaluate.
 
     Only the main thread can be interrupted. Elsewhere, the body must limit itself. Code of libraries is left alone,
-    because the garbage collector may have called it, and would print the exception.
+    because the garbage collector may have called it, and would print the exception. So is this module, since a
+    signal can arrive while the last one is handled.
     """
     end, running = thread_time() + seconds, True
 
     def look_at_clock(_: int, frame: FrameType | None) -> None:
         nonlocal running
-        if running and thread_time() > end and frame and frame.f_globals.get("__name__", "").startswith("quorate."):
+        module = frame.f_globals.get("__name__", "") if frame else ""
+        if running and thread_time() > end and module.startswith("quorate.") and module != __name__:
             running = False
             raise _OutOfTime
 
