@@ -8,11 +8,12 @@ from dataclasses import replace
 
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
-from quorate.language import types as ty
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import instance_sorts
 from quorate.prove.logic.terms import Name, Term
 from quorate.prove.logic.values import NotInLogic
 from quorate.prove.obligations import ProofPlan
+from quorate.prove.solver import budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, FiniteUnknown, scope
 from quorate.prove.solver.grounding import Circuit, FiniteScope
 from quorate.prove.structure import Decoder, Structure
@@ -23,7 +24,7 @@ from quorate.prove.validation.work import PER_SECOND, Meter
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
-_SECONDS = 0.02  # of the solver's work for one query
+_MOST_SECONDS = 0.5  # of the solver's work for one query
 _QUERY, _CLAUSE = 1_500, 8  # units of work to ask, and to send a clause
 _COUNTED = (7, 11)  # elements, if the spec compares sizes
 
@@ -40,8 +41,8 @@ class Seed:
 def seeds(plan: ProofPlan, sampler: Sampler, situations: Sequence[Situation]) -> Generator[tuple[Situation, Seed]]:
     """States that satisfy the guards or initial conditions of the situations without tests, in growing scopes."""
     meter = sampler.meter
-    for each in _scopes(plan):
-        with closing(FiniteCheck(each, _SECONDS)) as check:
+    for each in _scopes(plan, sampler.counts):
+        with closing(FiniteCheck(each, min(_MOST_SECONDS, meter.left / 4 / PER_SECOND))) as check:
             check.grounder.circuit = _Circuit(meter)
             for situation in (s for s in situations if not s.tests):
                 seed = None
@@ -53,10 +54,11 @@ def seeds(plan: ProofPlan, sampler: Sampler, situations: Sequence[Situation]) ->
 
 
 def _seed(plan: ProofPlan, sampler: Sampler, check: FiniteCheck, situation: Situation) -> Seed | None:
-    step, clauses = situation.transition, check.given
+    step, clauses, before = situation.transition, check.given, check.spent
     guards = plan.initial if step is None else (*step.guards, *step.conditions)
     model = check.decide((*plan.axioms, *plan.ranges, *guards), t.FALSE, smallest=False)
-    solving = int(_SECONDS * PER_SECOND) if isinstance(model, FiniteUnknown) else 0
+    steps = check.steps if isinstance(model, FiniteUnknown) else check.spent - before if before else 0
+    solving = max(0, steps) * PER_SECOND // budget.PER_SECOND
     sampler.meter.spent_already(solving + _CLAUSE * max(0, check.given - clauses))
     if not isinstance(model, FiniteModel):
         return None
@@ -87,13 +89,14 @@ class _Structure(Structure):
         return super().value(x, env)
 
 
-def _scopes(plan: ProofPlan) -> Iterator[FiniteScope]:
-    """Scopes of two and three elements, of one, and then with many elements of one sort at a time."""
-    yield (two := scope(plan, 2))
-    yield from (scope(plan, 3), scope(plan, 1))
-    for size in (MOST_ELEMENTS, *_COUNTED):
-        for sort in (sort for sort in two.sizes if isinstance(sort, ty.Sort | ty.Order)):
-            yield replace(two, sizes={**two.sizes, sort: size})
+def _scopes(plan: ProofPlan, counts: bool) -> Iterator[FiniteScope]:
+    """Scopes of one and two elements, and then with more elements of one sort at a time. The last has three of all."""
+    yield from (scope(plan, 1), two := scope(plan, 2))
+    for size in (3, MOST_ELEMENTS, *(_COUNTED if counts else ())):
+        for sort in instance_sorts(plan.spec):
+            if size > two.sizes[sort]:
+                yield replace(two, sizes={**two.sizes, sort: size})
+    yield scope(plan, 3)
 
 
 def _decoded(plan: ProofPlan, sampler: Sampler, decoder: Decoder, situation: Situation) -> Seed | None:

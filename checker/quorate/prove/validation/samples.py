@@ -34,7 +34,7 @@ class NoValue(Exception):
 class Sampler:
     """Draws instances, values and states. `integers` are small numbers, and the spec's literals with their neighbours.
 
-    `types` are all types that the spec mentions.
+    `types` are the sets, maps and sequences that the spec mentions. `counts`: it mentions a size.
     """
 
     def __init__(self, spec: ir.Spec, chance: Random, meter: Meter) -> None:
@@ -43,6 +43,7 @@ class Sampler:
         literals = {int(e.value) for e in parts if isinstance(e, ir.Const) and isinstance(e.type, ty.Int | ty.Range)}
         self.integers = sorted({*range(-2, 8), *(n + near for n in literals for near in (-1, 0, 1))})
         self.types = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Set | ty.Map | ty.Seq))]
+        self.counts = any(isinstance(part, ir.Size | ir.SizeOf) for part in parts)
         self.unions = {each.name: ty.case_layouts(each) for each in spec.records if isinstance(each, ir.UnionDecl)}
         self._ranges = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Range))]
         self._density = 2
