@@ -35,7 +35,7 @@ _DIRECTED = 60_000  # the least units of work for states from the solver, if som
 
 def usual_work(plan: ProofPlan) -> int:
     """The units of work for the validation in a proof. They grow with the proof, of which they are about a tenth."""
-    return min(_MOST, 25_000 + 6_000 * len(plan.transitions) + 2_200 * sum(not o.decided for o in plan.obligations))
+    return min(_MOST, 25_000 + 6_000 * len(plan.transitions) + 1_700 * sum(not o.decided for o in plan.obligations))
 
 
 def validate(plan: ProofPlan, seed: int = 0, work: int | None = None, *, text: bool = False) -> Validation:
