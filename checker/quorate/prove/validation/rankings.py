@@ -113,7 +113,7 @@ class RankingRules(Rules):
             for each in ranking.sets if p.is_pending(self.state) else ():
                 p.elements(each, self.state)
         except (Fault, CutOff):
-            self._some_fails(obligations, f"a formula of `{p.claim.liveness.name}` is undefined", self._givens)
+            self._some_fails(obligations, f"a formula of `{p.claim.liveness.name}` is undefined")
 
     def _drawn(self, binders: Sequence[ir.Binder], names: Env, owner: Callable[[str], Owner]) -> Env:
         """The names together with random values for the binders, which their symbols get too. Raises NoValue."""
