@@ -592,7 +592,7 @@ def forever(*_: object, **__: object) -> None:
         ("quorate.language.load.load", ("check",)),
         ("quorate.language.load.load", ("generate",)),
         ("quorate.language.load.load", ("prove",)),
-        ("quorate.explore.check.instantiate", ("check",)),
+        ("quorate.explore.history_errors.instantiate", ("check",)),
         ("quorate.explore.simulate.instantiate", ("simulate",)),
         ("quorate.scenarios.generation.instantiate", ("generate",)),
         ("quorate.prove.infeasible_paths.plan", ("generate",)),
@@ -614,7 +614,7 @@ def test_the_timeout_applies_to_work_that_ignores_it(
 
 def test_a_result_without_a_verdict_is_in_all_files(quorate: Run, monkeypatch: pytest.MonkeyPatch, toggle: str) -> None:
     monkeypatch.setattr("quorate.explore.resource_limits.memory_used", lambda: 1 << 60)
-    monkeypatch.setattr("quorate.explore.check.instantiate", forever)
+    monkeypatch.setattr("quorate.explore.history_errors.instantiate", forever)
     code, out, _ = quorate("check", toggle, "-i", "good", "--json", "--memory", "1G")
     jsonschema.validate(json.loads(out), SCHEMA)
     assert code == 4
@@ -640,7 +640,7 @@ def test_a_hanging_compiler_is_stopped_at_the_time_limit(
 @pytest.mark.parametrize(
     "error", [MemoryError(), OSError(errno.ENOMEM, "no memory"), RuntimeError("can't start new thread")], ids=repr
 )
-@pytest.mark.parametrize("place", ["quorate.language.load.load", "quorate.explore.check.instantiate"])
+@pytest.mark.parametrize("place", ["quorate.language.load.load", "quorate.explore.history_errors.instantiate"])
 def test_a_lack_of_memory_is_not_an_internal_error(
     quorate: Run, monkeypatch: pytest.MonkeyPatch, toggle: str, place: str, error: Exception
 ) -> None:

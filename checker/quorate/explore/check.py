@@ -60,6 +60,7 @@ def check(
         verdict = to_verdict(question, answer, extent(answer, options), found)
     if wanted.deadlock and not question.deadlock and decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
+    remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"
     return replace(verdict, notes=(*notes(spec, decl), *answer.notes, *remarks, *found.notes))
 
 
