@@ -43,17 +43,7 @@ def module_of(text: str) -> Module:
     return checked(exported(spec(text)))
 
 
-WITH_A_GIVEN_MAP = {"tendermint"}
-"""Specs whose instances give a map as the value of a constant, which a configuration of TLC cannot contain."""
-
-
-@pytest.mark.parametrize("name", sorted(WITH_A_GIVEN_MAP))
-def test_an_instance_that_gives_a_map_is_refused(name: str) -> None:
-    with pytest.raises(SpecError, match="a constant of type `Map"):
-        exported(loaded(BY_NAME[name]).spec)
-
-
-@pytest.mark.parametrize("path", by_spec(path for path in SPECS if path.stem not in WITH_A_GIVEN_MAP))
+@pytest.mark.parametrize("path", by_spec(SPECS))
 def test_every_instance_of_the_gallery_is_exported_as_valid_tla(path: Path) -> None:
     of = loaded(path).spec
     modules = export(of, of.instances)
@@ -327,15 +317,11 @@ instance small
     assert [len(level) for level in module.levels()] == [1, 3, 3]
 
 
-@pytest.mark.parametrize(
-    ("constant", "value"),
-    [("Int", "0 - 1"), ("Map[Node, Bool]", "[n0 -> true, n1 -> false]"), ("Set[Node]", "1 of Node")],
-)
-def test_a_constant_that_no_configuration_can_contain_is_refused(constant: str, value: str) -> None:
-    of = spec(f"""
+def test_a_constant_that_takes_each_set_of_a_size_is_refused() -> None:
+    of = spec("""
 spec Constants
 sort Node
-constant given: {constant}
+constant given: Set[Node]
 state done: Bool = false
 action finish
     done := given == given
@@ -343,7 +329,7 @@ invariant Fine
     given == given
 instance small
     Node = 2
-    given = {value}
+    given = 1 of Node
 """)
     with pytest.raises(SpecError) as error:
         export(of, of.instances)

@@ -2,24 +2,41 @@
 
 from __future__ import annotations
 
-import os
 import re
-import subprocess
 from collections.abc import Iterator
+from functools import cache
+from itertools import count, islice
 from pathlib import Path
 
 import pytest
 from catalogue import SPECS, instance, loaded
-from quorate.export.tla import export
-from quorate.language.ir import Spec
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.export.tla import Exported, export
+from quorate.interpret.overrides import with_overrides
+from quorate.language.ir import ExpectViolated, InstanceDecl, Spec
 from quorate.language.liveness import without_liveness
+from quorate.language.load import load_source
+from quorate.source import Source, SpecError
+from quorate.verdict import PropertyResult
 
-TOOLS = os.environ.get("TLA2TOOLS")
+from tests.export import hard_specs
+from tests.export.tlc import (
+    checking,
+    is_violated,
+    listed,
+    needs_tlc,
+    states_without_error,
+    steps_of_counterexample,
+    tlc,
+)
+from tests.fuzz.temporal_specs import temporal_text
+
 MOST_STATES = 30_000
 MOST_STATES_WITH_LIVENESS = 3_000  # TLC evaluates the fairness of each possible message in each step
 MOST_STEPS = 12
 
-pytestmark = [pytest.mark.tlc, pytest.mark.skipif(not TOOLS, reason="TLA2TOOLS does not name a jar of the TLA+ tools")]
+pytestmark = [pytest.mark.tlc, needs_tlc]
 
 
 def expecting(pattern: str, most: int) -> Iterator[object]:
@@ -32,24 +49,48 @@ def expecting(pattern: str, most: int) -> Iterator[object]:
                     yield pytest.param(path, name, *others, int(number), id=f"{path.stem}-{name}")
 
 
-def tlc(spec: Spec, name: str, directory: Path) -> str:
-    """The output of TLC for an instance. With one worker, it finds shortest counterexamples to safety properties."""
-    module, *_ = export(spec, [instance(spec, name)])
-    for file, text in module.files.items():
-        (directory / file).write_text(text, encoding="utf-8")
-    (configuration,) = module.configurations
-    jar = Path(str(TOOLS)).resolve()
-    command = ["java", "-cp", jar, "tlc2.TLC", "-workers", "1", "-config", configuration, module.name]
-    ran = subprocess.run(command, cwd=directory, capture_output=True, text=True, timeout=1800)
-    return ran.stdout + ran.stderr
+def configurations(spec: Spec, decl: InstanceDecl) -> list[tuple[Exported, str]]:
+    """The modules of an instance, each with its configuration. The first one has the states of the instance."""
+    return [(module, text) for module in export(spec, [decl]) for text in module.configurations.values()]
 
 
-@pytest.mark.parametrize(("path", "name", "states"), list(expecting(r"states (\d+)", MOST_STATES)))
-def test_tlc_finds_the_same_states_and_no_violation(path: Path, name: str, states: int, tmp_path: Path) -> None:
+def is_beyond_the_bounds(violation: PropertyResult) -> bool:
+    return violation.trace is not None and violation.trace.repeats is not None
+
+
+def assert_tlc_agrees(spec: Spec, decl: InstanceDecl, directory: Path) -> None:
+    """TLC checks together the properties that hold, and each violated one alone."""
+    verdict = check(spec, decl, Options(stop_at_first=False, symmetry=False))
+    violated = {each.name: each for each in verdict.violations if each.kind != "reachable"}
+    assert not verdict.cut and verdict.census is not None
+    unchecked = set(violated)
+    for number, (module, text) in enumerate(configurations(spec, decl)):
+        states = states_without_error(tlc(module, checking(text, listed(text) - violated.keys()), directory))
+        assert number > 0 or states == verdict.census.states
+        for violation in (violated[name] for name in sorted(listed(text) & violated.keys())):
+            unchecked.remove(violation.name)
+            if is_beyond_the_bounds(violation):
+                assert [warning.code for warning in module.warnings] == ["Q0752"]
+                continue
+            output = tlc(module, checking(text, [violation.name]), directory)
+            assert is_violated(output), f"{violation.name}\n{output}"
+            if violation.kind != "liveness" and violation.trace is not None:
+                assert steps_of_counterexample(output) == len(violation.trace.steps), output
+    assert not unchecked
+
+
+# --- the gallery ------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(("path", "name", "states"), list(expecting(r"states (\d+)(?![\d ]*up to)", MOST_STATES)))
+def test_tlc_finds_the_same_states_and_no_other_violation(path: Path, name: str, states: int, tmp_path: Path) -> None:
     spec = loaded(path).spec
-    output = tlc(spec if states <= MOST_STATES_WITH_LIVENESS else without_liveness(spec), name, tmp_path)
-    assert "No error has been found" in output, output
-    assert f" {states} distinct states found 0 states left" in output.replace(",", ""), output
+    spec = spec if states <= MOST_STATES_WITH_LIVENESS else without_liveness(spec)
+    decl = instance(spec, name)
+    violated = {each.name for each in decl.expected if isinstance(each, ExpectViolated)}
+    outputs = [tlc(m, checking(text, listed(text) - violated), tmp_path) for m, text in configurations(spec, decl)]
+    found, *_ = map(states_without_error, outputs)
+    assert found == states
 
 
 @pytest.mark.parametrize(
@@ -57,9 +98,54 @@ def test_tlc_finds_the_same_states_and_no_violation(path: Path, name: str, state
 )
 def test_tlc_finds_the_same_violation(path: Path, name: str, violated: str, steps: int, tmp_path: Path) -> None:
     spec = loaded(path).spec
-    output = tlc(spec, name, tmp_path)
-    if violated in {p.name for p in spec.liveness}:  # the loop that TLC finds can have another length
-        assert re.search(r"Temporal propert.* violated", output), output
-    else:
-        assert f" {violated} is violated" in output, output
-        assert len(re.findall(r"^State \d+: ", output, re.MULTILINE)) == steps + 1, output
+    decl = instance(spec, name)
+    ((module, text),) = [each for each in configurations(spec, decl) if violated in listed(each[1])]
+    output = tlc(module, checking(text, [violated]), tmp_path)
+    if violated not in {p.name for p in spec.liveness}:
+        assert is_violated(output) and steps_of_counterexample(output) == steps, output
+    elif not is_violated(output):  # the loop that TLC finds can have another length
+        found = next(each for each in check(spec, decl, Options()).violations if each.name == violated)
+        assert states_without_error(output) and is_beyond_the_bounds(found) and module.warnings
+
+
+def test_tlc_agrees_on_tendermint_whose_proposers_are_a_map(tmp_path: Path) -> None:
+    spec = loaded(next(path for path in SPECS if path.stem == "tendermint")).spec
+    assert_tlc_agrees(spec, with_overrides(spec, spec.instances[0], {"Value": "1"}), tmp_path)
+
+
+# --- other specs ------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("name", hard_specs.ALL)
+def test_tlc_agrees_on_specs_that_are_hard_to_translate(name: str, tmp_path: Path) -> None:
+    spec = load_source(Source(f"{name}.spec", hard_specs.ALL[name])).spec
+    assert_tlc_agrees(spec, spec.instances[0], tmp_path)
+
+
+@cache
+def random_specs(first: int, number: int) -> list[Spec]:
+    """Every second random spec, without those that have no initial state or no translation."""
+
+    def usable() -> Iterator[Spec]:
+        for each in count(first, 2):
+            try:
+                spec = load_source(Source(f"random{each}.spec", temporal_text(3, each))).spec
+                export(spec, spec.instances)
+                check(spec, spec.instances[0], Options(depth=0))
+            except SpecError:
+                continue
+            yield spec
+
+    return list(islice(usable(), number))
+
+
+@pytest.mark.parametrize("number", range(100))
+def test_tlc_agrees_on_random_liveness_properties(number: int, tmp_path: Path) -> None:
+    spec = random_specs(0, 100)[number]
+    assert_tlc_agrees(spec, spec.instances[0], tmp_path)
+
+
+@pytest.mark.parametrize("number", range(20))
+def test_tlc_agrees_on_random_networks_with_constraints(number: int, tmp_path: Path) -> None:
+    spec = random_specs(1, 20)[number]
+    assert_tlc_agrees(spec, spec.instances[0], tmp_path)

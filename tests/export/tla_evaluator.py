@@ -51,10 +51,18 @@ class Lazy:
     value: Callable[[], Any]
 
 
+@dataclass(frozen=True)
+class Substitute:
+    """The value of a constant is that of this definition."""
+
+    name: str
+
+
 def configuration(text: str) -> dict[str, Any]:
     """The constants of a configuration file."""
-    section = text[text.index("CONSTANTS") : text.index("\nINVARIANTS\n")]
-    return {name: _constant(value) for name, value in re.findall(r"^ +(\w+) = (.*)$", section, re.MULTILINE)}
+    section = text[text.index("\nCONSTANTS\n") : text.index("\nINVARIANTS\n")]
+    lines = re.findall(r"^ +(\w+) (=|<-) (.*)$", section, re.MULTILINE)
+    return {name: _constant(value) if how == "=" else Substitute(value) for name, how, value in lines}
 
 
 def _constant(text: str) -> Any:
@@ -88,11 +96,18 @@ class Module:
     # --- exploration --------------------------------------------------------------------------------
 
     def initial(self) -> list[State]:
-        start = Moment({}, {}, {})
-        return [self._complete(s) for s in self._steps(self.definitions["Init"][1], start, initial=True)]
+        return self._kept(self._steps(self.definitions["Init"][1], Moment({}, {}, {}), initial=True))
 
     def following(self, state: State) -> list[State]:
-        return [self._complete(s) for s in self._steps(self.definitions["Next"][1], Moment({}, state, {}))]
+        return self._kept(self.generated(state))
+
+    def generated(self, state: State) -> Iterator[State]:
+        """The successors, with those that a constraint cuts off."""
+        return self._steps(self.definitions["Next"][1], Moment({}, state, {}))
+
+    def _kept(self, states: Iterator[State]) -> list[State]:
+        complete = map(self._complete, states)
+        return [s for s in complete if "Constraint" not in self.definitions or self.holds("Constraint", s)]
 
     def _complete(self, state: State) -> State:
         assert set(state) == set(self.variables), f"no value for {set(self.variables) - set(state)}"
@@ -131,6 +146,8 @@ class Module:
             case "bounded_quantification" if _field(node, "quantifier").type == "exists":
                 for names in self._choices(node, at):
                     yield from self._steps(_field(node, "expression"), at.bound(names), initial)
+            case "bounded_quantification":
+                yield from self._for_all(_field(node, "expression"), list(self._choices(node, at)), at, initial)
             case "let_in":
                 yield from self._steps(_field(node, "expression"), self._let(node, at), initial)
             case "if_then_else":
@@ -156,6 +173,15 @@ class Module:
             state = known if initial else at.state
             yield from self._all(items[1:], Moment(at.names, state, known), initial)
 
+    def _for_all(self, body: Node, choices: list[Names], at: Moment, initial: bool) -> Iterator[State]:
+        """Like TLC, yield one step for each combination of the ways in which the body is true."""
+        ways = 1
+        for names in choices:
+            if not (ways := ways * sum(1 for _ in self._steps(body, at.bound(names), initial))):
+                return
+        assert at.next is not None and ways < 10_000
+        yield from itertools.repeat(at.next, ways)
+
     def _test(self, node: Node, at: Moment, initial: bool) -> Iterator[State]:
         """An assignment to a variable without a value, or a condition."""
         assert at.next is not None
@@ -170,7 +196,8 @@ class Module:
             target = left if initial else _primed(left)
             if target is not None and _text(target) in self.variables and _text(target) not in at.next:
                 value = self.value(_field(node, "rhs"), at)
-                for each in [value] if _symbol(node) == "eq" else value:
+                for tried, each in enumerate([value] if _symbol(node) == "eq" else value):
+                    assert tried < 100_000, f"too many values of {_text(target)}"
                     yield {**at.next, _text(target): each}
                 return
         if self.value(node, at):
@@ -219,7 +246,9 @@ class Module:
         if name in at.state:
             return at.state[name]
         if name in self.constants:
-            return self.constants[name]
+            found = self.constants[name]
+            is_defined = isinstance(found, Substitute)
+            return self.value(self.definitions[found.name][1], Moment({}, {})) if is_defined else found
         if called := self._called(node, at):
             return self.value(*called)
         return {"EmptyBag": Function()}[name]
@@ -343,6 +372,8 @@ class Module:
         return self.value(_field(node, "lhs"), Moment(at.names, at.next))
 
     def _bound_prefix_op(self, node: Node, at: Moment) -> Any:
+        if _symbol(node) == "enabled":
+            return any(True for _ in self._steps(_field(node, "rhs"), Moment(at.names, at.state, {})))
         value = self.value(_field(node, "rhs"), at)
         match _symbol(node):
             case "lnot":
@@ -385,6 +416,8 @@ _INFIX: dict[str, Callable[[Any, Any], Any]] = {
     "mul": operator.mul,
     "div": operator.floordiv,
     "mod": operator.mod,
+    "map_to": lambda a, b: Function({a: b}),
+    "compose": lambda a, b: Function({**b, **a}),
     "circ": lambda a, b: sequence([*a.values(), *b.values()]),
     "oplus": lambda a, b: Function(Counter(a) + Counter(b)),
     "ominus": lambda a, b: Function(Counter(a) - Counter(b)),

@@ -85,10 +85,6 @@ class Actions:
 
     def _paths(self, action: ir.ActionDecl) -> tuple[Path, ...]:
         """The paths of an action, with one guard for each conjunct."""
-        # A constraint is not left for the state after the step, where it may use definitions or pass an end.
-        last = action.body[-1] if action.body else None
-        if isinstance(last, ir.Within) and not isinstance(last.bound, Limit):
-            action = replace(action, body=(*action.body, ir.Require(build.truth(True, last.span), last.span)))
         return tuple(
             replace(path, items=tuple(part for item in path.items for part in self._split(item)))
             for path in paths(self.spec, action)
@@ -197,28 +193,25 @@ class Actions:
         return self.guard(condition, scope).lines()
 
     def guard(self, condition: ir.Expr, scope: TlaScope) -> Tla:
-        """A condition in an action. TLC takes `a \\/ b` there as two steps, and evaluates `b` even if `a` is true."""
+        """A condition in an action, which TLC evaluates as a whole."""
         term = self.expressions.term(condition, scope)
-        return is_true(term) if self.needs_evaluation(condition) else term
+        return is_true(term) if self._branches(condition) else term
 
-    def needs_evaluation(self, condition: ir.Expr) -> bool:
-        """Whether a disjunction at the top of the formula has a later part that may be undefined."""
-        analysis = self.expressions.analysis
+    def _branches(self, condition: ir.Expr) -> bool:
+        """Whether TLC would take the formula apart, with one step for each true side of `\\/` and each witness."""
         match condition:
-            case ir.Or(items=items):
-                return not all(map(analysis.total, items[1:])) or any(map(self.needs_evaluation, items))
-            case ir.And(items=items):
-                return any(map(self.needs_evaluation, items))
-            case ir.Quantified(where=where, body=body):
-                return self.needs_evaluation(body) or (where is not None and self.needs_evaluation(where))
-            case ir.Binary(operator="=>", right=right):
-                return self.needs_evaluation(right)
-            case ir.If(then=then, otherwise=otherwise):
-                return self.needs_evaluation(then) or self.needs_evaluation(otherwise)
-            case ir.Call(name=name):
-                return self.needs_evaluation(analysis.definitions[name].body)
-            case ir.Local():
+            case ir.Or() | ir.Quantified(kind="exists") | ir.Local():
                 return True
+            case ir.SentMatch(fields=fields):
+                return any(fields) and not all(fields)
+            case ir.And(items=items):
+                return any(map(self._branches, items))
+            case ir.Quantified(body=body) | ir.Binary(operator="=>", right=body):
+                return self._branches(body)
+            case ir.If(then=then, otherwise=otherwise):
+                return self._branches(then) or self._branches(otherwise)
+            case ir.Call(name=name):
+                return self._branches(self.expressions.analysis.definitions[name].body)
             case _:
                 return False
 
@@ -329,8 +322,7 @@ def _is_disabled(path: Path) -> bool:
 
 def _limit(bound: Bound) -> ir.Expr:
     """The condition of a limit, with the name of the limit instead of its value in one instance."""
-    if not isinstance(bound.bound, Limit):
-        return bound.condition
+    assert isinstance(bound.bound, Limit)
     condition, name = bound.condition, bound.bound.name
     assert isinstance(condition, ir.Binary) and isinstance(condition.right, ir.Const)
     return replace(condition, right=ir.Read(LIMIT + name, type=ty.Int(), span=bound.span))

@@ -91,7 +91,7 @@ class TlaExpressions:
             case ty.Map(key, value):
                 return Tla(f"[{self.values(key).text} -> {self.values(value).text}]")
             case ty.Set(item):
-                return _subsets(self.values(item))
+                return terms.subsets(self.values(item))
             case ty.Seq(_, item):
                 return call("Sequences", self.values(item), self._longest(type_))
             case ty.Queue(kinds):
@@ -101,6 +101,15 @@ class TlaExpressions:
                 raise ValueError("TLA+ has no set of all bags")
             case _:
                 assert_never(type_)
+
+    def type_reads(self, type_: ty.Type) -> frozenset[str]:
+        """The variables on which the values of a type depend. These are constants without a value."""
+        ranges = (part for part in ty.types_in(type_, self.spec) if isinstance(part, ty.Range))
+        return frozenset[str]().union(*(self.analysis.reads(end) for part in ranges for end in (part.low, part.high)))
+
+    def domain_reads(self, binder: ir.Binder) -> frozenset[str]:
+        """The variables on which the values of a binder depend."""
+        return self.type_reads(binder.type) if binder.domain is None else self.analysis.reads(binder.domain)
 
     def fields(self, type_: ty.Record | ty.Message) -> list[tuple[str, ty.Type]]:
         """The fields of a record or message, with their names in TLA+."""
@@ -199,7 +208,7 @@ class TlaExpressions:
             case ir.Interval(low=low, high=high):
                 return infix(self.term(low, scope), "..", self.term(high, scope))
             case ir.Subsets(operand=operand):
-                return _subsets(self.term(operand, scope))
+                return terms.subsets(self.term(operand, scope))
             case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur():
                 return self._repeated(expr, scope)
             case (
@@ -519,10 +528,6 @@ def _none(type_: ty.Type) -> Tla:
     """`none` of an option type."""
     assert isinstance(type_, ty.Option)
     return Tla("-1", LEVELS["-"]) if isinstance(type_.item, ty.Order) else Tla("None")
-
-
-def _subsets(whole: Tla) -> Tla:
-    return Tla(f"SUBSET {whole.atom.text}", LEVELS["SUBSET"])
 
 
 def _single(message: Tla) -> Tla:

@@ -29,8 +29,12 @@ HELPERS = {
         "A function or sequence with one value replaced.",
     ),
     "Sequences": (
-        "Sequences(S, most) == UNION {[1 .. length -> S] : length \\in 0 .. most}",
-        "The sequences of at most this length.",
+        "Sequences(S, most) ==\n"
+        "    LET RECURSIVE Between(_, _)\n"
+        "        Between(low, high) == IF low = high THEN [1 .. low -> S]\n"
+        "            ELSE LET half == (low + high) \\div 2 IN Between(low, half) \\union Between(half + 1, high)\n"
+        "    IN Between(0, most)",
+        "The sequences of at most this length. TLC tests membership in this union without listing it.",
     ),
     "NoLonger": ("NoLonger(s, most) == CASE Len(s) <= most -> s", "A sequence of at most this length."),
     "Prefix": ("Prefix(s, end) == CASE end \\in 0 .. Len(s) -> SubSeq(s, 1, end)", "The first items of a sequence."),
@@ -39,19 +43,23 @@ HELPERS = {
         "The last items of a sequence.",
     ),
     "Positive": ("Positive(x) == CASE x > 0 -> x", "A divisor."),
+    "Repeated": (
+        "Repeated(S, start, Pick(_), Step(_, _)) ==\n"
+        "    LET RECURSIVE After(_, _)\n"
+        "        After(count, at) ==\n"
+        "            IF count = 1 THEN LET x == Pick(at.rest) IN [rest |-> at.rest \\ {x}, a |-> Step(at.a, x)]\n"
+        "            ELSE CHOOSE end \\in {After(count - count \\div 2, half)\n"
+        "                                 : half \\in {After(count \\div 2, at)}} : TRUE\n"
+        "    IN IF S = {} THEN start ELSE After(Cardinality(S), [rest |-> S, a |-> start]).a",
+        "One step for each element of a set. They are taken by halves, so that the stack of TLC stays small.",
+    ),
     "Fold": (
         "Fold(S, start, Step(_, _)) ==\n"
-        "    LET RECURSIVE From(_, _)\n"
-        "        From(T, a) == IF T = {} THEN a\n"
-        "                      ELSE LET x == CHOOSE y \\in T : \\A z \\in T : y <= z IN From(T \\ {x}, Step(a, x))\n"
-        "    IN From(S, start)",
+        "    Repeated(S, start, LAMBDA T : CHOOSE y \\in T : \\A z \\in T : y <= z, Step)",
         "The result of one step for each number of a set, in ascending order.",
     ),
     "FoldInAnyOrder": (
-        "FoldInAnyOrder(S, start, Step(_, _)) ==\n"
-        "    LET RECURSIVE From(_, _)\n"
-        "        From(T, a) == IF T = {} THEN a ELSE LET x == CHOOSE y \\in T : TRUE IN From(T \\ {x}, Step(a, x))\n"
-        "    IN From(S, start)",
+        "FoldInAnyOrder(S, start, Step(_, _)) == Repeated(S, start, LAMBDA T : CHOOSE y \\in T : TRUE, Step)",
         "The result of one step for each element of a set. It must not depend on their order.",
     ),
     "Closure": (
@@ -95,13 +103,14 @@ HELPERS = {
         "The number of messages in the bags of all nodes.",
     ),
 }
-"""The definition of each operator, and a comment."""
+"""The definition of each operator, and a comment. An operator can use earlier ones."""
 
 
 def used(text: str) -> list[str]:
     """The definitions of the operators that a text uses, as lines."""
     lines: list[str] = []
-    for name, (definition, comment) in HELPERS.items():
+    for name, (definition, comment) in reversed(HELPERS.items()):
         if re.search(rf"\b{name}\(", text):
-            lines += ["", f"\\* {comment}", *definition.split("\n")]
+            lines[:0] = ["", f"\\* {comment}", *definition.split("\n")]
+            text += definition
     return lines

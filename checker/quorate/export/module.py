@@ -4,29 +4,36 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
 from functools import cached_property
 
 from quorate.export.actions import Actions, Formula, conjunction, disjunction
+from quorate.export.comments import Comments, without_comments
+from quorate.export.constants import ConstantValues
 from quorate.export.expressions import TlaExpressions, TlaScope
 from quorate.export.helpers import used
+from quorate.export.initial import Initial
 from quorate.export.names import Names
 from quorate.export.temporal import Temporal
-from quorate.export.terms import AND, Row, Tla, after, call, equation, indented, junction, of_rows, tuple_of
+from quorate.export.terms import AND, Row, Tla, after, call, indented, infix, junction, negation, of_rows, tuple_of
+from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import conjuncts
+from quorate.language.elaborate import build
 from quorate.language.traverse import everything
 
 
 class Module:
     """The module of a spec that is specialised for its instances.
 
-    `open_constants` are among its variables. With `deadlock`, TLC looks for deadlocks.
+    The open constants of the instances are among its variables, and their constraints are not part of its steps. With
+    `deadlock`, TLC looks for deadlocks.
     """
 
-    def __init__(self, spec: ir.Spec, names: Names, open_constants: Sequence[str], deadlock: bool) -> None:
-        self.spec, self.names, self.open, self.deadlock = spec, names, open_constants, deadlock
+    def __init__(self, spec: ir.Spec, names: Names, instances: Sequence[Instance], deadlock: bool) -> None:
+        self.spec, self.names, self.deadlock = spec, names, deadlock
+        self.open, self.constraints = instances[0].open, instances[0].decl.constraints
+        self.has_faults = not all(action.prevents_deadlock for action in spec.actions)
+        self.values, self.comments = ConstantValues(instances, names), Comments(spec)
         self.expressions = TlaExpressions(spec, names)
         self.actions = Actions(self.expressions)
         self.temporal = Temporal(self.actions)
@@ -40,55 +47,61 @@ class Module:
             ("types and definitions", self.definitions()),
             ("behaviour", self.behaviour()),
             ("properties", self.properties()),
+            *([("values of constants", self.values.lines())] if self.values.definitions else []),
         )
         return "\n".join(line for title, lines in sections for line in ("", _title(title), *lines))
 
     @cached_property
     def words(self) -> frozenset[str]:
         """The words of the body and its helpers. A constant that only some modules need is declared if it is one."""
-        return frozenset(re.findall(r"\w+", "\n".join([self.body, *used(self.body)])))
+        return frozenset(re.findall(r"\w+", without_comments("\n".join([self.code, *used(self.code)]))))
+
+    @cached_property
+    def code(self) -> str:
+        return without_comments(self.body)
 
     def text(self) -> str:
-        body = self.body
-        head = [f"---- MODULE {self.names.module} ----", *self.comment(body), "", f"EXTENDS {self.extended()}", ""]
+        head = [f"---- MODULE {self.names.module} ----", *self.comment(), "", f"EXTENDS {self.extended()}", ""]
         # A parameter cannot have the name of an earlier constant, so the helpers come first.
-        return "\n".join([*head, *self.helpers(), *self.constants(), body, "", "====", ""])
+        return "\n".join([*head, *self.helpers(), *self.constants(), self.body, "", "====", ""])
 
     def helpers(self) -> Iterator[str]:
-        definitions = used(self.body)
+        definitions = used(self.code)
         if "None" in self.words:
             yield from ("CONSTANT None  \\* the absence of a value", "")
         yield from (*definitions[1:], "") if definitions else ()
 
-    def comment(self, body: str) -> Iterator[str]:
+    def comment(self) -> Iterator[str]:
         yield f"\\* {self.spec.name}, written by `quorate export --tla`."
-        if re.search(r"(?<!\w )-1\b", body):
+        yield from self.comments.of_module()
+        if re.search(r"(?<!\w )-1\b", self.code):
             yield "\\*"
             yield "\\* An optional element of an order is -1 if it is absent, so that it is less than all elements."
-        if ") = TRUE" in body:
+        if " = TRUE" in self.code:
             yield "\\*"
             yield "\\* The guard `(a \\/ b) = TRUE` means `a \\/ b`. TLC would take `a \\/ b` as two different steps."
 
     def extended(self) -> str:
         bags = self.words & {"EmptyBag", "SetToBag", "BagToSet", "BagCardinality"}
-        return "Integers, FiniteSets, Sequences" + (", Bags" if bags else "")
+        return "Integers, FiniteSets, Sequences" + (", Bags" if bags else "") + (", TLC" if ":>" in self.code else "")
 
     # --- declarations -------------------------------------------------------------------------------
 
     def constants(self) -> Iterator[str]:
         names, spec = self.names, self.spec
-        found = [(names["type", sort.name], "a set of model values") for sort in spec.sorts]
-        found += [(names["last", order.name], f"the greatest element of {order.name}") for order in spec.orders]
-        found += [(names["type", quorum.name], f"sets of {ty.show(quorum.of)}") for quorum in spec.quorums]
-        found += [(names["value", constant.name], ty.show(constant.type)) for constant in spec.constants]
+        of = self.comments.of
+        found = [(names["type", sort.name], "a set of model values", of(sort)) for sort in spec.sorts]
+        found += [(names["last", o.name], f"the greatest element of {o.name}", of(o)) for o in spec.orders]
+        found += [(names["type", q.name], f"sets of {ty.show(q.of)}", of(q)) for q in spec.quorums]
+        found += [(names["value", c.name], ty.show(c.type), of(c)) for c in spec.constants]
         limits = [name for (kind, _), name in names.given.items() if kind == "limit" and name in self.words]
-        found += [(name, "a limit of the instance") for name in limits]
-        found += [("Unreached", "no variable has this value")] if "Unreached" in self.words else []
+        found += [(name, "a limit of the instance", []) for name in limits]
+        found += [("Unreached", "no variable has this value", [])] if "Unreached" in self.words else []
         if found:
-            names_ = [*(f"{name}," for name, _ in found[:-1]), found[-1][0]]
+            names_ = [*(f"{name}," for name, _, _ in found[:-1]), found[-1][0]]
             yield "CONSTANTS"
-            for name, (_, comment) in zip(names_, found, strict=True):
-                yield f"    {name:<{max(map(len, names_))}}  \\* {comment}"
+            for name, (_, meaning, comment) in zip(names_, found, strict=True):
+                yield from indented([*comment, f"{name:<{max(map(len, names_))}}  \\* {meaning}"], 4)
         for quorum in spec.quorums:
             yield from ("", *after("ASSUME ", self.quorums(quorum)))
 
@@ -106,10 +119,11 @@ class Module:
         yield from ("", "VARIABLES")
         for i, (variable, name) in enumerate(zip(self.spec.variables, names, strict=True)):
             constant = "  \\* a constant with any value: no step changes it" if variable.name in self.open else ""
+            yield from indented(self.comments.of(variable), 4)
             yield f"    {name}{',' if i < len(names) - 1 else ''}{constant}"
         yield from ("", *after("vars == ", tuple_of(names)))
-        taken = any(clause.taken for property_ in self.spec.liveness for clause in property_.clauses)
-        if self.temporal.subscript != "vars" and (taken or any(a.fairness for a in self.spec.actions)):
+        of_steps = any(each.excluded or any(clause.taken for clause in each.clauses) for each in self.spec.liveness)
+        if self.temporal.subscript != "vars" and (of_steps or any(a.fairness for a in self.spec.actions)):
             fair = [self.names["value", v.name] for v in self.spec.variables if v.kind not in ("ghost", "limit")]
             yield from after("fair_vars == ", tuple_of(fair))
 
@@ -120,11 +134,13 @@ class Module:
             yield f"{self.names['type', order.name]} == 0 .. {self.names['last', order.name]}"
         for enum in self.spec.enums:
             values = ", ".join(f'"{value}"' for value in enum.values)
+            yield from self.comments.of(enum)
             yield f"{self.names['type', enum.name]} == {{{values}}}"
         for declared in _in_order((*self.spec.records, *self.spec.messages, *self.spec.definitions)):
+            yield from [""] * isinstance(declared, ir.DefinitionDecl) + self.comments.of(declared)
             match declared:
                 case ir.DefinitionDecl():
-                    yield from ("", *self.definition(declared))
+                    yield from self.definition(declared)
                 case ir.UnionDecl(name):
                     yield f"{self.names['type', name]} == {self.expressions.union(declared).text}"
                 case ir.RecordDecl(name):
@@ -145,6 +161,8 @@ class Module:
     def behaviour(self) -> Iterator[str]:
         yield from self.assumptions()
         yield from self.initial()
+        if self.constraints:
+            yield from ("", *defined("Constraint", self.expressions.lines(build.all_of(self.constraints), TlaScope())))
         if (count := self.actions.message_count()) is not None:
             yield from ("", *defined("MessageCount", self.expressions.lines(count, TlaScope())))
         yield from self.steps()
@@ -153,53 +171,23 @@ class Module:
 
     def assumptions(self) -> Iterator[str]:
         """The assumptions about constants that are the same in all runs."""
-        for clause in self.assumed(about_variables=False):
-            yield from ("", *after("ASSUME ", self.expressions.lines(clause, TlaScope())))
+        for assumption in (p for p in self.spec.properties if p.kind == "assume"):
+            yield from ("", *comment) if (comment := self.comments.of(assumption)) else ()
+            for clause in (c for c in assumption.clauses if not self.expressions.analysis.reads(c)):
+                yield from [""] * (not comment) + after("ASSUME ", self.expressions.lines(clause, TlaScope()))
 
-    def assumed(self, *, about_variables: bool) -> list[ir.Expr]:
-        clauses = (clause for p in self.spec.properties if p.kind == "assume" for clause in p.clauses)
-        return [clause for clause in clauses if bool(self.expressions.analysis.reads(clause)) is about_variables]
+    def within_constraint(self, formula: Tla) -> Tla:
+        """TLC also checks an invariant in the states that a constraint cuts off. This one is true there."""
+        return infix(Tla("Constraint"), "=>", formula) if self.constraints else formula
 
     # --- behaviour ----------------------------------------------------------------------------------
 
     def initial(self) -> Iterator[str]:
-        yield from ("", *defined("TypeOK", conjunction([self.typed(v) for v in self.spec.variables])))
-        constants = [self.first(v) for v in self.spec.variables if v.name in self.open]
-        tests = [self.actions.test(clause, TlaScope()) for clause in self.assumed(about_variables=True)]
-        solved, formulas = self.initially()
-        others = [self.first(v) for v in self.spec.variables if v.name not in self.open and v.name not in solved]
-        yield from ("", *defined("Init", conjunction([*constants, *tests, *others, *formulas])))
-
-    def initially(self) -> tuple[set[str], list[Formula]]:
-        """The formulas `initially`, and the variables to which their equations give a value before they are read."""
-        solved, formulas, reads = set[str](), list[Formula](), self.expressions.analysis.reads
-        unknown = {v.name: v for v in self.spec.variables if v.initial is None and v.name not in self.open}
-        for formula in (part for each in self.spec.initially for part in conjuncts(each)):
-            name, value = _equation(formula)
-            if name in unknown and name not in reads(value):
-                solved.add(name)
-                formulas += self.first(replace(unknown[name], initial=value)), self.typed(unknown[name])
-            else:
-                formulas.append(self.actions.test(formula, TlaScope()))
-            unknown = {name: variable for name, variable in unknown.items() if name not in reads(formula)}
-        return solved, formulas
-
-    def typed(self, variable: ir.VariableDecl) -> Formula:
-        name = self.names["value", variable.name]
-        match variable:
-            case ir.VariableDecl(type=ty.Bag(item)):
-                return [f"BagToSet({name}) \\subseteq {self.expressions.values(item).text}"]
-            case ir.VariableDecl(type=ty.Map(_, ty.Bag(item))):
-                return [f"ItemsOfBags({name}) \\subseteq {self.expressions.values(item).text}"]
-            case ir.VariableDecl(kind="limit"):
-                return [f"{name} \\in 0 .. {self.names['limit', variable.name]}"]
-            case _:
-                return [f"{name} \\in {self.expressions.values(variable.type).text}"]
-
-    def first(self, variable: ir.VariableDecl) -> Formula:
-        if variable.initial is None:
-            return self.typed(variable)
-        return equation(self.names["value", variable.name], self.expressions.term(variable.initial, TlaScope()))
+        initial = Initial(self.actions)
+        yield from ("", *defined("TypeOK", conjunction([initial.typed(v) for v in self.spec.variables])))
+        assumed = (clause for p in self.spec.properties if p.kind == "assume" for clause in p.clauses)
+        conjuncts = initial.conjuncts(self.open, [c for c in assumed if self.expressions.analysis.reads(c)])
+        yield from ("", *self.comments.of_initial_states(), *defined("Init", conjunction([*conjuncts])))
 
     def parameters(self, declared: ir.ActionDecl | ir.DefinitionDecl) -> tuple[list[Tla], TlaScope]:
         scope, found = TlaScope(), []
@@ -212,8 +200,8 @@ class Module:
         for action in self.spec.actions:
             parameters, scope = self.parameters(action)
             head = call(self.names["action", action.qualified], *parameters).text
-            yield from ("", *defined(head, self.actions.step(action, scope)))
-        for action in self.bounded if self.deadlock else [a for a in self.bounded if a.fairness]:
+            yield from ("", *self.comments.of(action), *defined(head, self.actions.step(action, scope)))
+        for action in (a for a in self.bounded if a.fairness or (self.deadlock and a.prevents_deadlock)):
             parameters, scope = self.parameters(action)
             head = call(self.names["bound", action.qualified], *parameters).text
             case = self.actions.at_bound(action, scope)
@@ -223,25 +211,41 @@ class Module:
 
     def next(self) -> Iterator[str]:
         steps = [self.actions.some_step(action) for action in self.spec.actions]
-        terminal = [conjunction(self.clauses(p)) for p in self.spec.properties if p.kind == "terminal"]
-        if self.deadlock and terminal:
-            yield from ("", *defined("Terminated", disjunction(terminal)))
-            steps.append(["Terminated = TRUE /\\ UNCHANGED vars"])
-        if self.deadlock and self.bounded:
-            yield from ("", "\\* A state in which only a bound of the instance disables a step is not a deadlock.")
-            yield from defined("AtBound", disjunction([self.actions.some_step(a, "bound") for a in self.bounded]))
-            steps.append(["AtBound = TRUE /\\ UNCHANGED vars"])
+        excuses = dict(self.excuses()) if self.deadlock else {}
+        yield from (line for lines in excuses.values() for line in lines)
+        if not self.has_faults:
+            steps += [[f"{name} = TRUE /\\ UNCHANGED vars"] for name in excuses]
         yield from ("", *defined("Next", disjunction(steps)))
+        if self.deadlock and self.has_faults:
+            own = (self.actions.some_step(action) for action in self.spec.actions if action.prevents_deadlock)
+            cases = [["~Constraint"]] if self.constraints else []
+            cases += [*([f"ENABLED ({step})"] for (step,) in own), *([name] for name in excuses)]
+            yield from ("", "\\* A fault is not a way out of a deadlock, so this replaces the check of TLC.")
+            yield from defined("NoDeadlock", disjunction(cases or [["FALSE"]]))
+
+    def excuses(self) -> Iterator[tuple[str, list[str]]]:
+        """The name and the lines of each definition of states that are not deadlocks."""
+        if terminal := [p for p in self.spec.properties if p.kind == "terminal"]:
+            comment = [line for each in terminal for line in self.comments.of(each)]
+            cases = [conjunction(self.clauses(each)) for each in terminal]
+            yield "Terminated", ["", *comment, *defined("Terminated", disjunction(cases))]
+        if cut := [self.actions.some_step(action, "bound") for action in self.bounded if action.prevents_deadlock]:
+            about = "\\* A state in which only a bound of the instance disables a step is not a deadlock."
+            yield "AtBound", ["", about, *defined("AtBound", disjunction(cut))]
 
     def specification(self) -> Iterator[str]:
         fair = [action for action in self.spec.actions if action.fairness]
-        if any(action in self.bounded for action in fair):
+        if any(action in self.bounded for action in fair) or any("PastBound" in line for line in self.liveness):
             unreached = [[f"{self.names['value', v.name]}' = Unreached"] for v in self.spec.variables]
-            yield from ("", "\\* With this step, an action that only a bound disables counts as enabled.")
+            yield from (
+                "",
+                "\\* No run has this step. With it, an action counts as enabled, such as one that a bound disables.",
+            )
             yield from defined("PastBound", conjunction(unreached))
         if fair:
             yield from ("", *defined("Fairness", conjunction(self.temporal.conditions())))
-        yield from ("", "Spec == Init /\\ [][Next]_vars" + (" /\\ Fairness" if fair else ""))
+        in_spec = fair and not self.temporal.fairness_is_premise
+        yield from ("", "Spec == Init /\\ [][Next]_vars" + (" /\\ Fairness" if in_spec else ""))
 
     # --- properties ---------------------------------------------------------------------------------
 
@@ -251,9 +255,16 @@ class Module:
     def properties(self) -> Iterator[str]:
         for property_ in self.spec.properties:
             if property_.kind not in ("assume", "terminal"):
-                yield from ("", *self.property(property_))
-        for liveness in self.spec.liveness:
-            yield from ("", *defined(self.names["property", liveness.name], self.temporal.liveness(liveness)))
+                yield from ("", *self.comments.of(property_), *self.property(property_))
+        yield from self.liveness
+
+    @cached_property
+    def liveness(self) -> list[str]:
+        lines: list[str] = []
+        for each in self.spec.liveness:
+            formula = self.temporal.liveness(each)
+            lines += ["", *self.comments.of(each), *defined(self.names["property", each.name], formula)]
+        return lines
 
     def property(self, property_: ir.Property) -> Formula:
         name = self.names["property", property_.name]
@@ -262,21 +273,10 @@ class Module:
                 step = junction(AND, [self.expressions.term(c, TlaScope(primed=True)) for c in property_.clauses])
                 return defined(name, of_rows(Row("[][", step.bracketed, "]_vars")).lines())
             case "reachable":
-                never = self.names["never", property_.name]
-                return [*defined(name, conjunction(self.clauses(property_))), f"{never} == ~{name}"]
+                never = f"{self.names['never', property_.name]} == {self.within_constraint(negation(Tla(name))).text}"
+                return [*defined(name, conjunction(self.clauses(property_))), never]
             case _:
                 return defined(name, conjunction(self.clauses(property_)))
-
-
-def _equation(formula: ir.Expr) -> tuple[str, ir.Expr]:
-    """The name `x` and its value for `x == e` and `forall k in K: x[k] == e`. For other formulas, the name is empty."""
-    match formula:
-        case ir.Binary("==", ir.Read(name), value):
-            return name, value
-        case ir.Quantified("forall", (key,), None, ir.Binary("==", ir.At(ir.Read() as read, ir.Local(uid=uid)), value)):
-            if uid == key.uid and key.domain is None and isinstance(read.type, ty.Map) and read.type.key == key.type:
-                return read.name, ir.MapOf(key, value, type=read.type, span=formula.span)
-    return "", formula
 
 
 def _title(text: str) -> str:

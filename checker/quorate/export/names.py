@@ -35,7 +35,10 @@ STANDARD = words(
 )
 """The names in the standard modules that exported modules use."""
 
-OWN = words("Init Next Spec Fairness TypeOK Terminated AtBound Unreached PastBound MessageCount vars fair_vars None")
+OWN = words(
+    "Init Next Spec Fairness TypeOK Terminated AtBound Unreached PastBound MessageCount vars fair_vars None Constraint "
+    "NoDeadlock"
+)
 """The names that exported modules define themselves."""
 
 RESERVED = KEYWORDS | CONFIGURATION | MODULES | STANDARD | OWN | frozenset(HELPERS)

@@ -2,19 +2,44 @@
 
 A step that a bound of the instance disables counts as enabled, so that the runs that TLC finds are also runs of larger
 instances. TLA+ says the same with a step to `PastBound`, a state that no action reaches.
+
+TLA+ does not record which action has caused a step. That does not matter for fairness: if a step repeats forever, all
+actions that allow it can take turns. But a run can avoid an action in `taken` or `assuming no` as long as other actions
+allow its steps. It must then be fair without that action.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import TypeAlias
 
 from quorate.export.actions import Actions, Formula, conjunction
 from quorate.export.expressions import TlaScope
-from quorate.export.terms import AND, OR, Row, Tla, after, bullets, call, headed, infix, is_true, junction, of_rows
+from quorate.export.rigid import membership, over_all_values, rigid
+from quorate.export.terms import (
+    AND,
+    OPEN,
+    OR,
+    Row,
+    Tla,
+    after,
+    bullets,
+    call,
+    headed,
+    infix,
+    is_true,
+    junction,
+    negation,
+    of_rows,
+)
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language.elaborate import build
 from quorate.language.liveness import fair_leaders
+
+Avoided: TypeAlias = Mapping[str, ir.Expr | None]
+"""Some steps: for the qualified name of an action, a condition on its parameters, or None for all of its steps."""
 
 
 class Temporal:
@@ -28,32 +53,51 @@ class Temporal:
         """The variables that a fair step changes. Ghost state and the counters of limits do not matter."""
         return "fair_vars" if any(v.kind in ("ghost", "limit") for v in self.spec.variables) else "vars"
 
+    # --- fairness -----------------------------------------------------------------------------------
+
     def conditions(self) -> list[Formula]:
         """All fairness conditions."""
+        found = []
+        for fairness, group in self._groups():
+            head, keys, scope = self._for_each_key(fairness, group, TlaScope())
+            steps = [self._fair_step(action, keys, scope) for action in group]
+            found.append(_quantified(head, self._fair(fairness, steps)).lines())
+        return found
+
+    def _fair(self, fairness: ir.Fairness, steps: list[Tla]) -> Tla:
+        kind = "WF" if fairness.strength == "weak" else "SF"
+        return of_rows(Row(f"{kind}_{self.subscript}(", junction(OR, steps), ")"))
+
+    def _groups(self) -> list[tuple[ir.Fairness, list[ir.ActionDecl]]]:
+        """Each fair action, and each fair choice between actions."""
         groups: dict[int, list[ir.ActionDecl]] = {}
         for action, leader in zip(self.spec.actions, fair_leaders(self.spec), strict=True):
             groups.setdefault(leader, []).append(action)
-        return [self._fairness(first.fairness, [first, *rest]) for first, *rest in groups.values() if first.fairness]
+        return [(first.fairness, [first, *rest]) for first, *rest in groups.values() if first.fairness]
 
-    def _fairness(self, fairness: ir.Fairness, actions: list[ir.ActionDecl]) -> Formula:
-        """The fairness of an action or of a choice between actions, for each value of their `fair_parameters`."""
-        keys = actions[0].fair_parameters
-        binders = self._rigid(keys)[0] if fairness.choice is None else tuple(replace(b, domain=None) for b in keys)
-        head, scope = self.expressions.quantifiers("\\A", binders, TlaScope()) if binders else ("", TlaScope())
-        names = [scope.names[binder.uid] for binder in binders]
-        steps = junction(OR, [self._fair_step(action, names) for action in actions])
-        kind = "WF" if fairness.strength == "weak" else "SF"
-        return _quantified(head, of_rows(Row(f"{kind}_{self.subscript}(", steps, ")")))
+    def _for_each_key(
+        self, fairness: ir.Fairness, group: list[ir.ActionDecl], scope: TlaScope
+    ) -> tuple[str, list[str], TlaScope]:
+        """The quantifier over the `fair_parameters` of a group, their names, and the scope after it."""
+        keys = group[0].fair_parameters
+        if fairness.choice is None:
+            binders = rigid(keys, self.expressions)[0]
+        else:
+            binders = [over_all_values(binder, self.expressions) for binder in keys]
+        head, scope = self._quantifiers("\\A", binders, scope)
+        return head, [scope.names[binder.uid] for binder in binders], scope
 
-    def _fair_step(self, action: ir.ActionDecl, keys: list[str]) -> Tla:
+    def _fair_step(self, action: ir.ActionDecl, keys: list[str], outer: TlaScope, unless: ir.Expr | None = None) -> Tla:
         """A step of the action that counts for fairness. `keys` are the values of its `fair_parameters`."""
         assert action.fairness is not None
-        scope = TlaScope({binder.uid: key for binder, key in zip(action.fair_parameters, keys, strict=True)})
-        others = [binder for binder in action.parameters if binder.uid not in scope.names]
-        conditions = self._rigid(action.parameters)[1]
-        if action.fairness.choice is not None:
-            conditions = [build.compare(build.use(b), "in", b.domain) for b in action.fair_parameters if b.domain]
-        head, scope = self.expressions.quantifiers("\\E", others, scope) if others else ("", scope)
+        fixed = {binder.uid: key for binder, key in zip(action.fair_parameters, keys, strict=True)}
+        others = [binder for binder in action.parameters if binder.uid not in fixed]
+        if action.fairness.choice is None:
+            conditions = rigid(action.parameters, self.expressions)[1]
+        else:
+            conditions = [membership(b) for b in action.fair_parameters if b.domain or self.expressions.domain_reads(b)]
+        conditions += [] if unless is None else [build.not_(unless)]
+        head, scope = self._quantifiers("\\E", others, replace(outer, names={**outer.names, **fixed}))
         name, arguments = action.qualified, [Tla(scope.names[b.uid]) for b in action.parameters]
         step = call(self.expressions.names["action", name], *arguments)
         if self.actions.at_bound(action, scope) is not None:
@@ -61,40 +105,99 @@ class Temporal:
             step = junction(OR, [step, junction(AND, [is_true(bound), Tla("PastBound")])])
         where = [] if action.fairness.where is None else [self.actions.guard(action.fairness.where, scope)]
         fair = junction(AND, [*(self.actions.guard(condition, scope) for condition in conditions), step, *where])
-        return headed(head, fair) if head else fair
+        return _quantified(head, fair)
 
-    def _rigid(self, parameters: tuple[ir.Binder, ...]) -> tuple[tuple[ir.Binder, ...], list[ir.Expr]]:
-        """The parameters with domains that do not depend on the state, and conditions for those that do."""
-        found: list[ir.Binder] = []
-        conditions: list[ir.Expr] = []
-        for binder in parameters:
-            if binder.domain is not None and self.expressions.analysis.reads(binder.domain):
-                conditions.append(build.compare(build.use(binder), "in", binder.domain))
-                binder = replace(binder, domain=None)
-            found.append(binder)
-        return tuple(found), conditions
+    # --- steps that a run avoids --------------------------------------------------------------------
+
+    def _substitutes(self, avoided: Avoided) -> list[ir.ActionDecl]:
+        """The actions with other steps that may have the same effect as an avoided one."""
+        written = frozenset[str]().union(*map(self._written, avoided))
+        others = (a for a in self.spec.actions if a.qualified not in avoided or avoided[a.qualified] is not None)
+        return [action for action in others if self._written(action.qualified) & written]
+
+    def _written(self, action: str) -> frozenset[str]:
+        return frozenset(u.variable for path in self.actions.paths[action] for u in path.updates if not u.history)
+
+    def _only_by(self, avoided: Avoided, scope: TlaScope) -> Tla:
+        """Whether a step is an avoided one, and no other step has the same effect."""
+        own = [self._step(a, avoided[a.qualified], scope) for a in self.spec.actions if a.qualified in avoided]
+        others = []
+        for action in self._substitutes(avoided):
+            where = avoided.get(action.qualified)
+            others.append(self._step(action, where and build.not_(where), scope))
+        return junction(AND, [junction(OR, own), *([negation(junction(OR, others))] if others else [])])
+
+    def _step(self, action: ir.ActionDecl, where: ir.Expr | None, outer: TlaScope) -> Tla:
+        head, scope = self._quantifiers("\\E", action.parameters, outer)
+        arguments = (Tla(scope.names[binder.uid]) for binder in action.parameters)
+        step = call(self.expressions.names["action", action.qualified], *arguments)
+        return _quantified(head, step if where is None else junction(AND, [self.expressions.term(where, scope), step]))
+
+    def _fair_without(self, avoided: Avoided, outer: TlaScope) -> Iterator[Tla]:
+        """The fairness conditions that have avoided steps, for a run that never takes these.
+
+        Each `SF` doubles the work of TLC. So a condition with only avoided steps just says that they are disabled.
+        """
+        for fairness, group in self._groups() if self._substitutes(avoided) else ():
+            if not any(action.qualified in avoided for action in group):
+                continue
+            head, keys, scope = self._for_each_key(fairness, group, outer)
+            steps = junction(OR, [self._fair_step(action, keys, scope) for action in group])
+            enabled = of_rows(Row("ENABLED <<", steps, f">>_{self.subscript}"), level=OPEN)
+            left = [a for a in group if a.qualified not in avoided or avoided[a.qualified] is not None]
+            if left and fairness.choice is not None:
+                rest = [self._fair_step(action, keys, scope, avoided.get(action.qualified)) for action in left]
+                formula = self._fair(fairness, [*rest, junction(AND, [is_true(enabled), Tla("PastBound")])])
+            else:
+                where = avoided[group[0].qualified]
+                waits = enabled if where is None else junction(AND, [self.expressions.term(where, scope), enabled])
+                formula = of_rows(Row("[]<>" if fairness.strength == "weak" else "<>[]", negation(waits).atom))
+            yield _quantified(head, formula)
 
     # --- liveness -----------------------------------------------------------------------------------
 
+    @property
+    def fairness_is_premise(self) -> bool:
+        """Whether `Fairness` is part of the properties, and not of `Spec`.
+
+        A clause `always` is about all runs. With a bound, even its shortest violation may be part of no fair run.
+        """
+        is_fair = any(action.fairness for action in self.spec.actions)
+        return is_fair and any(clause.form == "always" for each in self.spec.liveness for clause in each.clauses)
+
     def liveness(self, property_: ir.Liveness) -> Formula:
-        clauses = conjunction([self._leads_to(clause) for clause in property_.clauses])
-        assumptions = [f"<>[]({self.expressions.term(formula, TlaScope()).text})" for formula in property_.assumed]
-        assumptions += [f"<>[][~{self._taken(name)}]_vars" for name in property_.excluded]
-        if not assumptions:
-            return clauses
-        return [*bullets(AND, [[each] for each in assumptions]), *after("=> ", clauses)]
+        excluded: Avoided = dict.fromkeys(property_.excluded)
+        safe = [self._leads_to(clause, excluded) for clause in property_.clauses if clause.form == "always"]
+        live = [self._leads_to(clause, excluded) for clause in property_.clauses if clause.form != "always"]
+        assumptions = [Tla("Fairness")] if self.fairness_is_premise else []
+        assumptions += [of_rows(Row("<>[](", self.expressions.term(f, TlaScope()), ")")) for f in property_.assumed]
+        if excluded:
+            avoids = negation(self._only_by(excluded, TlaScope()))
+            assumptions += [of_rows(Row("<>[][", avoids, f"]_{self.subscript}"))]
+            assumptions += self._fair_without(excluded, TlaScope())
+        if assumptions and live:  # a list delimits its items, which can be implications too
+            live = [[*bullets(AND, [each.lines() for each in assumptions]), *after("=> ", bullets(AND, live))]]
+        return conjunction([*safe, *live])
 
-    def _leads_to(self, clause: ir.LeadsTo) -> Formula:
-        head, scope = (
-            self.expressions.quantifiers("\\A", clause.binders, TlaScope()) if clause.binders else ("", TlaScope())
-        )
-        formula = self._of_steps(clause, scope) if clause.taken else self._of_states(clause, scope)
-        if clause.initially is not None:
-            formula = infix(self.expressions.term(clause.initially, scope), "=>", formula)
-        return _quantified(head, formula)
+    def _leads_to(self, clause: ir.LeadsTo, excluded: Avoided) -> Formula:
+        binders, conditions = rigid(clause.binders, self.expressions)
+        head, scope = self._quantifiers("\\A", binders, TlaScope())
+        if clause.taken:
+            formula = self._of_steps(clause, scope, excluded)
+        else:
+            formula = self._of_states(clause, scope, conditions)
+        if first := [*conditions, *filter(None, [clause.initially])]:
+            formula = infix(self.expressions.term(build.all_of(first), scope), "=>", formula)
+        return _quantified(head, formula).lines()
 
-    def _of_states(self, clause: ir.LeadsTo, scope: TlaScope) -> Tla:
-        goal = self.expressions.term(clause.goal, scope)
+    def _of_states(self, clause: ir.LeadsTo, scope: TlaScope, conditions: list[ir.Expr]) -> Tla:
+        """TLC evaluates each formula for all values of the bound names. It may be undefined without the conditions."""
+
+        def term(formula: ir.Expr) -> Tla:
+            parts = [formula] if self.expressions.analysis.total(formula) else [*conditions, formula]
+            return self.expressions.term(build.all_of(parts), scope)
+
+        goal = term(clause.goal)
         match clause.form, clause.premise:
             case form, None:
                 return of_rows(Row("[](" if form == "always" else "<>(", goal, ")"))
@@ -103,21 +206,20 @@ class Temporal:
             case _, ir.Const(value=True):
                 return of_rows(Row("[]<>(", goal, ")"))
             case _, premise:
-                return infix(self.expressions.term(premise, scope), "~>", goal)
+                return infix(term(premise), "~>", goal)
 
-    def _of_steps(self, clause: ir.LeadsTo, scope: TlaScope) -> Tla:
+    def _of_steps(self, clause: ir.LeadsTo, scope: TlaScope, excluded: Avoided) -> Tla:
         if clause.premise is None or self.expressions.analysis.reads(clause.premise):
             raise unsupported("`taken` without `always eventually`, which TLC cannot check,", clause.span)
-        steps = []
-        for step in clause.taken:
-            action = next(a for a in self.spec.actions if a.qualified == step.action)
-            binders = action.parameters
-            head, inner = self.expressions.quantifiers("\\E", binders, scope) if binders else ("", scope)
-            taken = call(self.expressions.names["action", step.action], *(Tla(inner.names[b.uid]) for b in binders))
-            if not isinstance(step.where, ir.Const):
-                taken = junction(AND, [self.expressions.term(step.where, inner), taken])
-            steps.append(headed(head, taken) if head else taken)
-        return self._if_premise(clause, of_rows(Row("[]<><<", junction(OR, steps), f">>_{self.subscript}")), scope)
+        wanted: dict[str, ir.Expr | None] = {}
+        for name in dict.fromkeys(step.action for step in clause.taken):
+            cases = [step.where for step in clause.taken if step.action == name]
+            wanted[name] = None if any(isinstance(case, ir.Const) for case in cases) else build.any_of(cases)
+        avoided = {**wanted, **excluded}
+        formula = of_rows(Row("[]<><<", self._only_by(avoided, scope), f">>_{self.subscript}"))
+        if fair := [*self._fair_without(avoided, scope)]:
+            formula = infix(junction(AND, fair), "=>", formula)
+        return self._if_premise(clause, formula, scope)
 
     def _if_premise(self, clause: ir.LeadsTo, formula: Tla, scope: TlaScope) -> Tla:
         """The formula under the premise of a clause, which does not depend on the state."""
@@ -125,12 +227,10 @@ class Temporal:
             return formula
         return infix(self.expressions.term(clause.premise, scope), "=>", formula)
 
-    def _taken(self, name: str) -> str:
-        """Whether a step is one of the action with this qualified name."""
-        action = next(a for a in self.spec.actions if a.qualified == name)
-        return f"({' '.join(self.actions.some_step(action))})"
+    def _quantifiers(self, symbol: str, binders: Sequence[ir.Binder], scope: TlaScope) -> tuple[str, TlaScope]:
+        return self.expressions.quantifiers(symbol, binders, scope) if binders else ("", scope)
 
 
-def _quantified(head: str, formula: Tla) -> Formula:
-    """The formula for all choices, if there are any."""
-    return (headed(head, formula) if head else formula).lines()
+def _quantified(head: str, formula: Tla) -> Tla:
+    """The formula after a quantifier, if there is one."""
+    return headed(head, formula) if head else formula

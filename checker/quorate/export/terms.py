@@ -122,6 +122,10 @@ def set_of(items: Sequence[Tla]) -> Tla:
     return of_rows(*listed("{", [("", item.bracketed) for item in items], "}")) if items else Tla("{}")
 
 
+def subsets(whole: Tla) -> Tla:
+    return Tla(f"SUBSET {whole.atom.text}", LEVELS["SUBSET"])
+
+
 def image(item: Tla, name: str, domain: Tla) -> Tla:
     """The set of the values of `item` for each `name` in the domain."""
     return of_rows(Row("{", item.bracketed), Row(f" : {name} \\in ", domain.above(OPEN), "}"))

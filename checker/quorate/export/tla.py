@@ -2,19 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
+from quorate.bounds import Constraint
 from quorate.export.configuration import checks_deadlock, configuration_text
+from quorate.export.constants import check_integers
 from quorate.export.module import Module
 from quorate.export.names import identifier, module_name, names_of
 from quorate.export.unsupported import unsupported
 from quorate.interpret.instance import Instance, instantiate
 from quorate.language import ir
+from quorate.language.analysis import Analysis
+from quorate.language.endless import endless_orders
 from quorate.language.fair_loss import for_fair_runs, needs_losses
 from quorate.language.liveness import without_liveness
-from quorate.language.specialise import for_instance, with_limits
-from quorate.source import Diagnostic, SpecError
+from quorate.language.order_bounds import OrderBounds
+from quorate.language.specialise import for_instance, unused_uids, with_limits
+from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.frozen import frozen
 
 
@@ -25,6 +30,7 @@ class Exported:
     name: str
     text: str
     configurations: dict[str, str]
+    warnings: tuple[Diagnostic, ...] = ()
 
     @property
     def files(self) -> dict[str, str]:
@@ -80,14 +86,49 @@ def _exported(spec: ir.Spec, group: Sequence[Instance], suffix: str) -> Exported
     common = _with_open_constants(_common(spec, [instance.spec for instance in group]), group[0].open)
     if not common.variables or not common.actions:
         raise unsupported(f"`{spec.name}`, which has no state or no actions,", spec.span)
+    for instance in group:
+        check_integers(instance)
     names = names_of(common, module_name(spec.name + suffix))
     deadlock = any(checks_deadlock(instance.decl) for instance in group)
-    module = Module(common, names, sorted(group[0].open), deadlock)
+    module = Module(_without_constraints(common, group[0].decl), names, group, deadlock)
     configurations = {
-        f"{identifier(spec.name)}_{instance.decl.name}.cfg": configuration_text(instance, names, module.words)
-        for instance in group
+        f"{identifier(spec.name)}_{instance.decl.name}.cfg": configuration_text(instance, module) for instance in group
     }
-    return Exported(names.module, module.text(), configurations)
+    return Exported(names.module, module.text(), configurations, tuple(_only_within_bounds(module)))
+
+
+def _only_within_bounds(module: Module) -> Iterator[Diagnostic]:
+    """A warning if TLC does not see all runs that can violate a liveness property."""
+    live = [each for each in module.spec.liveness if any(clause.form != "always" for clause in each.clauses)]
+    if live and (module.bounded or module.constraints or endless_orders(module.spec)):
+        message = (
+            f"TLC checks {', '.join(f'`{each.name}`' for each in live)} only on the runs that stay within the bounds "
+            "of the instance, so it can miss a livelock"
+        )
+        hint = "`quorate check` also searches for runs beyond the bounds"
+        yield Diagnostic("Q0752", message, live[0].span, hint, severity=Severity.WARNING)
+
+
+def _without_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """The spec with the steps and initial states that the constraints cut off. TLC applies these itself.
+
+    A constraint that passes the end of an order disables the step. So a step still evaluates it, without testing it.
+    """
+    if not decl.constraints:
+        return spec
+    uids = unused_uids((spec, decl))
+    bounds = OrderBounds(Analysis(spec), uids, unsupported)
+
+    def without(statement: ir.Statement) -> Iterator[ir.Statement]:
+        match statement:
+            case ir.Within(condition, Constraint(), span):
+                if bounds.may_end(condition):
+                    yield ir.Let(ir.Binder("within", next(uids), condition.type, None, span), condition, span)
+            case _:
+                yield statement
+
+    actions = tuple(replace(a, body=tuple(new for old in a.body for new in without(old))) for a in spec.actions)
+    return replace(spec, actions=actions, initially=spec.initially[: -len(decl.constraints)])
 
 
 def _common(spec: ir.Spec, specialised: Sequence[ir.Spec]) -> ir.Spec:

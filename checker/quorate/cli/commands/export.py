@@ -39,6 +39,7 @@ def command(
     loaded = found.loaded[0][1].spec
     with shallow(loaded):
         modules = export(loaded, selected_instances(loaded, instances, overrides))
+    console.diagnose(list(dict.fromkeys(warning for module in modules for warning in module.warnings)))
     directory = make_directory(Path(out))
     for module in modules:
         for name, text in module.files.items():

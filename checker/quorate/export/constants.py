@@ -1,0 +1,141 @@
+"""The values of constants. A configuration of TLC can contain only simple ones, so the module defines the others."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import assert_never
+
+from quorate.export.names import Names
+from quorate.export.unsupported import unsupported
+from quorate.interpret.closures import Eval
+from quorate.interpret.display import element
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.evaluate import Evaluator
+from quorate.interpret.instance import Instance
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.traverse import everything, free
+from quorate.source import Span
+
+GREATEST_INTEGER = 2**31 - 1
+
+
+class ConstantValues:
+    """The constants of the instances that share a module.
+
+    `elements` has the module's names of the model values that its `definitions` mention.
+    """
+
+    def __init__(self, instances: Sequence[Instance], names: Names) -> None:
+        self.names = names
+        self.elements: dict[str, str] = {}
+        self.definitions: dict[str, str] = {}
+        self._assigned = {each.decl.name: [*self._assignments(each)] for each in instances}
+
+    def assignments(self, instance: Instance) -> list[str]:
+        """The lines of a configuration."""
+        return [*self._assigned[instance.decl.name], *(f"{name} = {value}" for value, name in self.elements.items())]
+
+    def lines(self) -> Iterator[str]:
+        """The lines of the module. They must be its last ones, because no bound name can be one of them."""
+        if self.elements:
+            yield from ("", f"CONSTANTS {', '.join(self.elements.values())}")
+        for name, value in self.definitions.items():
+            yield from ("", f"{name} == {value}")
+
+    def _assignments(self, instance: Instance) -> Iterator[str]:
+        spec, world, names = instance.spec, instance.worlds[0], self.names
+        simple = _Literals(world.domains, names, None)
+        for sort in spec.sorts:
+            every = frozenset(range(world.domains.sizes[sort.name]))
+            yield f"{names['type', sort.name]} = {simple.of(ty.Set(ty.Sort(sort.name)), every, sort.span)}"
+        for order in spec.orders:
+            yield f"{names['last', order.name]} = {world.domains.sizes[order.name] - 1}"
+        for quorum in spec.quorums:
+            members = (simple.of(ty.Set(quorum.of), each, quorum.span) for each in world.domains.families[quorum.name])
+            yield f"{names['type', quorum.name]} = {{{', '.join(members)}}}"
+        for constant in (each for each in spec.constants if each.name not in instance.open):
+            name, value = names["value", constant.name], world.constants[constant.name]
+            text = simple.of(constant.type, value, constant.span)
+            if not any(symbol in text for symbol in "[<(-"):
+                yield f"{name} = {text}"
+                continue
+            defined = self._unused(f"{name}_of_{instance.decl.name}")
+            self.definitions[defined] = _Literals(world.domains, names, self).of(constant.type, value, constant.span)
+            yield f"{name} <- {defined}"
+
+    def declared(self, model_value: str) -> str:
+        """The name of a model value in the module."""
+        if model_value not in self.elements:
+            self.elements[model_value] = self._unused(model_value)
+        return self.elements[model_value]
+
+    def _unused(self, wish: str) -> str:
+        return self.names.local(wish, (*self.elements.values(), *self.definitions))
+
+
+class _Literals:
+    """Values as text, for the module that declares their `elements`, or else for a configuration."""
+
+    def __init__(self, domains: Domains, names: Names, elements: ConstantValues | None) -> None:
+        self.domains, self.names, self.elements = domains, names, elements
+
+    def of(self, type_: ty.Type, value: Value, span: Span) -> str:
+        domains = self.domains
+        match type_:
+            case ty.Bool():
+                return "TRUE" if value else "FALSE"
+            case ty.Int() | ty.Range() | ty.Order():
+                _check_integer(value, span)
+                return str(value)
+            case ty.Sort():
+                name = element(domains.spec, type_, value)
+                return name if self.elements is None else self.elements.declared(name)
+            case ty.Enum(name):
+                return f'"{domains.enumerators(name)[value]}"'
+            case ty.Quorum(name):
+                of = next(quorum.of for quorum in domains.spec.quorums if quorum.name == name)
+                return self.of(ty.Set(of), domains.families[name][value], span)
+            case ty.Option(item):
+                none = "-1" if isinstance(item, ty.Order) else "None"
+                return none if value is None else self.of(item, value, span)
+            case ty.Set(item):
+                return f"{{{', '.join(self.of(item, each, span) for each in sorted(value, key=domains.key(item)))}}}"
+            case ty.Seq(_, item):
+                return f"<<{', '.join(self.of(item, each, span) for each in value)}>>"
+            case ty.Map(key, item):
+                pairs = zip(domains.values(key, span), value, strict=True)
+                entries = " @@ ".join(f"{self.of(key, k, span)} :> {self.of(item, v, span)}" for k, v in pairs)
+                return f"({entries})" if entries else "<<>>"
+            case ty.Record(name) | ty.Message(name):
+                parts = zip(domains.fields(type_), value, strict=True)
+                fields = [f"{self.names[f'field {name}', f]} |-> {self.of(of, v, span)}" for (f, of), v in parts]
+                return f"[{', '.join(fields)}]" if fields else f'[kind |-> "{name}"]'
+            case ty.Bag() | ty.Queue():
+                raise ValueError("a constant does not hold messages in transit")
+            case _:
+                assert_never(type_)
+
+
+def check_integers(instance: Instance) -> None:
+    """Raise SpecError (Q0751) for an integer that is too large for TLC and does not depend on the state."""
+    spec, world = instance.spec, instance.worlds[0]
+    analysis = Analysis(spec)
+    evaluator = Evaluator(world.domains, {name: _always(value) for name, value in world.constants.items()})
+    steps = (spec.actions, spec.procedures, spec.initially)
+    for part in everything((spec.records, spec.messages, spec.variables, spec.definitions, steps, spec.claims)):
+        match part:
+            case ir.Const(type=ty.Int() | ty.Range()) | ir.Binary("+" | "-" | "*"):
+                if not free(part) and not analysis.reads(part) and analysis.total(part):
+                    _check_integer(evaluator.compile(part)((), {}), part.span)
+
+
+def _always(value: Value) -> Eval:
+    return lambda state, names: value
+
+
+def _check_integer(value: int, span: Span) -> None:
+    if abs(value) > GREATEST_INTEGER:
+        hint = f"the integers of TLC end at {GREATEST_INTEGER}; use smaller numbers in the instance"
+        raise unsupported(f"the integer {value}", span, hint)

@@ -1,0 +1,114 @@
+"""Quantifiers around temporal formulas. TLC needs constant sets for them, which do not depend on a variable."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from quorate.export.expressions import TlaExpressions
+from quorate.export.unsupported import unsupported
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.elaborate import build
+from quorate.language.order_bounds import LAST
+from quorate.language.traverse import free
+
+
+def rigid(binders: Iterable[ir.Binder], expressions: TlaExpressions) -> tuple[list[ir.Binder], list[ir.Expr]]:
+    """The binders with constant domains, and the conditions under which a value is in its former domain."""
+    found: list[ir.Binder] = []
+    conditions: list[ir.Expr] = []
+    widened: set[int] = set()
+    for binder in binders:
+        if expressions.domain_reads(binder) or (binder.domain is not None and free(binder.domain) & widened):
+            conditions.append(membership(binder))
+            widened.add(binder.uid)
+            binder = over_all_values(binder, expressions)
+        found.append(binder)
+    return found, conditions
+
+
+def membership(binder: ir.Binder) -> ir.Expr:
+    """Whether the name has a value of its domain, or else of its range."""
+    domain = binder.domain
+    if domain is None:
+        if not isinstance(binder.type, ty.Range):
+            raise _varying(binder)
+        domain = _interval(binder.type.low, binder.type.high)
+    return build.compare(build.use(binder), "in", domain)
+
+
+def over_all_values(binder: ir.Binder, expressions: TlaExpressions) -> ir.Binder:
+    """The binder with a constant domain that has each value that it can ever have."""
+    extents = _Extents(expressions, binder)
+    if isinstance(binder.type, ty.Int):
+        assert binder.domain is not None
+        return replace(binder, domain=extents.around(binder.domain))
+    if not expressions.type_reads(binder.type):
+        return replace(binder, domain=None)
+    if isinstance(binder.type, ty.Range):
+        return replace(binder, domain=extents.around(_interval(binder.type.low, binder.type.high)))
+    raise _varying(binder)
+
+
+class _Extents:
+    """Constant bounds of the integers in the domain of a binder."""
+
+    def __init__(self, expressions: TlaExpressions, binder: ir.Binder) -> None:
+        self.expressions, self.binder = expressions, binder
+
+    def around(self, numbers: ir.Expr) -> ir.Expr:
+        match numbers:
+            case _ if self._is_constant(numbers):
+                return numbers
+            case ir.Interval(low=low, high=high):
+                return _interval(self.end(low, upper=False), self.end(high, upper=True))
+            case ir.SetLiteral(items=(first, *rest)):
+                near = self.around(_interval(first, first))
+                return build.set_operation("union", near, self.around(replace(numbers, items=tuple(rest))))
+            case ir.Binary("minus" | "intersect", left, _):
+                return self.around(left)
+            case ir.Binary("union", left, right):
+                return build.set_operation("union", self.around(left), self.around(right))
+            case _:
+                raise _varying(self.binder)
+
+    def end(self, number: ir.Expr, *, upper: bool) -> ir.Expr:
+        """The greatest or the least value of an integer."""
+        if self._is_constant(number):
+            return number
+        match number:
+            case ir.Binary("+" | "-" as operator, left, right):
+                other = self.end(right, upper=upper == (operator == "+"))
+                return replace(number, left=self.end(left, upper=upper), right=other)
+            case ir.Length() if not upper:
+                return ir.Const(0, type=ty.Int(), span=number.span)
+            case ir.Length(operand=ir.Node(type=ty.Seq(ty.Order(name), _))):
+                return ir.Read(LAST + name, type=ty.Int(), span=number.span)
+            case ir.Length(operand=ir.Node(type=ty.Seq(ty.Range(_, high), _))):
+                return self.end(high, upper=True)
+        if not isinstance(declared := self._declared(number), ty.Range):
+            raise _varying(self.binder)
+        return self.end(declared.high if upper else declared.low, upper=upper)
+
+    def _declared(self, place: ir.Expr) -> ty.Type:
+        """The type of an expression. That of a part of a variable has its ranges."""
+        match place:
+            case ir.Read(name):
+                return next((v.type for v in self.expressions.spec.variables if v.name == name), place.type)
+            case ir.At(operand, _) if isinstance(whole := self._declared(operand), ty.Map):
+                return whole.value
+            case _:
+                return place.type
+
+    def _is_constant(self, expr: ir.Expr) -> bool:
+        return not free(expr) and not self.expressions.analysis.reads(expr)
+
+
+def _interval(low: ir.Expr, high: ir.Expr) -> ir.Expr:
+    return ir.Interval(low=low, high=high, type=ty.Set(ty.Int()), span=low.span)
+
+
+def _varying(binder: ir.Binder) -> Exception:
+    what = f"`{binder.name}`, whose values in a fair action or a liveness property have no constant bounds,"
+    return unsupported(what, binder.span, f"let `{binder.name}` range over a fixed range, such as `0..9`")

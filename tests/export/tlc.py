@@ -1,0 +1,64 @@
+"""Runs TLC, the model checker of TLA+. It looks up a host for its statistics, so it runs without a network."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+from collections.abc import Collection
+from functools import cache
+from pathlib import Path
+
+import pytest
+from quorate.export.tla import Exported
+
+from tests import loopback
+
+TOOLS = os.environ.get("TLA2TOOLS")
+
+needs_tlc = pytest.mark.skipif(not TOOLS, reason="TLA2TOOLS does not name a jar of the TLA+ tools")
+
+_QUICK_START = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g")
+
+
+@cache
+def _without_network() -> list[str]:
+    """The words before a command that give it a network namespace without a route."""
+    return loopback.unshare()
+
+
+def tlc(module: Exported, configuration: str, directory: Path) -> str:
+    """The output of TLC for the text of a configuration. With one worker, it finds shortest counterexamples."""
+    (directory / f"{module.name}.tla").write_text(module.text, encoding="utf-8")
+    (directory / f"{module.name}.cfg").write_text(configuration, encoding="utf-8")
+    java = ["java", *_QUICK_START, f"-Djava.io.tmpdir={directory}", "-cp", Path(str(TOOLS)).resolve(), "tlc2.TLC"]
+    options = ["-workers", "1", "-fpmem", "0.05", "-noGenerateSpecTE", "-cleanup"]
+    command = [*_without_network(), *java, *options, module.name]
+    ran = subprocess.run(command, cwd=directory, capture_output=True, text=True, timeout=900)
+    return ran.stdout + ran.stderr
+
+
+def checking(configuration: str, names: Collection[str]) -> str:
+    """The configuration with `TypeOK` and only these of its properties. One of them can be `Deadlock`."""
+    kept = {"TypeOK", *names, *["NoDeadlock"] * ("Deadlock" in names)}
+    text = re.sub(r"(?m)^    (\w+)\n", lambda line: line[0] if line[1] in kept else "", configuration)
+    return text if "Deadlock" in names else text.replace("CHECK_DEADLOCK TRUE", "CHECK_DEADLOCK FALSE")
+
+
+def listed(configuration: str) -> set[str]:
+    """The properties that a configuration checks."""
+    names = {name.replace("NoDeadlock", "Deadlock") for name in re.findall(r"(?m)^    (\w+)$", configuration)}
+    return names - {"TypeOK"} | ({"Deadlock"} if "CHECK_DEADLOCK TRUE" in configuration else set())
+
+
+def states_without_error(output: str) -> int:
+    assert "No error has been found" in output, output
+    return int(re.findall(r"(\d+) distinct states found 0 states left", output.replace(",", ""))[-1])
+
+
+def is_violated(output: str) -> bool:
+    return bool(re.search(r"^Error: (Deadlock reached|.* (is|was|were) violated)", output, re.MULTILINE))
+
+
+def steps_of_counterexample(output: str) -> int:
+    return max(0, len(re.findall(r"^State \d+: ", output, re.MULTILINE)) - 1)
