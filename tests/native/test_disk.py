@@ -10,6 +10,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
@@ -65,9 +66,9 @@ def contents(directory: Path) -> dict[str, bytes]:
     return {path.name: path.read_bytes() for path in directory.iterdir()}
 
 
-def scenario(name: str, directory: Path, *before: str) -> None:
+def scenario(name: str, directory: Path, *before: str, program: str = "on_disk") -> None:
     with (directory / "output").open("w") as output:  # not a pipe, which the processes of Ray could keep open
-        command = [*before, sys.executable, "-m", "tests.native.on_disk", name, str(directory)]
+        command = [*before, sys.executable, "-m", f"tests.native.{program}", name, str(directory)]
         ran = subprocess.run(command, stdout=output, stderr=output, cwd=HERE.parents[1], timeout=800)
     assert ran.returncode == 0, (directory / "output").read_text()
 
@@ -183,18 +184,32 @@ def test_searches_that_are_killed_at_50_random_moments_end_with_the_same_answer(
     scenario("kills", tmp_path)
 
 
-@pytest.mark.slow
-@pytest.mark.skipif(importlib.util.find_spec("ray") is None, reason="Ray is not installed")
-@pytest.mark.parametrize("name", ["ray_stays_local", "ray_survives_losses"])
-def test_with_ray(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.fixture
+def for_ray(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[list[str]]:
+    """The words before a command that may start Ray. It must leave nothing in the home directory."""
+    if importlib.util.find_spec("ray") is None:
+        pytest.skip("Ray is not installed")
     words = loopback.unshare()
     (home := tmp_path / "home").mkdir()
     monkeypatch.setenv("QUORATE_CACHE", os.environ.get("QUORATE_CACHE") or str(tmp_path / "cache"))
     monkeypatch.setenv("HOME", str(home))
     monkeypatch.setenv("NO_PROXY", "*")
     monkeypatch.setenv("RAY_memory_monitor_refresh_ms", "0")  # it kills actors if other tests need much memory
-    scenario(name, tmp_path, *words)
+    yield words
     assert not list(home.iterdir())
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["ray_stays_local", "ray_survives_losses"])
+def test_with_ray(name: str, tmp_path: Path, for_ray: list[str]) -> None:
+    scenario(name, tmp_path, *for_ray)
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(shutil.which("ip") is None, reason="`ip` of iproute2 is not installed")
+def test_three_hosts_count_exactly_also_if_two_are_killed(tmp_path: Path, for_ray: list[str]) -> None:
+    ends_all_processes = ("--pid", "--fork", "--kill-child", "--mount-proc")
+    scenario("scenario", tmp_path, *for_ray, *ends_all_processes, program="three_hosts")
 
 
 @pytest.mark.parametrize("version", ["2.9.3", "2.60.1", "1.99.0"])

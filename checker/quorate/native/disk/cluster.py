@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib
+import io
 import logging
 import os
 import re
@@ -12,7 +13,7 @@ import socket
 import tempfile
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import ExitStack, chdir, contextmanager
+from contextlib import ExitStack, chdir, contextmanager, redirect_stdout
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -65,6 +66,7 @@ def connected(address: str) -> Iterator[None]:
         own = stack.enter_context(private_cluster()) if address == "local" else {}
         ray = _ray()
         if not ray.is_initialized():
+            stack.enter_context(redirect_stdout(io.StringIO()))  # Ray would print a lost machine into `--json`
             stack.callback(ray.shutdown, wait_for_processes=True)
             _connect(ray, address, own)
         yield

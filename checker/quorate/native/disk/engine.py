@@ -86,7 +86,9 @@ class _Attempts:
 
     def _open(self, stack: ExitStack) -> Shards:
         options, storage = self.options, self.storage
-        threads, patience = options.threads or cores(), _LOCK_PATIENCE if self.losses else 0.0
+        # A shard outlives the command of a lost machine until Ray notices the loss.
+        follows_loss = self.losses or (storage.resume and storage.cluster is not None)
+        threads, patience = options.threads or cores(), _LOCK_PATIENCE if follows_loss else 0.0
         settings = ShardSettings(
             storage.directory, threads, options.memory, storage.space, engine_digest(), 1, patience
         )
