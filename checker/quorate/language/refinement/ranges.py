@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analysis import has_range
 from quorate.language.elaborate import build
+from quorate.source import Span
 
 
 def within(value: ir.Expr, type_: t.Type, spec: ir.Spec, uids: Iterator[int]) -> tuple[ir.Expr, ...]:
     """Formulas that are all true if a variable of this type can have the value. A type without ranges needs none."""
-    if not has_range(type_, spec):
+    if not _is_limited(type_, spec):
         return ()
     span = value.span
 
@@ -45,13 +45,50 @@ def within(value: ir.Expr, type_: t.Type, spec: ir.Spec, uids: Iterator[int]) ->
             x = bound(index)
             position, erased = build.use(x), t.erased(index)
             zero, length = ir.Const(0, type=erased, span=span), ir.Length(value, type=erased, span=span)
+            if not _is_limited(item, spec):
+                return within(length, index, spec, uids)
             outside = [at_most(position, zero), build.not_(at_most(position, length))]
             entry = ir.At(value, position, type=t.erased(item), span=span)
-            return (build.quantified("forall", (x,), build.any_of([*outside, fits(entry, item)])),)
+            items = build.quantified("forall", (x,), build.any_of([*outside, fits(entry, item)]))
+            return *within(length, index, spec, uids), items
         case t.Bool() | t.Int() | t.Sort() | t.Order() | t.Quorum() | t.Enum() | t.Message() | t.Bag() | t.Queue():
             raise TypeError(f"{t.show(type_)} is not a type with ranges of an abstract spec")
         case _:
             assert_never(type_)
+
+
+def inhabited(type_: t.Type, spec: ir.Spec, uids: Iterator[int], span: Span) -> tuple[ir.Expr, ...]:
+    """Formulas that are all true if a variable of this type can have some value. A range may be empty."""
+
+    def of(parts: Iterable[t.Type]) -> tuple[ir.Expr, ...]:
+        return tuple(formula for part in parts for formula in inhabited(part, spec, uids, span))
+
+    match type_:
+        case t.Range(low, high):
+            return (ir.Binary("<=", low, high, type=t.Bool(), span=span),)
+        case t.Seq(index):
+            return of([index])
+        case t.Map(key, item):
+            x = ir.Binder("x", next(uids), key, None, span)
+            return tuple(build.quantified("forall", (x,), formula) for formula in of([item]))
+        case t.Record():
+            decl = next(each for each in spec.records if each.name == type_.name)
+            if not isinstance(decl, ir.UnionDecl):
+                return of(field for _, field in decl.fields)
+            cases = [of(field for _, field in layout) for layout in decl.cases]
+            return (build.any_of([*map(build.all_of, cases)]),) if all(cases) else ()
+        case t.Option() | t.Set() | t.Bool() | t.Int() | t.Sort() | t.Order() | t.Quorum() | t.Enum():
+            return ()
+        case t.Message() | t.Bag() | t.Queue():
+            raise TypeError(f"{t.show(type_)} is not a type of an abstract spec")
+        case _:
+            assert_never(type_)
+
+
+def _is_limited(type_: t.Type, spec: ir.Spec) -> bool:
+    """Whether a range limits the integers in the values, or the length of a sequence in them."""
+    parts = (type_.value,) if isinstance(type_, t.Map) else t.component_types(type_, spec)
+    return isinstance(type_, t.Range) or any(_is_limited(part, spec) for part in parts)
 
 
 def is_some(option: ir.Expr) -> ir.Expr:
