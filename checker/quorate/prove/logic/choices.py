@@ -8,12 +8,13 @@ some function satisfies it.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from functools import lru_cache
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import BuiltIn, Element, LogicVariable, Objects
+from quorate.prove.logic.symbols import BuiltIn, Element, LogicVariable, Objects, Stored, Uninterpreted
 from quorate.prove.logic.terms import Choice, Name, Rank, Selection, Term
 from quorate.support.frozen import frozen
 
@@ -40,10 +41,18 @@ class Chosen:
         return t.app(Choice(s, None), self.arguments, t.BOOL)
 
 
-def choice(variables: Sequence[Term], member: Term, rank: Rank | None = None) -> Chosen:
-    """The choice of values for the variables. Without a rank, a member must exist in every state."""
+def choice(
+    variables: Sequence[Term], member: Term, rank: Rank | None = None, constants: AbstractSet[str] = frozenset()
+) -> Chosen:
+    """The choice of values for the variables. Without a rank, a member must exist in every state.
+
+    The `constants` stay in the definition of a `max` by an order, and do not become arguments. If the order has no end,
+    `m[t] != c` has finitely many solutions only because `c` is the initial value, so the axiom is false for other ones.
+    """
     found = Selection((), tuple(variables), member, rank)
-    lifting = _Lifting(any(x.op == "count" for part in _parts(found) for x in t.subterms(part)))
+    needs_an_end = rank is not None and rank.kind == "max" and isinstance(rank.key.sort, ty.Order)
+    counts = any(x.op == "count" for part in _parts(found) for x in t.subterms(part))
+    lifting = _Lifting(counts, constants if needs_an_end else None)
     inner = frozenset(v.name for v in variables)
     lifted = _with_parts(found, found.variables, [lifting.lifted(part, inner) for part in _parts(found)])
     selection = replace(_renamed(lifted, 0), parameters=tuple(lifting.parameters.values()))
@@ -67,8 +76,8 @@ def may_be_unbounded(s: Selection) -> bool:
 class _Lifting:
     """Replaces the greatest scalars that do not depend on bound variables by parameters."""
 
-    def __init__(self, counts: bool) -> None:
-        self.counts = counts
+    def __init__(self, counts: bool, kept: AbstractSet[str] | None) -> None:
+        self.counts, self.kept = counts, kept
         self.parameters: dict[Term, Term] = {}
         self.known: dict[Term, Term] = {}
 
@@ -89,7 +98,14 @@ class _Lifting:
         if x.sort == t.INT and self.counts:
             return False  # counting has to see which bounds are constant
         is_literal = x.op == "int" or (isinstance(x.name, BuiltIn | Element) and not x.args)
-        return x.sort != t.BOOL and not x.quantified and not is_literal
+        return x.sort != t.BOOL and not x.quantified and not is_literal and not self.is_kept(x)
+
+    def is_kept(self, x: Term) -> bool:
+        """Whether the term is made of constants that are to be kept."""
+        if self.kept is None:
+            return False
+        owners = (y.name.owner for y in t.subterms(x) if isinstance(y.name, Uninterpreted))
+        return not x.free and all(isinstance(owner, Stored) and owner.name in self.kept for owner in owners)
 
 
 @lru_cache(maxsize=1024)

@@ -422,7 +422,7 @@ class SymbolicEvaluator:
         member = t.and_(self.member(binder, element, env), self.where(expr, env.bind(binder.uid, element)))
         key = self.key(expr, env, element)
         present, key = (key.some, key.item) if isinstance(key, OptionV) else (t.TRUE, key)
-        chosen = choice(variables, member, Rank(expr.kind, present, as_term(key)))
+        chosen = choice(variables, member, Rank(expr.kind, present, as_term(key)), self.constants.keys())
         values = {v.name: x for v, x in zip(variables, chosen.values, strict=True)}
         return self.signature.filled(binder.type, element, values), chosen
 
