@@ -115,6 +115,10 @@ class Interpreter:
         """See `Machine.patterns`."""
         return self._machines[world].patterns(world)
 
+    def initial_values(self, world: int) -> State:
+        """See `Machine.given`."""
+        return self._machines[world].given(world)
+
     def some_initial(self, count: int, chance: random.Random) -> list[State]:
         """Random initial states, of which some can be equal."""
         patterns = [pattern for world in range(len(self._machines)) for pattern in self.initial_patterns(world)]
@@ -239,7 +243,7 @@ class Machine:
         return known[1]
 
     def is_initial(self, state: State) -> bool:
-        for variable, value, given in zip(self.spec.variables, state, self._given(state[-1]), strict=False):
+        for variable, value, given in zip(self.spec.variables, state, self.given(state[-1]), strict=False):
             if not (self.domains.has(variable.type, value) if variable.initial is None else value == given):
                 return False
         return all(self.clause(formula)(state, {}) for formula in self.spec.initially)
@@ -252,7 +256,7 @@ class Machine:
     def patterns(self, world: int) -> list[State]:
         """The initial states of a world, with None for the `free_variables`. Raises SpecError."""
         if world not in self._patterns:
-            given = self._given(world)
+            given = self.given(world)
             self._patterns[world] = self._solved(given) if self.spec.initially else [given]
         return self._patterns[world]
 
@@ -270,7 +274,7 @@ class Machine:
         except Fault as fault:
             raise SpecError([fault.diagnostic]) from None
 
-    def _given(self, world: int) -> State:
+    def given(self, world: int) -> State:
         """The declared initial values, and None for `any`. Raises SpecError if one is undefined."""
         empty = (*[None] * len(self.spec.variables), world)
         return (*(self._first_value(variable, empty) for variable in self.spec.variables), world)

@@ -62,7 +62,8 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
         interpreter = Interpreter(instance)
         assumed = [clause for p in plan.spec.properties if p.kind == "assume" for clause in p.clauses]
         state = decoder.state(instance, plan.start if o.initial else plan.state)
-        assumed += plan.spec.initially if o.initial and _clauses(plan, o) else ()
+        if o.initial and _clauses(plan, o):
+            state, assumed = _with_initial_values(interpreter, state), [*assumed, *plan.spec.initially]
         if not interpreter.holds(assumed, state):
             return None
         if not satisfies_premises(plan, o, interpreter, state):
@@ -75,6 +76,12 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
         return _confirm(plan, o, instance, interpreter, state)
     except (SpecError, NotInLogic, NotARun, Fault, IndexError, KeyError, ValueError):
         return None  # the structure does not represent a state; a number may be outside its range, for example
+
+
+def _with_initial_values(interpreter: Interpreter, state: State) -> State:
+    """The state with the declared initial values. A structure lacks those that the proof has left out."""
+    values = zip(interpreter.spec.variables, state, strict=False)
+    return (*(x if v.initial is None else interpreter.evaluate(v.initial, state) for v, x in values), state[-1])
 
 
 def _confirm(
@@ -292,7 +299,7 @@ def _violation(
     for hit in answer.found:
         if hit.subject == 0:  # with an abstract network, the run may not exist in the declared one
             return (None, None) if _is_abstract(plan) else (True, trace_from_states(interpreter, hit.run))
-    return (False if answer.end is End.COMPLETE else None), None
+    return (False if answer.end is End.COMPLETE and not answer.found else None), None  # an undefined state ends a run
 
 
 def _is_abstract(plan: ProofPlan) -> bool:

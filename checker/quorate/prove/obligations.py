@@ -194,6 +194,7 @@ class _Planner:
         self.axioms = (*self.quorum_axioms(), *self.sizes(), *self.constant_ranges())
         self.assumptions()
         self.axioms += objects
+        self.bounds()
         self.ranges = tuple(self.range_facts())
         self.invariants = tuple(self.clauses(self.stated, self.here))
         self.offered = self.offering(self.invariants) if self.explicit else self.invariants
@@ -270,6 +271,16 @@ class _Planner:
                     self.add(Obligation(name, "defined", clause.span, condition, about=p.name, clause=i))
                     fact = replace(fact, source=p.name, basis=Basis.ASSUMED, clause=i)
                 self.axioms += (fact,)
+
+    def bounds(self) -> None:
+        """Add the obligations that the ends of all ranges are defined. An instance needs them for its types."""
+        ranges = (part for part in everything(replace(self.spec, instances=())) if isinstance(part, ty.Range))
+        for end in dict.fromkeys(end for each in ranges for end in (each.low, each.high)):
+            if not self.e.analysis.total(end):
+                with placed(end.span):
+                    condition = has_value(end, self.here, self.e)
+                name = f"the range in line {end.span.line} is defined"
+                self.add(Obligation(name, "defined", end.span, condition, initial=True))
 
     def clauses(self, properties: Iterable[ir.Property], env: Environment) -> Iterable[Assumption]:
         for p in properties:

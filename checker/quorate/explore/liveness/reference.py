@@ -65,9 +65,11 @@ class ReferenceRuns:
         for world in self._space.worlds:
             if world:
                 binders = () if clause is None else clause.binders
-                yield from (
-                    (names, world) for names in bindings(self._interpreter, binders, self._space.states[world[0]], {})
-                )
+                try:
+                    found = [*bindings(self._interpreter, binders, self._space.states[world[0]], {})]
+                except Fault as fault:
+                    raise Undefined(self._path_to(world[0]), fault) from None
+                yield from ((names, world) for names in found)
 
     def _violation(self, clause: ir.LeadsTo | None, names: Env) -> tuple[Callable[[int], bool], Callable[[int], bool]]:
         """The conditions for the first state of a violation, and for all states from there on."""

@@ -144,7 +144,13 @@ class Unrolling:
         return t.or_() if self.outside is None else self._starts(self.outside.initially)
 
     def initial(self) -> Term:
-        """The formula stating that state 0 is an initial state."""
+        """The formula stating that state 0 is an initial state. Raises SpecError, as a search does, if an initial value
+        or predicate is undefined."""
+        self.interpreter.initial_values(self.world)
+        if not all(map(self.e.analysis.total, self.spec.initially)):
+            undefined = t.and_(self._starts(()), t.not_(self.defined(self.spec.initially, 0)))
+            if self.check.model([self.literal(undefined)]) is not None:
+                self.interpreter.initial_patterns(self.world)
         return self._starts(self.spec.initially)
 
     def _starts(self, initially: Sequence[ir.Expr]) -> Term:

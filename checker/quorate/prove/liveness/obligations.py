@@ -131,9 +131,12 @@ class RankingObligations:
         """All formulas have a value in the states in which the proof uses them."""
         clause, ranking = self.claim.clause, self.claim.ranking
         always = (*self.plan.ranges, *self.names)
+        self.defined(None, self.claim.liveness, clause.binders, self.here, self.plan.ranges)
         for expr in (clause.initially, clause.premise, clause.goal, *self.claim.liveness.assumed, ranking.condition):
             if expr is not None:
                 self.defined(expr, expr, (), self.here, always)
+        for argument in ranking.strong.arguments if ranking.strong is not None else ():
+            self.defined(argument, argument, (), self.here, self.situation)
         for each in ranking.sets:
             self.defined(each.where, each, each.binders, self.here, self.situation)
         for hint in ranking.least:
@@ -142,7 +145,7 @@ class RankingObligations:
     def defined(
         self,
         expr: ir.Expr | None,
-        at: ir.Expr | ir.RankingSet | ir.Least,
+        at: ir.Expr | ir.RankingSet | ir.Least | ir.Liveness,
         binders: tuple[ir.Binder, ...],
         env: Environment,
         facts: Facts,
@@ -259,6 +262,7 @@ class RankingObligations:
         taken = (*self.plan.ranges, *self.names, *step.guards, *step.conditions)
         facts = (*taken, *self.open(self.here))
         no_goal = self.open(after, " after")[1]
+        self.fairness_is_defined(step, where)
         self.kept(path, after, where, (*facts, no_goal))
         if path.action in self.claim.liveness.excluded:
             return
@@ -272,6 +276,15 @@ class RankingObligations:
             self.stays_helpful(path, after, where, facts)
         elif strong.action == path.action:
             self.strong_step(strong, path, where, after, facts)
+
+    def fairness_is_defined(self, step: Transition, where: str) -> None:
+        """The condition of `fair where` has a value wherever the step is enabled. Else no run is fair or unfair."""
+        fairness = next(a.fairness for a in self.plan.spec.actions if a.qualified == step.path.action)
+        if fairness is not None and fairness.where is not None and not self.e.analysis.total(fairness.where):
+            with placed(fairness.where.span):
+                condition = has_value(fairness.where, step.inside, self.e)
+            text, facts = f"line {fairness.where.span.line} is defined for {where}", (*self.plan.ranges, *step.guards)
+            self.add("defined", text, fairness.where.span, condition, facts, step.path)
 
     def kept(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
         """The condition stays true until the goal is reached, also before the assumptions are true."""

@@ -37,7 +37,9 @@ def demanded(spec: ir.Spec, claim: Claim) -> Counter[Demand]:
 def _of_states(spec: ir.Spec, claim: Claim) -> Iterator[ObligationKind]:
     clause, ranking, total = claim.clause, claim.ranking, Analysis(spec).total
     formulas = (clause.initially, clause.premise, clause.goal, *claim.liveness.assumed, ranking.condition)
-    groups = [(formula,) for formula in formulas] + [(hint.order, hint.least.domain) for hint in ranking.least]
+    groups: list[tuple[ir.Expr | None, ...]] = [tuple(binder.domain for binder in clause.binders)]
+    groups += [(formula,) for formula in (*formulas, *(ranking.strong.arguments if ranking.strong else ()))]
+    groups += [(hint.order, hint.least.domain) for hint in ranking.least]
     for group in (*groups, *((each.where, *(b.domain for b in each.binders)) for each in ranking.sets)):
         if not all(expr is None or total(expr) for expr in group):
             yield "defined"
@@ -58,6 +60,8 @@ def _of_states(spec: ir.Spec, claim: Claim) -> Iterator[ObligationKind]:
 
 def _of_steps(spec: ir.Spec, claim: Claim, action: ir.ActionDecl) -> Iterator[ObligationKind]:
     excluded, strong = claim.liveness.excluded, claim.ranking.strong
+    if action.fairness and action.fairness.where and not Analysis(spec).total(action.fairness.where):
+        yield "defined"
     if claim.condition is not None:
         yield "pending"
     if action.qualified in excluded:

@@ -1,0 +1,159 @@
+"""What a spec needs without stating it: types with values, and defined expressions outside of steps and clauses."""
+
+from dataclasses import replace
+
+import pytest
+from quorate.explore.check import check
+from quorate.explore.problem import Options, problem
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
+from quorate.prove.instance import bounded_check
+from quorate.prove.instance.induction import prove_instance
+from quorate.source import SpecError
+from quorate.verdict import Assurance, Status
+
+from tests.refinement.pairs import checked, loaded, violated
+from tests.refinement.test_refinement_proofs import OPTIONS, proof, proved
+
+BRIEF = replace(OPTIONS, timeout=0.05)
+FLIP = "    state b: Bool = false\n    action flip\n        b := not b\n"
+
+
+def unproved(text, abstract=""):
+    found = proof(text, abstract, BRIEF)
+    assert found.assurance is not Assurance.PROVED and not any(p.kind == "liveness" for p in holding(found))
+    return [o.name for o in found.obligations if o.status is not Status.HOLDS]
+
+
+def holding(found):
+    return [p for p in found.properties if p.status is Status.HOLDS and p.name != "Always"]
+
+
+# --- refinements
+
+
+@pytest.mark.parametrize("type_", ["1..N", "Map[Bool, 1..N]", "Pair", "Choice", "Seq[0..N - 1, Bool]"])
+def test_an_abstract_ghost_without_a_value_gives_no_invariant(type_):
+    types = "    record Pair(x: Bool, y: 1..N)\n    enum Choice = one(u: 1..N), other(v: 2..N)\n"
+    head = f"    constant N: 0..2\n{FLIP}"
+    abstract = f"{head}{types}    ghost g: {type_} = any\n    invariant Positive\n        N > 0\n"
+    text = f"{head}    refinement R of abstract\n"
+    assert not proved(proof(text, abstract, BRIEF))
+    assert proof(f"{text}    assume N > 0\n", abstract).assurance is Assurance.PROVED
+
+
+def test_an_abstract_ghost_set_always_has_a_value():
+    head = f"    constant N: 0..2\n{FLIP}"
+    found = proof(f"{head}    refinement R of abstract\n", f"{head}    ghost g: Set[1..N] = any\n")
+    assert found.assurance is Assurance.PROVED
+
+
+def test_the_length_of_an_image_is_within_the_abstract_range():
+    head = f"    constant N: -1..1\n{FLIP}"
+    abstract = f"{head}    state s: Seq[0..N, Bool] = any\n    invariant NotNegative\n        N >= 0\n"
+    text = f"{head}    refinement R of abstract\n        s = []\n"
+    assert not proved(proof(text, abstract, BRIEF))
+    assert proof(f"{text}    assume N >= 0\n", abstract).assurance is Assurance.PROVED
+
+
+# --- liveness
+
+FINISH = """
+    sort Node
+    constant c: Node?
+    state done: Bool = false
+    action finish(n in Node)
+        fair
+        done := true
+"""
+RANKING = "    proof Ends\n        decreases {b in Bool | not done}\n"
+ENDS = "    liveness Ends\n        eventually done\n"
+FOR_SOME = FINISH + ENDS.replace("eventually", "forall n in {the c}: eventually") + RANKING
+OTHER_STEP = (
+    FINISH + "    action other(n in Node)\n        fair where the c == n\n        done := true\n" + ENDS + RANKING
+)
+STRONG = (
+    FINISH.replace("fair", "strongly fair")
+    + ENDS
+    + "    liveness Always\n        true leads to true\n    proof Always\n        decreases {b in Bool | false}\n"
+    + "    proof Ends\n        by strong finish(the c) from Always\n"
+)
+
+
+@pytest.mark.parametrize("text", [FOR_SOME, OTHER_STEP, STRONG], ids=["domain", "fair where", "by strong"])
+def test_each_part_of_a_liveness_property_must_be_defined(text):
+    assert all(" is defined" in name for name in unproved(text))
+    assert proof(text + "    assume c != none\n").assurance is Assurance.PROVED
+
+
+def test_check_reports_an_undefined_domain_of_a_liveness_property():
+    assert "Undefined" in violated(checked(FOR_SOME, instance="Node = 2"))
+
+
+def test_a_maximum_of_the_entries_that_differ_from_a_constant_gives_no_last_element():
+    text = """
+        sort Node
+        sort Value
+        order Term from zero
+        constant c: Value
+        constant d: Value
+        assume c != d
+        state m: Map[Node, Map[Term, Value]] = [n in Node -> [t in Term -> c]]
+        state now: Term = zero
+        state done: Bool = false
+        action tick
+            now := now.next
+        action finish
+            fair
+            require exists t in Term: forall u in Term: u <= t
+            done := true
+        lemma Flat
+            forall n in Node, t in Term: m[n][t] == c
+        lemma Mention
+            forall n in Node: (exists t in Term: m[n][t] != c) => m[n][max t in Term where m[n][t] != c] != c
+        lemma Last
+            exists t in Term: forall u in Term: u <= t
+        proof Last from Flat, Mention
+        liveness Ends
+            eventually done
+        proof Ends
+            decreases {b in Bool | not done}
+    """
+    assert proved(proof(text, options=replace(OPTIONS, timeout=0.3))) == {"Flat", "Mention"}
+
+
+# --- types and initial states
+
+
+def test_the_ends_of_a_range_must_be_defined():
+    text = f"    constant K: Int\n{FLIP}    invariant I\n        forall i in 0..(4 / (1000 - K)): i >= 0\n"
+    assert unproved(text + "    assume K <= 1000\n") == ["the range in line 7 is defined"]
+    assert proof(text + "    assume K < 1000\n").assurance is Assurance.PROVED
+
+
+@pytest.mark.parametrize(
+    ("start", "code"), [("K", "Q0609"), ("2 / K", "Q0610"), ("any\n    initially s == 2 / K", "Q0610")]
+)
+def test_an_instance_with_an_undefined_initial_state_is_an_error_for_each_engine(start, code):
+    text = f"    constant K: 0..3\n    state s: 0..2 = {start}\n{FLIP}    invariant I\n        s < 3\n"
+    spec = loaded(text + "    instance i\n        allow deadlock\n").spec
+    (decl,) = spec.instances
+    for run in (
+        lambda: check(spec, decl, Options()),
+        lambda: prove_instance(spec, decl, 1, 5.0),
+        lambda: bounded_check.explore(problem(Interpreter(instantiate(spec, decl)), Options()), Options(depth=1)),
+    ):
+        with pytest.raises(SpecError) as error:
+            run()
+        assert error.value.diagnostics[0].code == code
+
+
+def test_a_counterexample_has_the_initial_value_that_the_proof_left_out():
+    found = proof(f"    state s: 0..9 = sum i in 1..3: i\n{FLIP}    invariant I\n        b\n", options=BRIEF)
+    assert [p.name for p in found.violations] == ["I"]
+
+
+def test_a_state_behind_an_undefined_one_is_not_called_unreachable():
+    text = "    state o: 0..3? = 0\n    action clear\n        o := none\n    invariant I\n        (the o) < 3\n"
+    failures = [o.failure for o in proof(text).obligations if o.failure is not None]
+    assert failures and all(each.reachable is not False for each in failures)
