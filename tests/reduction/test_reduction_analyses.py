@@ -86,7 +86,7 @@ PROPERTIES = {
     "invariant P: forall m in sent Ask: m.round.prev <= m.from.round": None,
     "invariant P: forall n in Node: not asked(n) and n.round.prev == zero": None,
     "reachable P: forall n in Node: asked(n)": None,
-    "reachable P: exists n in Node: asked(n) or n.round.prev == zero": None,
+    "reachable P: exists n in Node: asked(n) or n.round.prev == zero": Cause.PARTIAL,
     "invariant P: forall n in Node: n.round != zero => asked(n)": Cause.PROPERTY,
     "reachable P: exists n in Node: not asked(n)": Cause.PROPERTY,
     "reachable P: forall n in Node: asked(n) or n.round.prev == zero": Cause.PARTIAL,

@@ -129,7 +129,9 @@ class _Walk:
 
     def goal(self, goal: Goal) -> list[SentUse]:
         place = _Place(not goal.is_violation, Cause.PROPERTY, settles=not goal.is_violation)
-        if goal.kind == "step":
+        if goal.kind == "reachable":  # a witness does not end the search, so it must not hide an undefined operation
+            place = replace(place, settles=None)
+        elif goal.kind == "step":
             place = _Place(None, Cause.STEP_PROPERTY)
         self.junction([(clause, False) for clause in goal.clauses], False, place)
         return self.uses

@@ -18,6 +18,7 @@ from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.history import HistoryErrors
 from quorate.language.liveness import without_liveness
 from quorate.language.load import reload
 from quorate.language.specialise import for_instance
@@ -60,7 +61,7 @@ def widened(problem: Problem) -> Problem:
         raise Unavailable("a constraint reads the messages in transit")
     decl = replace(decl, limits=tuple(limit for limit in decl.limits if limit[0] != "messages"))
     try:
-        spec = for_instance(without_liveness(reload(spec, "set")), decl)
+        spec = _with_ghosts_of(spec, without_liveness(reload(spec, "set")), decl)
     except SpecError as error:
         raise Unavailable(f"it needs the set of all sent messages: {error.diagnostics[0].message}") from None
     wider = problem_of(Interpreter(instantiate(spec, decl)), Options())
@@ -87,6 +88,14 @@ def with_smaller_ghosts(problem: Problem) -> Problem:
         return problem
     spec, goals = smaller
     return replace(problem, interpreter=Interpreter(instantiate(spec, instance.decl)), goals=goals)
+
+
+def _with_ghosts_of(declared: ir.Spec, wider: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """The wider spec for the instance. It keeps the ghosts that the declared problem stores only for their errors."""
+    usual = for_instance(wider, decl)
+    ghosts = {variable.name for variable in declared.variables if variable.kind == "ghost"}
+    has_all = ghosts <= {variable.name for variable in usual.variables}
+    return usual if has_all else for_instance(wider, decl, HistoryErrors.ALL)
 
 
 def _has_set(spec: ir.Spec) -> bool:
