@@ -86,7 +86,18 @@ class _InTransit:
             *node, message = parameters
             assert isinstance(message.domain, ir.Read)
             parameters = (*node, replace(message, domain=_read(self.flying[message.domain.name])))
-        return replace(action, parameters=parameters, body=self._body(action.body))
+        body = tuple(map(self._repeatable, action.body)) if action.kind == "lie" else action.body
+        return replace(action, parameters=parameters, body=self._body(body))
+
+    def _repeatable(self, statement: ir.Statement) -> ir.Statement:
+        """The guard that a lie is new asks only that it is not in transit. So one that is lost can be sent again."""
+        match statement:
+            case ir.Require(ir.Not(ir.Binary("in", _, ir.Read(name)) as known) as new) if name in self.flying:
+                return replace(
+                    statement, condition=replace(new, operand=replace(known, right=_read(self.flying[name])))
+                )
+            case _:
+                return statement
 
     def _body(self, body: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
         return tuple(new for statement in body for new in self._statement(statement))

@@ -13,6 +13,7 @@ from quorate.language import types as t
 from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.endless import reached
 from quorate.language.failures import Ranges, probe
 from quorate.language.liveness import formulas
 from quorate.language.traverse import expressions, free, statements, unused_uids
@@ -124,7 +125,10 @@ class _History:
                 self.read |= self._reads(clause)
         for formula in (*formulas(spec), *spec.initially, *constraints):
             self.read |= self._reads(formula)
+        taken = {step.action for property_ in spec.liveness for clause in property_.clauses for step in clause.taken}
         for action in spec.actions:
+            if action.qualified in taken:  # it counts only if it changes something, which may be just the sent messages
+                self.read |= {p.variable for p in reached(spec, action.body) if isinstance(p, ir.Assign)} - self._copies
             for binder in action.parameters:
                 self._choose(binder)
             self._collect(action.body, frozenset(), True)

@@ -16,6 +16,7 @@ from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.endless import endless_orders
 from quorate.language.load import reload
+from quorate.language.senders import never_lost
 from quorate.prove.counting.plan import counting_notes, with_counting
 from quorate.prove.cross_check import cross_check
 from quorate.prove.failures.from_lists import reconsidered
@@ -111,7 +112,9 @@ def _proof(
 
             found = with_vacuity(spec, found)
     advice = _ranking_notes(spec, found, options, obligations.refused.keys())
-    return replace(found, notes=(*found.notes, *remarks, *known.notes, *_network_notes(spec), *advice)), accepted
+    return replace(
+        found, notes=(*found.notes, *remarks, *known.notes, *_network_notes(spec), *never_lost(spec), *advice)
+    ), accepted
 
 
 def _vacuous(spec: ir.Spec, premises: Vacuity) -> set[str]:

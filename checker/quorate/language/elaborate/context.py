@@ -240,9 +240,11 @@ class Symbols:
     roles: dict[str, Role] = field(default_factory=dict)
     network: ir.Network | None = None
     # the variables for the state of links, by sender and receiver, created on demand
-    links: dict[tuple[NodeType, NodeType], ir.VariableDecl] = field(default_factory=dict)
+    links: dict[tuple[NodeType, NodeType], tuple[ir.VariableDecl, ...]] = field(default_factory=dict)
     # kinds of messages that some formula mentions with `sent`
     history: frozenset[str] = frozenset()
+    # kinds of messages whose sending can be seen without receiving them: with `sent`, `flying` or `after … lie`
+    observed: frozenset[str] = frozenset()
     # kinds of messages that some role handles
     handled: frozenset[str] = frozenset()
     # whether some formula reads a bag or the queues

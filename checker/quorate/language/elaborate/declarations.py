@@ -297,8 +297,10 @@ class Declarations:
         symbols = self.symbols
         handlers = [m for role in self._of(s.RoleItem) for m in role.members if isinstance(m, s.HandlerItem)]
         symbols.handled = frozenset(h.message.text for h in handlers)
-        trees = (tree for tree in s.walk(self.items) if isinstance(tree, s.Sent | s.SentDomain))
+        trees = [tree for tree in s.walk(self.items) if isinstance(tree, s.Sent | s.SentDomain)]
         symbols.history = frozenset(tree.message.text for tree in trees if not tree.flying)
+        lies = (item.target[-1] for item in self._of(s.AfterItem) if "lie" in (word.text for word in item.target))
+        symbols.observed = frozenset(word.text for word in (*(tree.message for tree in trees), *lies))
         if symbols.messages:  # in case the network has an error
             symbols.network = ir.Network("set", False)
         networks = [*self._of(s.NetworkItem)]

@@ -134,6 +134,8 @@ def _for_all(
 
     def repeated(binders: Sequence[ir.Binder], start: ir.Expr) -> ir.Expr:
         if not binders:
+            if isinstance(value, ir.BagWith | ir.BagWithAll):  # in rounds, the message can read the bag too
+                return replace(value, bag=start)
             return bottom_up(value, lambda e: start if isinstance(e, ir.Read) and e.name == one.variable else e)
         so_far = ex.symbols.fresh("messages", value.type, one.span)
         body, test = repeated(binders[1:], build.use(so_far)), None if binders[1:] else where

@@ -146,10 +146,11 @@ class _Elaborator:
         self.properties.enter()
         self.proofs.enter()
         self.liveness.enter()
-        generated = (*Networking(self.symbols).losses(), *Rounds(self.symbols).steps(), *self.partitions.steps())
-        self.actions = self.liveness.resolve((*self.steps.actions, *generated))
         claims: list[ir.Property | ir.Liveness] = [*self.properties.declared, *self.liveness.declared]
         instances = elaborate_instances(self.file.items, self.symbols, self.expressions, claims)
+        # last, because these steps change the links that any formula uses, also a constraint
+        generated = (*Networking(self.symbols).losses(), *Rounds(self.symbols).steps(), *self.partitions.steps())
+        self.actions = self.liveness.resolve((*self.steps.actions, *generated))
         diagnostics = _once_each(
             sorted(dict.fromkeys(self.report.diagnostics), key=lambda diagnostic: diagnostic.order)
         )
@@ -183,7 +184,7 @@ class _Elaborator:
                 *Disks(symbols).variables(variable.decl for variable in self.variables),
                 *network,
                 *rounds.variables(),
-                *symbols.links.values(),
+                *(variable for pair in symbols.links.values() for variable in pair),
                 *(variable for role in symbols.roles.values() for variable in Outbox(symbols, role).variables()),
             ),
             actions=self.actions,

@@ -99,7 +99,7 @@ class Bodies:
                 return [self._assign(span, target, value, scope, kind)], scope
             case s.SendStatement(span):
                 self._sends(span, kind)
-                return messages.send(self.expressions, tree, scope), scope
+                return messages.at_once(self.symbols, messages.send(self.expressions, tree, scope)), scope
             case s.ForallStatement():
                 return self._forall(tree, scope, kind), scope
             case s.SyncStatement(span):
@@ -305,7 +305,7 @@ class Bodies:
     def _forall(self, tree: s.ForallStatement, scope: Scope, kind: BodyKind) -> list[ir.Statement]:
         if isinstance(tree.statement, s.SendStatement):
             self._sends(tree.span, kind)
-            return forall_statements.send(self.expressions, tree, tree.statement, scope)
+            return messages.at_once(self.symbols, forall_statements.send(self.expressions, tree, tree.statement, scope))
         kind.progress.effect = kind.progress.effect or tree.span
         return [forall_statements.assign(self.expressions, tree, tree.statement, scope, kind.after)]
 

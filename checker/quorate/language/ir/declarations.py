@@ -119,7 +119,7 @@ class VariableDecl(Declared):
     * `sent`: the set of all messages of the kind `message` sent so far
     * `flying`: the bag of those in transit; a set in proofs about rounds, and with fair-lossy links that duplicate
     * `channels`: for each sender and receiver, the queue between them
-    * `cut`: for each sender, the receivers that it does not reach
+    * `cut`: for each sender, the receivers that it does not reach because of one kind of fault
     * `moved`: for each node of a role, whether it has taken its action in this round
     * `fault`: for each node of a role, whether it has stopped
     * `limit`: the number of steps so far of a kind that the instance limits

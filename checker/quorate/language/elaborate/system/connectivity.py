@@ -1,10 +1,14 @@
 """Connectivity of nodes under partitions and link faults.
 
 For each pair of roles whose links can fail there is a network variable `cut A B`: it maps each A to the Bs that do not
-receive its messages. Variables are created on demand, by handlers and by formulas that use `n.reaches(m)`.
+receive its messages. If a link can fail in both ways, `cut A B` is for partitions and `broken A B` for single links, so
+that the end of one fault does not end the other. Variables are created on demand, by handlers and by formulas that
+use `n.reaches(m)`.
 """
 
 from __future__ import annotations
+
+from typing import Literal
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -13,6 +17,8 @@ from quorate.language.elaborate.context import NodeType, Symbols
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen
+
+LinkFault = Literal["partition", "link"]
 
 
 @frozen
@@ -34,16 +40,24 @@ class Links:
 
     def may_fail(self, sender: t.Type, receiver: t.Type) -> bool:
         """Whether the links from nodes of the first type to nodes of the second can fail."""
-        return self.has(sender, "partition") or self.has(receiver, "partition") or self.has(sender, "link")
+        return bool(self._faults(sender, receiver))
 
-    def cut(self, sender: NodeType, receiver: NodeType) -> ir.Read:
-        """The variable of the pair, created at the first use."""
+    def _faults(self, sender: t.Type, receiver: t.Type) -> list[LinkFault]:
+        """The ways in which these links can fail."""
+        found: list[LinkFault] = (
+            ["partition"] if self.has(sender, "partition") or self.has(receiver, "partition") else []
+        )
+        return [*found, "link"] if self.has(sender, "link") else found
+
+    def cut(self, sender: NodeType, receiver: NodeType, fault: LinkFault) -> ir.Read:
+        """The variable of the pair for one of its faults, created at the first use."""
         assert self.fault is not None
-        type_, name = t.Map(sender, t.Set(receiver)), f"cut {sender.name} {receiver.name}"
-        read = ir.Read(type=type_, span=self.fault.span, name=name)
+        type_, pair = t.Map(sender, t.Set(receiver)), f"{sender.name} {receiver.name}"
+        names = zip(self._faults(sender, receiver), ("cut", "broken"), strict=False)
+        reads = {each: ir.Read(type=type_, span=self.fault.span, name=f"{name} {pair}") for each, name in names}
         if (sender, receiver) not in self.symbols.links:
-            self.symbols.links[sender, receiver] = build.variable(self.symbols, read, "cut")
-        return read
+            self.symbols.links[sender, receiver] = tuple(build.variable(self.symbols, r, "cut") for r in reads.values())
+        return reads[fault]
 
     def reaches(self, sender: ir.Expr, receiver: ir.Expr, span: Span) -> ir.Expr | None:
         """The condition that the link from one node to another works, or None if it cannot fail."""
@@ -51,8 +65,15 @@ class Links:
 
     def is_cut(self, sender: ir.Expr, receiver: ir.Expr, span: Span) -> ir.Expr:
         """The condition that the link between two nodes is cut. The link must be one that can fail."""
+        first, *others = self._faults(sender.type, receiver.type)
+        another = self.symbols.another
+        more = (self.is_cut_by(fault, another(sender), another(receiver), span) for fault in others)
+        return build.any_of([self.is_cut_by(first, sender, receiver, span), *more])
+
+    def is_cut_by(self, fault: LinkFault, sender: ir.Expr, receiver: ir.Expr, span: Span) -> ir.Expr:
+        """The condition that a fault of this kind cuts the link. The link must be one that can fail in this way."""
         assert isinstance(sender.type, t.Sort | t.Order) and isinstance(receiver.type, t.Sort | t.Order)
-        lost = build.at(self.cut(sender.type, receiver.type), sender)
+        lost = build.at(self.cut(sender.type, receiver.type, fault), sender)
         return ir.Binary(type=t.Bool(), span=span, operator="in", left=receiver, right=lost)
 
     def arrival(self, decl: ir.MessageDecl, message: ir.Expr, receiver: ir.Expr, span: Span) -> list[ir.Statement]:

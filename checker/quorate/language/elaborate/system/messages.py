@@ -20,6 +20,7 @@ from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.endless import reached
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import subterms
 from quorate.source import Span
 
 
@@ -92,7 +93,8 @@ def copies(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
 
 def only_in_properties(symbols: Symbols, spec: ir.Spec) -> None:
     """Report steps that read a bag or the queues. A proof has neither, and no node can see them."""
-    steps = tuple(replace(action, fairness=None) for action in spec.actions) if symbols.reads_transit else ()
+    written = (action for action in spec.actions if symbols.reads_transit)
+    steps = tuple(action.history if action.kind == "lie" else replace(action, fairness=None) for action in written)
     for span in dict.fromkeys(part.span for part in reached(spec, steps) if isinstance(part, ir.InTransit)):
         hint = "use it only in properties, constraints and `fair where`; a step receives a message with `on`"
         symbols.report.add("Q0422", "a step cannot depend on the messages in transit", span, hint)
@@ -193,6 +195,34 @@ def send(ex: Expressions, tree: s.SendStatement, scope: Scope) -> list[ir.Statem
     waits = ex.boolean(where, replace(scope, names={"self": scope.names["self"]}))
     now = networking.send(decl, *networking.again(message, each), tree.span)
     return [ir.Choice(((waits, tuple(later)),), tuple(now), tree.span)]
+
+
+def at_once(symbols: Symbols, statements: list[ir.Statement]) -> list[ir.Statement]:
+    """The statements of one `send`, changed so that `sent` gets the same messages as the network.
+
+    They differ if the messages depend on those in transit, which the first statement changes.
+    """
+    match statements:
+        case [ir.Assign(transit) as put, ir.Assign(_, ir.Binary("union", _, new) as more, span) as record]:
+            if _depends_on(symbols, new, transit):
+                name = symbols.fresh("messages", new.type, span)
+                return [ir.Let(name, new, span), put, replace(record, value=replace(more, right=build.use(name)))]
+        case _:
+            pass
+    return statements
+
+
+def _depends_on(symbols: Symbols, expr: ir.Expr, variable: str) -> bool:
+    """Whether the expression, or a definition that it uses, reads the variable."""
+    todo, called = [expr], set[str]()
+    while todo:
+        for part in subterms(todo.pop()):
+            if isinstance(part, ir.Read) and part.name == variable:
+                return True
+            if isinstance(part, ir.Call) and part.name not in called:
+                called.add(part.name)
+                todo.append(symbols.definition(part.name).body)
+    return False
 
 
 def _ends(

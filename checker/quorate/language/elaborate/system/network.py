@@ -176,14 +176,19 @@ class Networking:
     def is_absent(self, decl: ir.MessageDecl, message: ir.Construct, span: Span) -> ir.Expr:
         """The condition under which sending a Byzantine message again has an effect.
 
-        The message must not be in transit; in a fifo network, its queue must be empty. In proofs that do not know the
-        messages in transit, the condition is true.
+        The message must not be in transit. If nothing observes the messages of a queue, it must be empty: a lie can as
+        well be sent when it is next to arrive. In proofs that do not know the messages in transit, the condition is
+        true.
         """
         if self._forgets and decl.name in self.symbols.handled:
             return build.truth(True, span)
         if self._transports(decl) and self.network.kind == "fifo":
             *_, sender, receiver = message.fields
-            length = ir.QueueLength(type=t.Int(), span=span, operand=self._queue(decl, sender, receiver, span))
+            waiting = self._queue(decl, sender, receiver, span)
+            assert isinstance(waiting.type, t.Queue)
+            if not self.symbols.observed.isdisjoint(waiting.type.kinds):
+                waiting = ir.InTransit(self._channels(decl, span), message.fields, type=t.Bag(message.type), span=span)
+            length = ir.QueueLength(type=t.Int(), span=span, operand=waiting)
             return build.compare(length, "==", ir.Const(type=t.Int(), span=span, value=0))
         known = self.under_way(decl, span) if self._transports(decl) else self.sent(decl, span)
         return build.not_(build.compare(self.symbols.another(message), "in", known))

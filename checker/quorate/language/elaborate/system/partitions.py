@@ -93,12 +93,12 @@ class Partitions:
             return build.compare(ends[0], "!=", ends[1]) if len(ends) == 2 else ends[0]
 
         may = [guard for role, side in zip(roles, sides, strict=True) for guard in self._may_be_far(role, side)]
-        whole = build.not_(self._some(pairs, self._is_cut, span))
+        whole = build.not_(self._some(pairs, self._is_apart, span))
         guards = (ir.Require(whole, span), *may, ir.Require(self._some(pairs, apart, span), span))
         effects = [effect for pair in pairs for effect in self._set_links(pair, apart, apart, span)]
         yield ir.ActionDecl("partition", span, "partition", None, tuple(sides), (*guards, *effects))
-        guard = ir.Require(self._some(pairs, self._is_cut, span), span)
-        effects = [effect for pair in pairs for effect in self._set_links(pair, self._is_cut, None, span)]
+        guard = ir.Require(self._some(pairs, self._is_apart, span), span)
+        effects = [effect for pair in pairs for effect in self._set_links(pair, self._is_apart, None, span)]
         yield ir.ActionDecl("heal", span, "heal", None, (), (guard, *effects))
 
     def _may_be_far(self, role: Role, side: ir.Binder) -> list[ir.Statement]:
@@ -119,7 +119,7 @@ class Partitions:
     ) -> list[ir.Statement]:
         """The statements that break channels of a pair and set the links that are cut (None for no links)."""
         sender, receiver = self._ends(pair, span)
-        links = self.links.cut(*pair)
+        links = self.links.cut(*pair, "partition")
         now = build.blank(self.symbols, links.type, span)
         if cut is not None:
             lost = build.where(receiver, cut(build.use(sender), build.use(receiver)))
@@ -141,7 +141,7 @@ class Partitions:
         node, scope = self_binder(self.expressions, role, Scope(role=role))
         to = self.symbols.fresh("to", receiver, span)
         myself, other = build.use(node[0]), build.use(to)
-        guards = [build.not_(self._is_cut(myself, other))]
+        guards = [build.not_(self._is_broken(myself, other))]
         if receiver == role.type:
             guards.append(build.compare(myself, "!=", other))
         if (may := allowed(self.bodies, fault, scope)) is not None:
@@ -154,7 +154,7 @@ class Partitions:
         node, _ = self_binder(self.expressions, role, Scope(role=role))
         to = self.symbols.fresh("to", receiver, span)
         myself, other = build.use(node[0]), build.use(to)
-        body = (ir.Require(self._is_cut(myself, other), span), *self._set_link(myself, other, "minus", span))
+        body = (ir.Require(self._is_broken(myself, other), span), *self._set_link(myself, other, "minus", span))
         return ir.ActionDecl(f"mend {receiver.name}", span, "heal", role.name, (*node, to), body)
 
     def _set_link(
@@ -168,7 +168,7 @@ class Partitions:
             return build.all_of([build.compare(a, "==", sender), build.compare(b, "==", receiver)])
 
         assert isinstance(sender.type, t.Sort | t.Order) and isinstance(receiver.type, t.Sort | t.Order)
-        cut = self.links.cut(sender.type, receiver.type)
+        cut = self.links.cut(sender.type, receiver.type, "link")
         alone = build.set_of(t.Set(receiver.type), (receiver,), span)
         now = build.with_at(cut, sender, build.set_operation(operator, build.at(cut, sender), alone))
         broken = Networking(self.symbols).break_channels(sender.type, receiver.type, this, span)
@@ -176,8 +176,11 @@ class Partitions:
 
     # --- helpers ----------------------------------------------------------------------------------
 
-    def _is_cut(self, sender: ir.Expr, receiver: ir.Expr) -> ir.Expr:
-        return self.links.is_cut(sender, receiver, sender.span)
+    def _is_apart(self, sender: ir.Expr, receiver: ir.Expr) -> ir.Expr:
+        return self.links.is_cut_by("partition", sender, receiver, sender.span)
+
+    def _is_broken(self, sender: ir.Expr, receiver: ir.Expr) -> ir.Expr:
+        return self.links.is_cut_by("link", sender, receiver, sender.span)
 
     def _ends(self, pair: Pair, span: Span) -> tuple[ir.Binder, ir.Binder]:
         return self.symbols.fresh("from", pair[0], span), self.symbols.fresh("to", pair[1], span)

@@ -1,0 +1,25 @@
+"""What a verdict assumes of messages that are declared without a sender."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.endless import reached
+
+
+def never_lost(spec: ir.Spec) -> Iterator[str]:
+    """A note for each kind of messages that arrives in its round although the node that sends it can stop."""
+    if spec.network is None or not spec.network.synchronous:
+        return
+    stopping = {action.role for action in spec.actions if action.kind == "stop"}
+    steps = tuple(action.body for action in spec.actions if action.role in stopping)
+    sent = {part.type for part in reached(spec, steps) if isinstance(part, ir.Construct)}
+    handled = {action.message for action in spec.actions if action.handles}
+    for decl in spec.messages:
+        if decl.sender is None and decl.name in handled and t.Message(decl.name) in sent:
+            yield (
+                f"`{decl.name}` has no sender, so it is assumed to arrive even if the node that sent it stops; to let "
+                "it be lost then, declare it with `from`"
+            )
