@@ -1,4 +1,4 @@
-"""The kernel: decides which properties follow from the results of a plan. Nothing else calls a property proved.
+"""The kernel: the only place that decides which properties follow from the results of a plan.
 
 The argument is an induction over the length of a run, for all clauses at once. Each clause is defined and true in the
 initial states, and after each control path. An obligation may assume any clause about the state before its step. What
@@ -59,7 +59,7 @@ class Accepted:
 def accept(
     plan: ProofPlan, results: Sequence[Discharged], abstract: Mapping[str, Accepted], doubted: AbstractSet[str]
 ) -> Accepted:
-    """What the results prove, except for the `doubted` properties. Raises InvalidProof.
+    """The properties that the results prove, except for the `doubted` ones. Raises InvalidProof.
 
     `abstract` has the proof of the abstract spec for each refinement.
     """
@@ -103,7 +103,7 @@ def _failed(lost: list[Obligation], needs: Mapping[Obligation, set[str]], doubte
 
 
 class _State(Enum):
-    """What an obligation without a step is about."""
+    """The states that an obligation without a step is about."""
 
     INITIAL = auto()
     ANY = auto()
