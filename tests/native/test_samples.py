@@ -10,7 +10,7 @@ from quorate.explore import sample
 from quorate.explore.problem import Options, Problem
 from quorate.explore.sample import EnginesDiffer
 from quorate.explore.search import End
-from quorate.interpret.metered import Meter, MeteredInterpreter, OutOfWork
+from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import control_paths
 from quorate.native import engine as native
 from quorate.native.build import find_compiler
@@ -18,6 +18,7 @@ from quorate.native.compiler import affected_properties
 from quorate.native.library import Search
 from quorate.reduction import engine as reduced
 from quorate.reduction import widening
+from quorate.support.work import Meter, TooCostly
 
 from tests.effort import counted
 from tests.explore.exploring import first, spec_of
@@ -228,7 +229,7 @@ def test_the_interpreter_gives_up_within_one_costly_property():
     interpreter = MeteredInterpreter(asked.interpreter, Meter(10_000))
 
     def evaluate():
-        with pytest.raises(OutOfWork):
+        with pytest.raises(TooCostly):
             interpreter.holds(asked.goals[0].clauses, next(asked.initial()))
 
     assert counted(evaluate)[1] < 50_000

@@ -15,8 +15,9 @@ from quorate.explore.search import DEADLOCK, FAULT
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State
-from quorate.interpret.metered import Meter, MeteredInterpreter, OutOfWork
+from quorate.interpret.metered import MeteredInterpreter
 from quorate.source import SpecError
+from quorate.support.work import Meter, TooCostly
 
 WORK = 300_000
 """The work of a sample, about a tenth of a second."""
@@ -67,10 +68,10 @@ class SampledSteps:
         self._evaluate_goals(self._work // 3 + max(0, self.meter.left))
 
     @contextmanager
-    def _at_most(self, work: float) -> Iterator[None]:
+    def _at_most(self, work: int) -> Iterator[None]:
         """Compiled code can also evaluate some things that are too large or too deep for the interpreter."""
-        self.meter.left = work
-        with suppress(OutOfWork, SpecError, RecursionError):
+        self.meter.limit = self.meter.spent + work
+        with suppress(TooCostly, SpecError, RecursionError):
             yield
 
     # --- steps
@@ -149,7 +150,7 @@ class SampledSteps:
 
     # --- goals
 
-    def _evaluate_goals(self, work: float) -> None:
+    def _evaluate_goals(self, work: int) -> None:
         """Each open goal gets an equal share of the work that the goals before it have left."""
         goals = [
             (i, g) for i, g in enumerate(self.problem.goals) if i not in self._found and not self.problem.ignores(i)
@@ -157,7 +158,7 @@ class SampledSteps:
         goals.sort(key=lambda each: each[1].is_violation)  # these matter most, and get what is left
         states: list[tuple[State | None, State]] = [(None, state) for state in self._reached]
         for number, (subject, goal) in enumerate(goals):
-            share = work / (len(goals) - number) / (1 if goal.is_violation else 4)
+            share = work // (len(goals) - number) // (1 if goal.is_violation else 4)
             cases = [*(self._steps if goal.kind == "step" else states), *(self._cut_steps if goal.is_violation else ())]
             with self._at_most(share):
                 self.meter.spend(len(cases))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
@@ -16,38 +15,22 @@ from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import Interpreter, Machine, State, reads
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.support.work import Meter, TooCostly
 
 _COMPILING = 40  # the work to make the closure for one expression
 _PREPARING = 400_000  # the most work to make those of all actions
 
 
-class OutOfWork(Exception):
-    """A `Meter` is used up."""
-
-
-@dataclass
-class Meter:
-    """The work that is `left`. Its unit is one operation of the interpreter."""
-
-    left: float
-
-    def spend(self, work: int) -> None:
-        """Raises OutOfWork."""
-        self.left -= work
-        if self.left < 0:
-            raise OutOfWork
-
-
 class MeteredInterpreter(Interpreter):
-    """A copy of an interpreter. Each method can raise OutOfWork. So can the constructor, which has its own limit."""
+    """A copy of an interpreter. Each method can raise TooCostly. So can the constructor, which has its own limit."""
 
     def __init__(self, original: Interpreter, meter: Meter) -> None:
         self._original, self.meter = original, meter
-        left, meter.left = meter.left, _PREPARING
+        left, meter.limit = meter.left, meter.spent + _PREPARING
         try:
             super().__init__(original.instance)
         finally:
-            meter.left = left
+            meter.limit = meter.spent + left
 
     @cached_property
     def beyond(self) -> Interpreter | None:
@@ -86,9 +69,9 @@ class _MeteredEvaluator(Evaluator):
             return inner
 
         def counted(s: StateValues, e: Env) -> Any:
-            meter.left -= 1
-            if meter.left < 0:
-                raise OutOfWork
+            meter.spent += 1
+            if meter.spent > meter.limit:
+                raise TooCostly
             return inner(s, e)
 
         return counted

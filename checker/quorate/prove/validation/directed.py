@@ -20,9 +20,9 @@ from quorate.prove.structure import Decoder, Structure
 from quorate.prove.validation.reference import Choices
 from quorate.prove.validation.samples import MOST_ELEMENTS, Sampler
 from quorate.prove.validation.situations import Situation
-from quorate.prove.validation.work import PER_SECOND, Meter
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
+from quorate.support.work import PER_SECOND, Meter
 
 _MOST_SECONDS = 0.5  # of the solver's work for one query
 _QUERY, _CLAUSE = 1_500, 8  # units of work to ask, and to send a clause

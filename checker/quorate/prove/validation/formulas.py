@@ -19,7 +19,7 @@ from quorate.prove.validation.evaluator import TermEvaluator
 from quorate.prove.validation.interpretation import Interpretation
 from quorate.prove.validation.pinned import PinnedSolver
 from quorate.prove.validation.samples import Sampler
-from quorate.prove.validation.work import TooCostly
+from quorate.support.work import TooCostly
 
 _LOWERING = 9  # units of work for each subterm
 _DOUBTS, _PER_DOUBT = 2, 100_000  # queries that may confirm nothing: at first, and one more after this much work

@@ -31,7 +31,7 @@ from quorate.prove.logic.symbols import (
 from quorate.prove.logic.terms import Symbol
 from quorate.prove.validation.reference import Reference
 from quorate.prove.validation.samples import NoValue, Sampler
-from quorate.prove.validation.work import TooCostly
+from quorate.support.work import TooCostly
 
 Row: TypeAlias = tuple[int, ...]
 Table: TypeAlias = dict[Row, int]

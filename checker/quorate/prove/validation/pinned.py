@@ -33,7 +33,7 @@ from quorate.prove.solver.smtlib import Script, Style, Writer
 from quorate.prove.solver.smtlib_names import name, sort_name
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.prove.validation.interpretation import Interpretation
-from quorate.prove.validation.work import PER_SECOND
+from quorate.support.work import PER_SECOND
 
 _SECONDS = 0.02  # of the solver's work for one query
 _OVERHEAD = 8_000  # units of work to write a query and to read it

@@ -20,7 +20,7 @@ from quorate.interpret.interpreter import FailedStep, State, Taken, defined, rea
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.validation.samples import NoValue, Sampler
-from quorate.prove.validation.work import TooCostly
+from quorate.support.work import TooCostly
 
 Choices: TypeAlias = tuple[tuple[ir.Binder, Value], ...]
 

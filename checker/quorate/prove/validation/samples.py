@@ -17,8 +17,8 @@ from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
-from quorate.prove.validation.work import Meter
 from quorate.source import SpecError
+from quorate.support.work import Meter
 
 MOST_ELEMENTS = 5
 

@@ -19,7 +19,7 @@ from quorate.prove.validation.reference import Choices, Reference
 from quorate.prove.validation.rules import Rules
 from quorate.prove.validation.samples import MOST_ELEMENTS, NoValue, Sampler
 from quorate.prove.validation.situations import Situation
-from quorate.prove.validation.work import PER_SECOND, Meter, TooCostly
+from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.verdict import Validation
 
 _MOST = 3 * PER_SECOND  # of work in a proof

@@ -1,4 +1,4 @@
-"""A limit on work. Work is counted and not timed, so a validation does the same on every machine."""
+"""A limit on work. Work is counted and not timed, so a test does the same on every machine."""
 
 from __future__ import annotations
 
