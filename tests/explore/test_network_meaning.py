@@ -7,6 +7,8 @@ from quorate.engines import engine
 from quorate.verdict import Status
 
 from tests.explore.exploring import result, verdict_of
+from tests.fuzz.case import Case
+from tests.fuzz.checks.export import export_agrees
 
 ENGINES = ["interpreter", pytest.param("native", marks=pytest.mark.slow)]
 
@@ -59,6 +61,12 @@ def test_a_send_reads_the_messages_that_were_in_transit_before_it(send, using):
     assert [p.status for p in verdict.properties] == [Status.HOLDS, Status.HOLDS, Status.REACHED]
 
 
+def test_an_initial_send_reads_the_messages_that_were_in_transit_before_it():
+    start = "initially\n    send Wake(false) to each n in Node where not flying Wake to n\ninstance two"
+    text = ROUNDS.format(send="skip").replace("instance two", start)
+    assert [status(text, name) for name in ("Recorded", "Sent")] == [Status.HOLDS, Status.REACHED]
+
+
 # --- lies -----------------------------------------------------------------------------------------------
 
 LIES = """
@@ -109,6 +117,14 @@ def test_the_native_engine_has_the_same_lies_in_a_queue():
     text = LIES.format(network="fifo", after="", both="copies(flying Vote(true)) == 2")
     found = [verdict_of(text, engine(name), deadlock=False, symmetry=False) for name in ("interpreter", "native")]
     assert [each.census.states for each in found] == [1 + 3 + 6 + 6] * 2, "each sequence of different messages"
+
+
+@pytest.mark.slow
+def test_the_export_has_the_same_lies_sends_and_links():
+    lies = LIES.format(network="fifo", after="", both="copies(flying Vote(true)) == 2")
+    sends = ROUNDS.format(send="forall n in Node where quiet(n): send Wake(false) to n")
+    for text in (lies, sends, BOTH.format(rest="")):
+        assert export_agrees(Case(f"spec T\n{text}")) is None
 
 
 def test_a_lie_that_is_lost_can_be_told_again():

@@ -18,7 +18,7 @@ from quorate.language.elaborate.formulas.binders import bind_one, local
 from quorate.language.elaborate.formulas.coercions import value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import bottom_up, subterms
+from quorate.language.traverse import bottom_up, substitute, subterms
 
 
 def has_any(symbols: Symbols, role: Role | None, tree: s.ExprTree) -> bool:
@@ -95,9 +95,13 @@ class InitialStates:
     def network(self, variables: list[ir.VariableDecl]) -> Iterator[ir.VariableDecl]:
         """The variables of the network with the initial messages. May add formulas."""
         values = {variable.name: variable.initial for variable in variables if variable.initial is not None}
+        named: dict[int, ir.Expr] = {}
         for number, send in enumerate(self.sends, start=1):
-            assert isinstance(send, ir.Assign)
-            values[send.variable] = self._after(send, number, values)
+            if isinstance(send, ir.Let):
+                named[send.binder.uid] = self._inserted(send.value, values)
+            else:
+                assert isinstance(send, ir.Assign)
+                values[send.variable] = self._after(replace(send, value=substitute(send.value, named)), number, values)
         for variable in variables:
             value = values[variable.name]
             if self.dependent and value is not variable.initial:
@@ -109,16 +113,15 @@ class InitialStates:
 
     def _after(self, send: ir.Assign, number: int, values: dict[str, ir.Expr]) -> ir.Expr:
         """The value of a variable after a `send`, in terms of the `values` before it."""
-
-        def inserted(known: dict[str, ir.Expr]) -> ir.Expr:
-            another = self.symbols.another
-            return bottom_up(send.value, lambda e: another(known.get(e.name, e)) if isinstance(e, ir.Read) else e)
-
         uses = [e for e in subterms(send.value) if isinstance(e, ir.Read) and e.name == send.variable]
         if len(uses) < 2:
-            return inserted(values)
+            return self._inserted(send.value, values)
         # Queues are read several times. Without a parameter for them, the value would grow exponentially.
         name, before = f"initial send {number}", self.symbols.fresh("before", uses[0].type, send.span)
-        body = inserted({**values, send.variable: build.use(before)})
+        body = self._inserted(send.value, {**values, send.variable: build.use(before)})
         self.symbols.derived[name] = ir.DefinitionDecl(name, send.span, (before,), before.type, body)
         return ir.Call(name, (values[send.variable],), type=before.type, span=send.span)
+
+    def _inserted(self, expr: ir.Expr, values: dict[str, ir.Expr]) -> ir.Expr:
+        another = self.symbols.another
+        return bottom_up(expr, lambda e: another(values.get(e.name, e)) if isinstance(e, ir.Read) else e)
