@@ -204,6 +204,35 @@ liveness NeverFair
 instance small
 """
 
+FAIR_LOSSY_LINK = """spec Letters
+message Once
+message Again
+network fair lossy, duplicating, reordering
+sort Node
+role Node
+    durable wrote: Bool = false
+    durable once: Bool = false
+    durable again: Bool = false
+    action write
+        fair
+        require not wrote
+        wrote := true
+        send Once
+    action repeat
+        fair
+        send Again
+    on Once
+        once := true
+    on Again
+        again := true
+liveness OnceArrives
+    forall n in Node: eventually n.once
+liveness AgainArrives
+    forall n in Node: eventually n.again
+instance small
+    Node = 1
+"""
+
 STUCK_BUT_FOR_A_CRASH = """spec Waiter
 sort Node
 role Node

@@ -13,10 +13,13 @@ from catalogue import SPECS, instance, loaded
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.export.tla import Exported, export
+from quorate.interpret.instance import instantiate
 from quorate.interpret.overrides import with_overrides
+from quorate.language.fair_loss import needs_losses
 from quorate.language.ir import ExpectViolated, InstanceDecl, Spec
 from quorate.language.liveness import without_liveness
 from quorate.language.load import load_source
+from quorate.language.types import Message
 from quorate.source import Source, SpecError
 from quorate.verdict import PropertyResult
 
@@ -34,6 +37,7 @@ from tests.fuzz.temporal_specs import temporal_text
 
 MOST_STATES = 30_000
 MOST_STATES_WITH_LIVENESS = 3_000  # TLC evaluates the fairness of each possible message in each step
+MOST_FAIR_MESSAGES = 8  # on a fair-lossy link, each possible message doubles the work of TLC
 MOST_STEPS = 12
 
 pytestmark = [pytest.mark.tlc, needs_tlc]
@@ -52,6 +56,11 @@ def expecting(pattern: str, most: int) -> Iterator[object]:
 def configurations(spec: Spec, decl: InstanceDecl) -> list[tuple[Exported, str]]:
     """The modules of an instance, each with its configuration. The first one has the states of the instance."""
     return [(module, text) for module in export(spec, [decl]) for text in module.configurations.values()]
+
+
+def possible_messages(spec: Spec, decl: InstanceDecl) -> int:
+    domains = instantiate(spec, decl).worlds[0].domains
+    return sum(domains.size(Message(each.name)) for each in spec.messages)
 
 
 def is_beyond_the_bounds(violation: PropertyResult) -> bool:
@@ -87,8 +96,10 @@ def test_tlc_finds_the_same_states_and_no_other_violation(path: Path, name: str,
     spec = loaded(path).spec
     spec = spec if states <= MOST_STATES_WITH_LIVENESS else without_liveness(spec)
     decl = instance(spec, name)
-    violated = {each.name for each in decl.expected if isinstance(each, ExpectViolated)}
-    outputs = [tlc(m, checking(text, listed(text) - violated), tmp_path) for m, text in configurations(spec, decl)]
+    left_out = {each.name for each in decl.expected if isinstance(each, ExpectViolated)}
+    if needs_losses(spec) and possible_messages(spec, decl) > MOST_FAIR_MESSAGES:
+        left_out |= {each.name for each in spec.liveness}
+    outputs = [tlc(m, checking(text, listed(text) - left_out), tmp_path) for m, text in configurations(spec, decl)]
     found, *_ = map(states_without_error, outputs)
     assert found == states
 
