@@ -26,8 +26,9 @@ def states(module) -> list:
 
 @pytest.mark.parametrize("name", hard.ALL)
 def test_the_module_is_valid(name: str) -> None:
-    tree = parse(exported(spec(hard.ALL[name])).text)
-    assert first_error(tree) is None and list(redefined(tree)) == []
+    of = spec(hard.ALL[name])
+    trees = [parse(module.text) for module in export(of, of.instances)]
+    assert trees and all(first_error(tree) is None and list(redefined(tree)) == [] for tree in trees)
 
 
 def test_a_clause_about_all_runs_does_not_depend_on_fairness() -> None:
