@@ -16,6 +16,7 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.endless import reached
 from quorate.language.failures import Ranges, probe
 from quorate.language.liveness import formulas
+from quorate.language.ranges import inhabited
 from quorate.language.traverse import expressions, free, statements, unused_uids
 
 
@@ -91,9 +92,13 @@ def _without_variables(spec: ir.Spec, history: _History, dropped: frozenset[str]
         updates = _needed(updates, set(), lambda value: checked and not analysis.total(value))
         return replace(action, body=history.without(action.body, dropped, True), history=updates)
 
+    open_ = [v for v in spec.variables if v.name in dropped and v.initial is None]
+    uids = unused_uids(spec if open_ else ())
+    possible = (formula for v in open_ for formula in inhabited(v.type, spec, uids, v.span))
     return replace(
         spec,
         variables=tuple(v for v in spec.variables if v.name not in dropped),
+        initially=(*spec.initially, *possible),  # without a value for a variable, there is no initial state
         actions=tuple(map(without, spec.actions)),
         procedures=tuple(replace(p, body=history.without(p.body, dropped, True)) for p in spec.procedures),
         definitions=tuple(d for d in spec.definitions if not analysis.definition_reads(d.name) & dropped),

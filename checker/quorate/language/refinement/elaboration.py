@@ -18,9 +18,9 @@ from quorate.language.elaborate.context import Failed, Scope, Symbols
 from quorate.language.elaborate.liveness import LivenessProperties
 from quorate.language.elaborate.properties import Properties
 from quorate.language.history import HistoryErrors, without_assertions, without_history
+from quorate.language.ranges import within
 from quorate.language.refinement.mapping import RefinementMapping, target
 from quorate.language.refinement.names import start_of, within_refinement
-from quorate.language.refinement.ranges import inhabited, within
 from quorate.language.refinement.steps import abstract_steps, afterwards, formula
 from quorate.language.refinement.translation import Part
 from quorate.language.syntax import tree as s
@@ -127,7 +127,6 @@ class _Refinement:
             message = f"`{item.abstract.text}` has messages, so it cannot be refined"
             hint = "declare its messages as a `state` variable that is a set of records"
             symbols.report.error("Q0464", message, item.abstract.span, hint, ("here", abstract.messages[0].span))
-        self.whole = abstract
         self.abstract = abstract = _visible(abstract, {target(line) for line in item.lines})
         self._keep_the_name_of_the_start()
         self.mapping = RefinementMapping(item, abstract, symbols)
@@ -207,9 +206,6 @@ class _Refinement:
                 same = build.compare(self.now[v.name], "==", self._copy(v.initial))
                 clauses.append(_clause(same, self.mapping.place(v.name)))
         clauses += map(self._copy, abstract.initially)
-        for v in self.whole.variables:  # the abstract proof assumes that a ghost variable without an image has a value
-            if v.initial is None and v.name not in self.now:
-                clauses += map(self._copy, inhabited(v.type, self.whole, self.uids, v.span))
         stated = tuple(clauses) or (build.truth(True, self.head),)
         return ir.Property(start_of(self.name), self.item.name.span, "invariant", stated)
 

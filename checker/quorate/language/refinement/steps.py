@@ -17,7 +17,7 @@ from quorate.language.analysis import Analysis, has_range
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Path, paths
 from quorate.language.elaborate import build
 from quorate.language.order_bounds import LAST, OrderBounds
-from quorate.language.refinement.ranges import is_some, within
+from quorate.language.ranges import is_some, within
 from quorate.language.traverse import bottom_up, free, substitute
 from quorate.source import Span
 

@@ -1,4 +1,4 @@
-"""The condition that the integers in a value are within the ranges of a type."""
+"""Conditions about the ranges in a type: that a value is within them, and that some value is."""
 
 from __future__ import annotations
 
@@ -65,7 +65,8 @@ def inhabited(type_: t.Type, spec: ir.Spec, uids: Iterator[int], span: Span) -> 
 
     match type_:
         case t.Range(low, high):
-            return (ir.Binary("<=", low, high, type=t.Bool(), span=span),)
+            is_evident = isinstance(low, ir.Const) and isinstance(high, ir.Const) and low.value <= high.value
+            return () if is_evident else (ir.Binary("<=", low, high, type=t.Bool(), span=span),)
         case t.Seq(index):
             return of([index])
         case t.Map(key, item):
@@ -77,10 +78,12 @@ def inhabited(type_: t.Type, spec: ir.Spec, uids: Iterator[int], span: Span) -> 
                 return of(field for _, field in decl.fields)
             cases = [of(field for _, field in layout) for layout in decl.cases]
             return (build.any_of([*map(build.all_of, cases)]),) if all(cases) else ()
-        case t.Option() | t.Set() | t.Bool() | t.Int() | t.Sort() | t.Order() | t.Quorum() | t.Enum():
+        case t.Message():
+            return of(t.component_types(type_, spec))
+        case t.Option() | t.Set() | t.Bag() | t.Queue():
             return ()
-        case t.Message() | t.Bag() | t.Queue():
-            raise TypeError(f"{t.show(type_)} is not a type of an abstract spec")
+        case t.Bool() | t.Int() | t.Sort() | t.Order() | t.Quorum() | t.Enum():
+            return ()
         case _:
             assert_never(type_)
 
