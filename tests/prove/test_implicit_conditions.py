@@ -9,6 +9,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.prove.instance import bounded_check
 from quorate.prove.instance.induction import prove_instance
+from quorate.prove.prove import growing, prove
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 
@@ -157,3 +158,64 @@ def test_a_state_behind_an_undefined_one_is_not_called_unreachable():
     text = "    state o: 0..3? = 0\n    action clear\n        o := none\n    invariant I\n        (the o) < 3\n"
     failures = [o.failure for o in proof(text).obligations if o.failure is not None]
     assert failures and all(each.reachable is not False for each in failures)
+
+
+def test_an_assumption_is_not_defined_because_of_the_sizes_in_a_later_one():
+    head = f"    sort Node\n    constant F: Set[Node]\n{FLIP}    invariant I\n        b or not b\n"
+    defined = "    assume Defined\n        the (if F == {} then none else true)\n"
+    some = "    assume Some\n        exists n in F: size(F) >= 1\n"
+    assert unproved(head + defined + "    assume size(F) >= 1\n") == ["Defined is defined"]
+    assert proof(head + some + defined).assurance is Assurance.PROVED
+
+
+def test_a_property_named_definedness_is_an_ordinary_one():
+    text = "    constant o: Bool?\n    assume o != none\n    state x: Bool = any\n    initially x == the o\n"
+    text += "    action again\n        x := the o\n    invariant definedness\n        x == the o\n"
+    found = prove(loaded(text).spec, OPTIONS)
+    assert found.assurance is Assurance.PROVED and {o.property for o in found.obligations} == {"definedness"}
+
+
+# --- induction for one instance
+
+
+def inductive(text):
+    spec = loaded(text).spec
+    return prove_instance(growing(spec), spec.instances[0], 1, 5.0).assurance is Assurance.INDUCTIVE
+
+
+@pytest.mark.parametrize("bound", ["messages <= 1", "constraint copies(flying Tick) <= 1"])
+def test_a_bound_on_messages_in_transit_does_not_limit_the_sent_ones(bound):
+    text = """
+        sort Node
+        message Tick(k: 0..3) from Node to Node
+        network fifo
+        role Node
+            durable c: 0..3 = 0
+            action go
+                require c < 3
+                c := c + 1
+                send Tick(c) to self
+            on Tick(m)
+                skip
+        lemma Sent
+            forall n in Node, k in 1..3: k <= n.c <=> sent Tick(k) from n to n
+        invariant Small
+            forall n in Node: n.c <= MOST
+        instance i
+            Node = 1
+            BOUND
+    """.replace("BOUND", bound)
+    assert [inductive(text.replace("MOST", most)) for most in "13"] == [False, True]
+
+
+def test_a_ghost_that_no_property_reads_must_stay_in_its_range():
+    text = f"{FLIP}    ghost g: 0..1 = 0\n    after flip\n        g := NEXT\n    invariant I\n        b or not b\n"
+    text += "    instance i\n        allow deadlock\n"
+    assert [inductive(text.replace("NEXT", value)) for value in ("g + 1", "1 - g")] == [False, True]
+
+
+def test_a_search_without_a_ghost_has_the_initial_states_of_the_proof():
+    text = f"    constant N: 0..2\n{FLIP}    ghost g: 1..N = any\n    invariant Positive\n        N > 0\n"
+    assert proof(text).assurance is Assurance.PROVED
+    found = checked(text)
+    assert not violated(found) and found.census.states == 4

@@ -112,8 +112,8 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
             from quorate.interpret.instance import find_instance
             from quorate.prove.instance.induction import prove_instance
 
-            decl = find_instance(loaded.spec, request.instance)
-            verdict = prove_instance(growing(loaded.spec), decl, request.k, options.timeout, progress)
+            decl = find_instance(spec := growing(loaded.spec), request.instance)
+            verdict = prove_instance(spec, decl, request.k, options.timeout, progress)
         verdict = limits.with_reason(verdict)
     if request.solver["profile"] and request.printed:
         console.out(options.profile.table() + "\n")

@@ -132,6 +132,8 @@ class _PlanCheck:
         self.paths = (*(step.path for step in plan.transitions), *plan.left_out)
         self.checks = {id(step.path): {id(c.formula) for c in step.checks} for step in plan.transitions}
         self.starts = {start_of(r.name) for r in self.spec.refinements}  # they are only about the initial states
+        self.claims = {p.name for p in self.spec.provable}
+        self.assumed = {p.name for p in self.spec.properties if p.kind == "assume"}  # counting rests on these
         refused = {o.about for o in plan.obligations if o.kind == "refused"}
         self.safety = {p.name: p for p in self.spec.provable if isinstance(p, ir.Property) and p.name not in refused}
         self.clauses = {(p.name, i): c for p in self.safety.values() for i, c in enumerate(p.clauses)}
@@ -232,11 +234,11 @@ class _PlanCheck:
             case Basis.ASSUMED:
                 return any(each.kind == "defined" for each in self.about[clause])
             case Basis.COUNTING:
-                return any(each.kind == "counting" for each in self.about[clause])
+                return any(each.kind == "counting" for each in self.about[clause]) and o.about not in self.assumed
             case Basis.RANGE:
                 return fact in self.plan.ranges and not o.initial
             case Basis.CHECKED:
-                return id(fact.formula) in checks and id(o.goal) not in checks
+                return id(fact.formula) in checks and o.about in self.claims
             case Basis.CURRENT:
                 return clause in self.citable and not o.initial
             case Basis.NEXT:

@@ -28,6 +28,7 @@ from quorate.prove.logic.values import SymbolicValue, has_range
 from quorate.prove.refusals import Part, Refusal, explained, translating, unprovable
 from quorate.prove.transitions import (
     DEFINEDNESS,
+    DEFINEDNESS_IN_VERDICTS,
     ObligationKind,
     Transition,
     clause_name,
@@ -78,6 +79,11 @@ class Obligation:
     @property
     def facts(self) -> tuple[Assumption, ...]:
         return (*self.givens, *self.hypotheses)
+
+    @property
+    def subject(self) -> str:
+        """`about`, as verdicts and `--only` name it."""
+        return DEFINEDNESS_IN_VERDICTS if self.about == DEFINEDNESS else self.about
 
     @property
     def action(self) -> str:

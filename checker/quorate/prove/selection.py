@@ -45,7 +45,7 @@ def _matches(pattern: str, o: Obligation) -> bool:
     `CLAUSE is defined` selects this claim about the initial states and about each step.
     """
     name, by, step = pattern.partition(" by ")
-    names = (o.about, f"{o.about}.{o.clause + 1}")
+    names = (o.subject, f"{o.subject}.{o.clause + 1}")
     steps = (o.action, o.action.rpartition(".")[2]) if o.action else ()
     if any(fnmatchcase(each, name) for each in names) and (not by or any(fnmatchcase(s, step) for s in steps)):
         return True

@@ -22,8 +22,10 @@ from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen
 
-DEFINEDNESS = "definedness"
-"""The `property` of obligations that show that steps and initial values are defined."""
+DEFINEDNESS = "the definedness of steps"
+"""The subject of obligations that show that steps and initial values are defined. No property can have this name."""
+
+DEFINEDNESS_IN_VERDICTS = "definedness"
 
 ObligationKind = Literal[
     "initially", "kept", "derived", "step", "defined", "range", "inherited", "refused", "counting",

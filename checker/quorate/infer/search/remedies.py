@@ -94,4 +94,4 @@ class Remedies:
     def _obligations(self, results: Collection[ObligationResult]) -> list[Obligation]:
         """The obligations of the same properties and actions, unless they are narrowed. Names change with the text."""
         labels = {(o.kind, o.property, o.action) for o in results if (o.property, o.action) not in self.narrowed}
-        return [o for o in self.plan.obligations if (o.kind, o.about, o.action) in labels and not o.decided]
+        return [o for o in self.plan.obligations if (o.kind, o.subject, o.action) in labels and not o.decided]

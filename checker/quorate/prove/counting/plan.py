@@ -61,7 +61,8 @@ def with_counting(plan: ProofPlan) -> ProofPlan:
         Obligation(text, "counting", span, goal(fact), about=COUNTING, clause=i, named=True)
         for i, (fact, text) in enumerate(zip(found, texts, strict=True))
     )
-    others = (replace(o, givens=(*o.givens, *axioms)) for o in plan.obligations)
+    assumed = {p.name for p in plan.spec.properties if p.kind == "assume"}  # the facts may rest on later ones
+    others = (o if o.about in assumed else replace(o, givens=(*o.givens, *axioms)) for o in plan.obligations)
     plan = replace(plan, thresholds=tuple(sizes.thresholds), constant_sets=tuple(sizes.constant_sets))
     return replace(plan, axioms=(*plan.axioms, *axioms), obligations=(*own, *others))
 

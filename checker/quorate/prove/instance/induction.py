@@ -19,13 +19,15 @@ from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.replay import NotARun, place, trace_from_states
 from quorate.interpret.witness import why_false
 from quorate.language import ir
+from quorate.language.endless import reached
+from quorate.language.history import HistoryErrors
 from quorate.language.specialise import for_instance
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
 from quorate.prove.obligations import stated
 from quorate.prove.prove import ProofProgress
-from quorate.prove.transitions import DEFINEDNESS, clause_name, placed
+from quorate.prove.transitions import DEFINEDNESS_IN_VERDICTS, clause_name, placed
 from quorate.support.frozen import frozen
 from quorate.verdict import (
     Assurance,
@@ -70,7 +72,8 @@ def prove_instance(
     constructs that cannot be expanded for the instance (Q0902).
     """
     start = time.monotonic()
-    interpreter = Interpreter(instantiate(for_instance(spec, decl), decl))
+    decl = _without_bounds_on_transit(spec, decl)
+    interpreter = Interpreter(instantiate(for_instance(spec, decl, HistoryErrors.ALL), decl))
     question = problem(interpreter, Options())
     violations: dict[str, PropertyResult] = {}
     found: dict[str, ObligationResult] = {}
@@ -89,6 +92,19 @@ def prove_instance(
     return replace(verdict, seconds=time.monotonic() - start, cut=cut)
 
 
+def _without_bounds_on_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.InstanceDecl:
+    """The instance without its limit and constraints on the messages in transit, if the network does not know these."""
+    if spec.network is None or not spec.network.abstract:
+        return decl
+    known = {each.name for each in (*spec.variables, *spec.constants)}
+
+    def is_known(constraint: ir.Expr) -> bool:
+        return all(part.name in known for part in reached(spec, constraint) if isinstance(part, ir.Read))
+
+    limits = tuple(limit for limit in decl.limits if limit[0] != "messages")
+    return replace(decl, limits=limits, constraints=tuple(filter(is_known, decl.constraints)))
+
+
 def _add(found: dict[str, ObligationResult], induction: _Induction, progress: Callable[[ProofProgress], None]) -> None:
     """Check one more interpretation of the constants, for the items that hold in all earlier ones."""
     items = list(_items(induction.interpreter.spec))
@@ -103,7 +119,7 @@ def _items(spec: ir.Spec) -> Iterator[InductionClaim]:
     """All items to prove. A property with a `proof` may use its premises in the same state."""
     clauses = {p.name: p.clauses for p in spec.properties}
     premises = {p.name: tuple(c for name in p.premises for c in clauses.get(name, ())) for p in spec.proofs}
-    yield InductionClaim("steps are defined", DEFINEDNESS, "defined", None)
+    yield InductionClaim("steps are defined", DEFINEDNESS_IN_VERDICTS, "defined", None)
     for p in spec.properties:
         if p.kind in ("invariant", "lemma", "step"):
             for i, clause in enumerate(p.clauses):

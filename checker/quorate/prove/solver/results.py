@@ -41,7 +41,7 @@ def result(r: Discharged) -> ObligationResult:
     return ObligationResult(
         name=o.name,
         kind=o.kind,
-        property=o.about,
+        property=o.subject,
         action=o.action,
         status=_STATUS[r.status],
         how=r.how,
