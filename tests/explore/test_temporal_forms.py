@@ -232,3 +232,22 @@ def test_proofs_of_temporal_forms(fair: str, more: str, claim: str, why: str) ->
     lemma = "\nlemma Works\n    not broken" * (WORKS in more)
     found = result(proof_of(LATCH.format(fair=fair, more=more + lemma, claim=claim)), "Claim")
     assert (found.status is Status.HOLDS) is not bool(why) and why in found.message
+
+
+def test_a_bound_name_can_be_that_of_a_limit() -> None:
+    text = """
+    state count: 0..2 = 0
+    timeout tick
+        require count < 2
+        count := count + 1
+    liveness Stays
+        forall timeouts in 0..2: initially timeouts == 0: always timeouts == 0
+    liveness Moves
+        forall timeouts in 0..2: initially count == 0: always count <= timeouts + 1
+    instance i
+        timeouts <= 2
+        allow deadlock
+    """
+    verdict = verdict_of(text)
+    assert result(verdict, "Stays").status is Status.HOLDS
+    assert result(verdict, "Moves").clauses[0].witnesses == (("timeouts", 0),)

@@ -22,6 +22,9 @@ ALLOWED = Allowlist(
     groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
 )
 
+CHOSEN = "chosen "
+"""The prefix of the variable for a bound name. Without it, the name could be that of the counter of a limit."""
+
 _TOGGLE = "steps taken"
 
 
@@ -42,8 +45,10 @@ def by_graphs(spec: ir.Spec) -> Iterator[ir.Spec]:
 
 def _observed(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
     """Each bound name becomes a variable that starts with any value and keeps it."""
-    names: dict[int, ir.Expr] = {b.uid: ir.Read(b.name, type=t.erased(b.type), span=b.span) for b in clause.binders}
-    chosen = (ir.VariableDecl(b.name, b.span, b.type, None, "observer") for b in clause.binders)
+    names: dict[int, ir.Expr] = {
+        b.uid: ir.Read(CHOSEN + b.name, type=t.erased(b.type), span=b.span) for b in clause.binders
+    }
+    chosen = (ir.VariableDecl(CHOSEN + b.name, b.span, b.type, None, "observer") for b in clause.binders)
     formulas = [build.compare(build.use(b), "in", b.domain) for b in clause.binders if b.domain is not None]
     formulas += [] if clause.initially is None else [clause.initially]
     initially = (*spec.initially, *(substitute(formula, names) for formula in formulas))

@@ -13,6 +13,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states, trace_of_steps
 from quorate.language import ir
+from quorate.language.observers import CHOSEN
 from quorate.language.specialise import LIMITED
 from quorate.verdict import Clause, PropertyResult, Repetition, Status
 
@@ -46,7 +47,7 @@ def violated(
     observers = [
         (v, value) for v, value in zip(interpreter.spec.variables, run.first, strict=False) if v.kind == "observer"
     ]
-    chosen = [(v.name, v.type, value) for v, value in observers if v.initial is None]
+    chosen = [(v.name.removeprefix(CHOSEN), v.type, value) for v, value in observers if v.initial is None]
     chosen += [] if observers else [(b.name, b.type, names[b.uid]) for b in clause.binders]
     witnesses = tuple((name, to_value(domains, type_, value)) for name, type_, value in chosen)
     failed = Clause(text(clause.span), witnesses, place(clause.span))
