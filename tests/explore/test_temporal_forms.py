@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 from quorate.export.tla import export
+from quorate.prove.instance.induction import prove_instance
+from quorate.prove.prove import growing
 from quorate.source import SpecError
 from quorate.verdict import Status
 
@@ -83,6 +85,19 @@ def test_properties_count_the_messages_in_transit(network: str) -> None:
 def test_a_proof_leaves_only_the_properties_about_messages_in_transit_undecided() -> None:
     found = proof_of("spec T" + WORK.format(network="fifo"))
     assert [p.name for p in found.properties if p.status is Status.HOLDS] == ["Bounded"]
+
+
+@pytest.mark.parametrize("network", ["fifo", "reordering"])
+def test_induction_on_an_instance_refuses_the_messages_in_transit(network: str) -> None:
+    def proved(lines: str) -> list[str]:
+        spec = spec_of(WORK.format(network=network) + lines)
+        found = prove_instance(growing(spec), spec.instances[0], 1, 10.0)
+        return [p.name for p in found.properties if p.status is Status.HOLDS]
+
+    assert proved("    check Bounded\n") == ["Bounded"]
+    for lines in ("", "    check Bounded\n    constraint copies(flying Work) <= 1\n"):
+        with pytest.raises(SpecError, match="do not support the messages in transit"):
+            proved(lines)
 
 
 def test_steps_and_duplicating_networks_do_not_know_what_is_in_transit() -> None:

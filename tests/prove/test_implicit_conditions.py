@@ -183,8 +183,7 @@ def inductive(text):
     return prove_instance(growing(spec), spec.instances[0], 1, 5.0).assurance is Assurance.INDUCTIVE
 
 
-@pytest.mark.parametrize("bound", ["messages <= 1", "constraint copies(flying Tick) <= 1"])
-def test_a_bound_on_messages_in_transit_does_not_limit_the_sent_ones(bound):
+def test_a_limit_on_messages_in_transit_does_not_limit_the_sent_ones():
     text = """
         sort Node
         message Tick(k: 0..3) from Node to Node
@@ -203,8 +202,8 @@ def test_a_bound_on_messages_in_transit_does_not_limit_the_sent_ones(bound):
             forall n in Node: n.c <= MOST
         instance i
             Node = 1
-            BOUND
-    """.replace("BOUND", bound)
+            messages <= 1
+    """
     assert [inductive(text.replace("MOST", most)) for most in "13"] == [False, True]
 
 

@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing
 from dataclasses import replace
+from itertools import count
 
 from quorate.explore.check import undefined
 from quorate.explore.problem import Options, Problem, problem
@@ -19,15 +20,17 @@ from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.replay import NotARun, place, trace_from_states
 from quorate.interpret.witness import why_false
 from quorate.language import ir
-from quorate.language.endless import reached
+from quorate.language.analysis import Analysis
 from quorate.language.history import HistoryErrors
 from quorate.language.specialise import for_instance
+from quorate.language.traverse import subterms
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
 from quorate.prove.obligations import stated
 from quorate.prove.prove import ProofProgress
 from quorate.prove.transitions import DEFINEDNESS_IN_VERDICTS, clause_name, placed
+from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import (
     Assurance,
@@ -72,7 +75,9 @@ def prove_instance(
     constructs that cannot be expanded for the instance (Q0902).
     """
     start = time.monotonic()
-    decl = _without_bounds_on_transit(spec, decl)
+    _refuse_messages_in_transit(spec, decl)
+    if spec.network is not None and spec.network.abstract:  # the limit counts messages in transit, which are unknown
+        decl = replace(decl, limits=tuple(limit for limit in decl.limits if limit[0] != "messages"))
     interpreter = Interpreter(instantiate(for_instance(spec, decl, HistoryErrors.ALL), decl))
     question = problem(interpreter, Options())
     violations: dict[str, PropertyResult] = {}
@@ -92,17 +97,15 @@ def prove_instance(
     return replace(verdict, seconds=time.monotonic() - start, cut=cut)
 
 
-def _without_bounds_on_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.InstanceDecl:
-    """The instance without its limit and constraints on the messages in transit, if the network does not know these."""
-    if spec.network is None or not spec.network.abstract:
-        return decl
-    known = {each.name for each in (*spec.variables, *spec.constants)}
-
-    def is_known(constraint: ir.Expr) -> bool:
-        return all(part.name in known for part in reached(spec, constraint) if isinstance(part, ir.Read))
-
-    limits = tuple(limit for limit in decl.limits if limit[0] != "messages")
-    return replace(decl, limits=limits, constraints=tuple(filter(is_known, decl.constraints)))
+def _refuse_messages_in_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> None:
+    """Raises SpecError (Q0902) for a formula that reads a bag or a queue, which the message set has replaced."""
+    analysis = Analysis(spec)
+    checked = (p for p in spec.properties if decl.only is None or p.name in decl.only or p.kind == "terminal")
+    for formula in (*(clause for p in checked for clause in p.clauses), *decl.constraints):
+        if any(isinstance(part, ir.InTransit) for part in subterms(analysis.inlined(formula, count()))):
+            message = "proofs do not support the messages in transit in a bag or a queue"
+            hint = "`quorate check` decides it for an instance"
+            raise SpecError([Diagnostic("Q0902", message, formula.span, hint)])
 
 
 def _add(found: dict[str, ObligationResult], induction: _Induction, progress: Callable[[ProofProgress], None]) -> None:
