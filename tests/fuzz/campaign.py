@@ -5,14 +5,16 @@ from __future__ import annotations
 import dataclasses
 import os
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
 from quorate.language import ir
 from quorate.source import SpecError
 
+from tests.fuzz.accounts import Accounts, Skipped
 from tests.fuzz.case import CLAIMS, Case, Finding
 from tests.fuzz.checks import (
     counting,
+    disk,
     export,
     guidance,
     hunting,
@@ -29,6 +31,7 @@ from tests.fuzz.checks import (
     validation,
     variants,
 )
+from tests.fuzz.combined_specs import combined_text
 from tests.fuzz.counting_specs import counting_text
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
@@ -36,8 +39,10 @@ from tests.fuzz.generate import spec_text
 from tests.fuzz.hint_specs import hints_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
 from tests.fuzz.mapping_specs import mappings_text
+from tests.fuzz.mutated_specs import mutated_text
 from tests.fuzz.partial_specs import arguments_text, extremes_text
 from tests.fuzz.protocol_specs import protocol_text
+from tests.fuzz.refusals import tables
 from tests.fuzz.temporal_specs import temporal_text
 from tests.fuzz.value_specs import values_text
 
@@ -126,6 +131,30 @@ MAPPINGS: Mapping[Check, int] = {
     safety.compiled_code_agrees: 7,
     export.export_agrees: 5,
 }
+COMBINED: Mapping[Check, int] = {
+    safety.compiled_code_agrees: 1,
+    disk.disks_agree: 1,
+    reduction.reductions_agree: 1,
+    hunting.hunts_agree: 1,
+    safety.proofs_hold: 1,
+    safety.induction_agrees: 1,
+    safety.steps_agree: 1,
+    safety.bounded_runs_agree: 1,
+    export.export_agrees: 1,
+    liveness.fair_runs_agree: 1,
+    liveness.rankings_hold: 1,
+    liveness.larger_bounds_agree: 1,
+    meaning.findings_match_definitions: 1,
+}
+MUTATED: Mapping[Check, int] = {
+    **COMBINED,
+    safety.easy_proofs_hold: 1,
+    safety.proofs_hold: 7,
+    safety.induction_agrees: 3,
+    disk.disks_agree: 3,
+    reduction.reductions_agree: 2,
+    export.export_agrees: 5,
+}
 
 KINDS = {
     "safety": (spec_text, SAFETY),
@@ -142,11 +171,13 @@ KINDS = {
     "extremes": (extremes_text, PARTIAL),
     "arguments": (arguments_text, PARTIAL),
     "mappings": (mappings_text, MAPPINGS),
+    "combined": (combined_text, COMBINED),
+    "mutated": (mutated_text, MUTATED),
 }
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th
 spec."""
 
-CHECKS = {check.__name__: check for check in (*SAFETY, *LIVENESS, *LINKS, *TEMPORAL, *HINTS, *COUNTING, *MAPPINGS)}
+CHECKS = {check.__name__: check for _, checks in KINDS.values() for check in checks}
 
 ALIKE = 3
 """The maximum number of similar findings that are shown, because they may have different causes."""
@@ -169,21 +200,25 @@ class Campaign:
         self.outcomes: Counter[str] = Counter()
         self.constructs: dict[str, Counter[str]] = {}
         self.unsupported: Counter[str] = Counter()
+        self.accounts = Accounts()
         self.findings: list[Finding] = []
 
     def compare(self, number: int, kind: str = "safety") -> tuple[Finding, str] | None:
         """Run the checks on one spec, up to the first new finding."""
         text_of, checks = KINDS[kind]
-        text = text_of(self.seed, number)
+        names = {check.__name__: period for check, period in checks.items()}
+        due = [name for name, period in names.items() if (name in self.only if self.only else number % period == 0)]
+        return self.compare_text(text_of(self.seed, number), due)
+
+    def compare_text(self, text: str, checks: Iterable[str]) -> tuple[Finding, str] | None:
+        """Run the checks with these names on a spec, up to the first new finding."""
         self.specs += 1
-        case = _case(text)
+        case = self._case(text)
         if case is None:
             self.refused += 1
             return None
-        for check, period in checks.items():
-            if check.__name__ not in self.only if self.only else number % period:
-                continue
-            finding = self.check(check.__name__, case)
+        for name in checks:
+            finding = self.check(name, case)
             alike = sum(
                 finding is not None and (f.check, f.what) == (finding.check, finding.what) for f in self.findings
             )
@@ -195,7 +230,7 @@ class Campaign:
 
     def examine(self, text: str, check: str) -> Finding | None:
         """The finding of one check in a spec."""
-        case = _case(text)
+        case = self._case(text)
         return None if case is None else self.check(check, case)
 
     def still(self, finding: Finding, text: str) -> bool:
@@ -208,15 +243,30 @@ class Campaign:
         start = _processor_time()
         try:
             found = CHECKS[name](case)
-        except (SpecError, TimeoutError):  # a solver that reaches its work limit gives no answer to compare
+        except (SpecError, TimeoutError) as error:
             self.unsupported[name] += 1
-            return None
+            return case.beyond(error)
         except Exception as error:
             return Finding(name, type(error).__name__, f"{name}: {type(error).__name__}: {error}")
         finally:
+            self.accounts.enter(name, case.entries)
+            case.entries.clear()
             self.checked[name] += 1
             self.seconds[name] += _processor_time() - start
         return found and dataclasses.replace(found, check=name)
+
+    def _case(self, text: str) -> Case | None:
+        """The spec, if it has no errors and an instance that can be explored."""
+        try:
+            case = Case(text)
+            if case.sizes:
+                return case
+            reason = "too many initial states"
+        except SpecError as error:
+            reason = f"the spec has the error {error.diagnostics[0].code}"
+        except ValueError as error:
+            reason = str(error)
+        return self.accounts.enter("all checks", [Skipped(reason)])
 
     def _count(self, case: Case) -> None:
         false = {name for each in case.sizes for name in each.false}
@@ -234,7 +284,7 @@ class Campaign:
         return f"{specs}, {len(self.findings)} findings; properties: {counts}"
 
     def table(self) -> str:
-        """All counts, with one line for each check and each construct."""
+        """All counts, with one line for each check and each construct, and the accounts."""
         lines = [self.progress()]
         lines.append(f"{'check':<30}{'specs':>11}{'beyond it':>11}{'seconds':>11}")
         for name, count in self.checked.items():
@@ -242,22 +292,13 @@ class Campaign:
         lines.append(f"{'properties of specs with':<30}" + "".join(f"{outcome:>11}" for outcome in OUTCOMES))
         for construct, counts in sorted(self.constructs.items()):
             lines.append(f"{construct:<30}" + "".join(f"{counts[outcome]:>11}" for outcome in OUTCOMES))
-        return "\n".join(lines)
+        return "\n".join([*lines, *tables(self.accounts), "\nnot compared", *self.accounts.omissions()])
 
 
 def _processor_time() -> float:
     """The seconds that this process and its compilers have used."""
     used = os.times()
     return used.user + used.system + used.children_user + used.children_system
-
-
-def _case(text: str) -> Case | None:
-    """The spec, if it has no errors and an instance that can be explored."""
-    try:
-        case = Case(text)
-        return case if case.sizes else None
-    except (SpecError, ValueError):
-        return None
 
 
 def constructs(spec: ir.Spec) -> Iterator[str]:

@@ -29,11 +29,12 @@ NODES = range(1, 7)
 
 def counts_hold(case: Case) -> Finding | None:
     """A proved invariant is true whichever nodes are in which sets."""
-    proved = {p.name for p in case.prove(portfolio=False).properties if p.status is Status.HOLDS}
+    verdict = case.prove(portfolio=False)
+    proved = {p.name for p in verdict.properties if p.status is Status.HOLDS}
     for name, where in violations(case, proved):
         return Finding("counting", "", f"prove: `{name}` holds\ninterpreter: it is false {where}")
     case.proved |= proved
-    return None
+    return case.proved_by(verdict)
 
 
 def violations(case: Case, names: Set[str]) -> Iterator[tuple[str, str]]:
@@ -43,7 +44,8 @@ def violations(case: Case, names: Set[str]) -> Iterator[tuple[str, str]]:
         try:
             instance = instantiate(case.spec, replace(case.decl, sizes=(("Node", size),)))
         except SpecError:
-            continue  # no constants satisfy the assumptions
+            case.skip("in some size, no constants satisfy the assumptions")
+            continue
         interpreter = Interpreter(instance)
         holds = {name: interpreter.predicate(clauses) for name, clauses in left.items()}
         for number, world in enumerate(instance.worlds):

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import suppress
-from itertools import islice, starmap
+from itertools import islice
 from typing import NamedTuple
 
 from quorate.export.tla import Exported, export, instances
@@ -15,7 +14,8 @@ from quorate.language import ir
 
 from tests.export.tla_evaluator import Module, configuration
 from tests.export.tla_syntax import first_error, parse, redefined
-from tests.fuzz.case import Case, Finding
+from tests.fuzz.accounts import Engine
+from tests.fuzz.case import UNDEFINED, Case, Finding
 
 STATES = 15
 """The comparison ends after the level in which it has this many states."""
@@ -34,10 +34,12 @@ def export_agrees(case: Case) -> Finding | None:
     Temporal formulas are parsed, but not evaluated.
     """
     pairs = zip(export(case.spec, [case.decl]), instances(case.spec, case.decl), strict=True)
-    return next(filter(None, starmap(_module_agrees, pairs)), None)
+    if case.spec.liveness:
+        case.skip("temporal formulas are not evaluated")
+    return next(filter(None, (_module_agrees(case, *pair) for pair in pairs)), None)
 
 
-def _module_agrees(exported: Exported, instance: Instance) -> Finding | None:
+def _module_agrees(case: Case, exported: Exported, instance: Instance) -> Finding | None:
     tree = parse(exported.text)
     if (error := first_error(tree)) is not None:
         return Finding("export", "syntax", f"export: line {error.start_point[0] + 1} of the module is not TLA+")
@@ -59,21 +61,25 @@ def _module_agrees(exported: Exported, instance: Instance) -> Finding | None:
         yield f"states at depth {depth}", len(ours.states), len(theirs.states)
         yield f"steps from depth {depth}", len(ours.steps), len(theirs.steps)
         for p, name in names.items():
-            with suppress(Fault):  # TLC evaluates only what it needs, so the module may have a value
+            try:
                 if p.kind == "step":
                     count = sum(interpreter.holds(p.clauses, after, state) for state, after in ours.steps)
                     yield f"steps with `{p.name}`", count, sum(module.allows(name, *step) for step in theirs.steps)
                 else:
                     count = sum(interpreter.holds(p.clauses, state) for state in ours.states)
                     yield f"states with `{p.name}`", count, sum(module.holds(name, state) for state in theirs.states)
+            except Fault:
+                case.excuse("a property is undefined. TLC evaluates only what it needs, so the module may have a value")
 
-    in_module = _levels(module.initial, module.following)
-    with suppress(Fault):
+    in_module, depth = _levels(module.initial, module.following), None
+    try:
         for depth, level in enumerate(_levels(interpreter.initial, following)):
             for what, expected, found in counts(depth, level, next(in_module, Level(set(), set()))):
                 if expected != found:
                     return Finding("export", "", f"{what}: {expected} for the interpreter, {found} in the module")
-    return None
+    except Fault:
+        return case.skip(UNDEFINED)
+    return case.skip("too many initial states") if depth is None else case.compared(Engine.EXPORT, properties)
 
 
 def _operators(module: Module, properties: Iterable[ir.Property]) -> Iterator[str]:

@@ -23,6 +23,7 @@ def hints_prove_nothing_false(case: Case) -> Finding | None:
         session = QuerySession(QueryWriter(plan, Profile()), check.child)
         for o in plan.obligations:
             if o.unguided is None:
+                case.skip("an obligation has no hints")
                 continue
             model = check.decide(o.unguided.facts, o.unguided.goal, smallest=False)
             is_false = isinstance(model, FiniteModel) and confirmed(plan, o.unguided, model, check) is not None

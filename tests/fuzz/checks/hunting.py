@@ -3,27 +3,34 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from unittest.mock import patch
 
 from quorate.explore.reference import explore as interpreted
 from quorate.explore.search import FAULT, End
 from quorate.explore.simulate import Walks
+from quorate.hunt import shortening
 from quorate.hunt.hunt import question_of, verdict_of
 from quorate.hunt.rounds import PORTFOLIO, Hunt, search
 from quorate.hunt.sampling import sample
 from quorate.interpret.replay import NotARun
 
-from tests.fuzz.case import ALL_FINDINGS, STATES, Case, Finding
+from tests.fuzz.accounts import Engine
+from tests.fuzz.case import ALL_FINDINGS, FAULT_IN_VIOLATED, INCOMPLETE, MANY_STATES, Case, Finding
 
 WALKS = Hunt(rounds=5, steps=1_000, portfolio=PORTFOLIO[1:])
 SWEEP = Hunt(rounds=2, steps=20_000, portfolio=PORTFOLIO[:1])
 
+SHRINKING = 20_000
+"""The effort to shrink a counterexample. The usual one takes seconds for each violated property."""
 
+
+@patch.object(shortening, "SHRINKING", SHRINKING)
 def hunts_agree(case: Case) -> Finding | None:
     """Each run of a hunt or a simulation replays, and the exhaustive search has the same finding, with a run that is
     not longer. A hunt that has seen all states has all its findings."""
     options = replace(ALL_FINDINGS, threads=1)
     question = replace(question_of(case.spec, case.decl, options), enough=frozenset())
-    reference = interpreted(question, options, states=STATES)
+    reference = interpreted(question, options, states=MANY_STATES)
     shortest = {found.subject: len(found.run) for found in reference.found}
     answers = {
         "walks": search(question, WALKS, options),
@@ -35,8 +42,9 @@ def hunts_agree(case: Case) -> Finding | None:
             verdict_of(question, answer, WALKS)
         except NotARun as error:
             return Finding("hunt", f"{name} replay", f"{name}: {error}")
-        # A search does not evaluate a violated property again, so it can miss a fault in it.
         ignored = {FAULT} if shortest.keys() - {FAULT} else set()
+        if ignored & ({found.subject for found in answer.found} ^ shortest.keys()):
+            case.excuse(FAULT_IN_VIOLATED)
         lengths = {found.subject: len(found.run) for found in answer.found if found.subject not in ignored}
         extra = any(length < shortest.get(subject, length + 1) for subject, length in lengths.items())
         complete = name == "sweep" and answer.end is End.COMPLETE
@@ -44,4 +52,6 @@ def hunts_agree(case: Case) -> Finding | None:
         if reference.end is End.COMPLETE and (extra or missing or answer.states > reference.states):
             said = f"interpreter: {shortest}, {reference.states} states\n{name}: {lengths}, {answer.states} states"
             return Finding("hunt", name, said)
-    return None
+    if reference.end is not End.COMPLETE:
+        return case.skip(f"the runs are only replayed: {INCOMPLETE}")
+    return case.answered(Engine.HUNT, question, answers["sweep"].symmetry)

@@ -21,12 +21,12 @@ def repairs_hold(case: Case) -> Finding | None:
     """
     claims = {p.name for p in case.spec.properties if p.kind in CLAIMS}
     if not case.sizes or case.written.faults or claims <= case.written.false:
-        return None
-    case = Case(without(case.text, case.written.false))
+        return case.skip("the instance violates each property, or an operation is undefined")
+    case = case.variant(without(case.text, case.written.false))
     with without_cross_check():
         found = repair(case.spec, RepairOptions(PROVING, SECONDS), _interrupt)
     if found.amendment is None:
-        return None
+        return case.skip("no lemmas are found")
     holding = {p.name for p in found.verdict.properties if p.status is Status.HOLDS and p.kind in CLAIMS}
     if unproved := set(found.amendment.names) - holding:
         return Finding("repair", "an unproved lemma", ", ".join(sorted(unproved)))

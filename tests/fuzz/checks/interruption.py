@@ -14,7 +14,7 @@ from quorate.ci.cache import is_answer
 from quorate.prove.prove import ProofProgress
 from quorate.verdict import Assurance, ObligationResult, Status, Verdict
 
-from tests.fuzz.case import Case, Finding
+from tests.fuzz.case import NO_RANKING, Case, Finding
 
 CUTS = 2
 """How often one proof is cut. Each attempt continues with the cache of the one before."""
@@ -26,7 +26,7 @@ LIMIT = 1e6
 def cuts_prove_nothing(case: Case) -> Finding | None:
     """A cut proof claims only the results that it had, is not a final answer, and leaves nothing wrong in the cache."""
     if not case.has_proofs:
-        return None
+        return case.skip(NO_RANKING)
     whole, random = case.proof.verdict, Random(case.text)
     stated = sum(o.kind != "refused" for o in whole.obligations)  # the others never get a result
     places = range(1, stated)
@@ -36,7 +36,9 @@ def cuts_prove_nothing(case: Case) -> Finding | None:
             by = random.choice(("interrupt", "time"))
             found, had = _cut(case, count, by)
             was_cut = len(had) < stated
-            if was_cut and (wrong := _claims_too_much(found, had) or _contradicts(found, whole)):
+            if not was_cut:
+                case.skip("the proof ended before the cut")
+            elif wrong := _claims_too_much(found, had) or _contradicts(found, whole):
                 return Finding("cut", wrong, f"prove, cut by {by} after {len(had)} obligations: {wrong}")
         if cuts and (wrong := _contradicts(case.prove(cache=True), whole)):
             return Finding("cut", "cache", f"prove, with the cache of cuts after {cuts} obligations: {wrong}")

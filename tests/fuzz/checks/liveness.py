@@ -14,27 +14,27 @@ from quorate.language import ir
 from quorate.language.endless import node_types
 from quorate.verdict import PropertyResult, Status, Verdict
 
-from tests.fuzz.case import ALL_FINDINGS, Case, Explored, Finding, check_few, items
+from tests.fuzz.accounts import Engine
+from tests.fuzz.case import ALL_FINDINGS, INCOMPLETE, MANY_STATES, NO_RANKING, Case, Explored, Finding, check_few, items
 from tests.fuzz.liveness_specs import JUMP, TICK
 
-MANY_STATES = 1_500
-"""How many states are explored of an instance with room for a whole run."""
+NO_ENDLESS = "no finite spec has the runs without bounds"
 
 
 def fair_runs_agree(case: Case) -> Finding | None:
-    """Native code and the interpreter give the same answer for each liveness property, also with symmetry."""
-    written = case.written
-    if not written.complete:
-        return None
+    """Native code and the interpreter give the same answer for each property, also with symmetry."""
+    if not case.spec.liveness:
+        return case.skip("no liveness property")
+    if case.whole is None:
+        return case.skip(INCOMPLETE)
     symmetry = Random(case.text).random() < 0.5
     native = check(case.spec, case.decl, replace(ALL_FINDINGS, symmetry=symmetry, threads=1), engine=engine("native"))
     expected, found = (
-        {name: (p.status.value, p.only_within_bounds) for name, p in _liveness(verdict).items()}
-        for verdict in (written.verdict, native)
+        {p.name: (p.status.value, p.only_within_bounds) for p in verdict.properties} for verdict in (case.whole, native)
     )
     if expected != found:
         return Finding("fair runs", "", f"interpreter: {expected}\nnative, symmetry {symmetry}: {found}")
-    return None
+    return case.decided(Engine.NATIVE, native)
 
 
 def losses_agree(case: Case) -> Finding | None:
@@ -48,9 +48,11 @@ def losses_agree(case: Case) -> Finding | None:
         for name in ("Ask", "Answer")
     )
     plain = Case(f"spec Random\nsort Node\n{sets}{fields}{steps}{claims}")
-    verdicts = (check(each.spec, each.decl, ALL_FINDINGS, engine=up_to(MANY_STATES)) for each in (plain, case))
+    verdicts = [check(each.spec, each.decl, ALL_FINDINGS, engine=up_to(MANY_STATES)) for each in (plain, case)]
     expected, found = ({name: p.status.value for name, p in _liveness(verdict).items()} for verdict in verdicts)
-    return Finding("losses", "", f"written out: {expected}\nfair lossy: {found}") if expected != found else None
+    if expected != found:
+        return Finding("losses", "", f"written out: {expected}\nfair lossy: {found}")
+    return case.decided(Engine.INTERPRETER, verdicts[1])
 
 
 _WRITTEN_OUT = {
@@ -66,14 +68,19 @@ _WRITTEN_OUT = {
 def rankings_hold(case: Case) -> Finding | None:
     """A proved liveness property is violated in no instance, with or without bounds."""
     if not case.has_proofs:
-        return None
+        return case.skip(NO_RANKING)
     proved = {name for name, p in _liveness(case.proof.verdict).items() if p.status is Status.HOLDS}
     case.proved |= proved
     for name in sorted(proved):
         for explored in _all_sizes(case):
             if _has(explored.verdict, name, Status.VIOLATED):
                 return Finding("prove", "", f"prove: `{name}` holds\ninterpreter: it is violated {explored.changed}")
-    return None
+            if not explored.complete:
+                case.skip(f"in some size, {INCOMPLETE}")
+    compared = tuple(
+        p for p in case.proof.verdict.properties if p.kind == "liveness" and p.status is not Status.VIOLATED
+    )
+    return case.proved_by(replace(case.proof.verdict, properties=compared))
 
 
 def _all_sizes(case: Case) -> Iterator[Explored]:
@@ -86,15 +93,19 @@ def larger_bounds_agree(case: Case) -> Finding | None:
     """A violation remains if a bound grows. So does "holds on all fair runs", however the bounds grow."""
     written = case.written.verdict
     if not case.written.complete:
-        return None
+        return case.skip(INCOMPLETE)
     unqualified = [name for name in _liveness(written) if _holds_on_all_runs(written, name)]
+    if any(p.status is Status.HOLDS and p.only_within_bounds for p in _liveness(written).values()):
+        case.excuse("a property holds only within the bounds, so larger ones may violate it")
     if unqualified and (unbounded := _unbounded(case)) != case.decl:
         larger = check_few(case.spec, unbounded)
+        if larger.cut:
+            case.skip(f"with larger bounds, {INCOMPLETE}")
         for name in (name for name in unqualified if _has(larger, name, Status.VIOLATED)):
             return Finding("bounds", "holds", f"`{name}` holds on all fair runs, but is violated with larger bounds")
     decl = _grown(case, 1)
     if decl == case.decl or not any(_has(written, name, Status.VIOLATED) for name in _liveness(written)):
-        return None
+        return case.skip("no violation to look for with larger bounds")
     larger = check_few(case.spec, decl)
     for name in _liveness(written):
         if _has(written, name, Status.VIOLATED) and _has(larger, name, Status.HOLDS):
@@ -109,7 +120,7 @@ def bounds_hide_nothing(case: Case) -> Finding | None:
     """
     endless = _without_bounds(case)
     if endless is None or not endless.written.complete:
-        return None
+        return case.skip(NO_ENDLESS if endless is None else INCOMPLETE)
     truth = _liveness(endless.written.verdict)
     false = {name: len(p.trace.steps) for name, p in truth.items() if p.status is Status.VIOLATED}
     room = max(false.values(), default=0)
@@ -137,7 +148,7 @@ def _without_bounds(case: Case) -> Case | None:
     text, removed = re.subn(r"^ +(Time =|timeouts <=) \d+\n", "", text, flags=re.MULTILINE)
     if not removed or re.search(r"\b(order|clock|Time|crashes|partitions|messages)\b", text):
         return None
-    return Case(text)
+    return case.variant(text)
 
 
 def _grown(case: Case, by: int) -> ir.InstanceDecl:

@@ -19,6 +19,7 @@ from quorate.language.liveness import without_liveness
 from quorate.language.specialise import with_limits
 from quorate.verdict import Status
 
+from tests.fuzz.accounts import Engine
 from tests.fuzz.case import CLAIMS, STATES, Case, Finding
 
 _FAULT = re.compile(r"(crash|stop|partition)$|(crash|stop) in |(lose|lie|cut) ")
@@ -38,18 +39,18 @@ def findings_match_definitions(case: Case, name: str = "interpreter") -> Finding
     decl = _varied(spec, case.decl, Random(case.text))
     expected = _shortest(spec, decl)
     if expected is None:
-        return None
+        return case.skip("the instance has many states or none, or a formula is undefined")
     verdict = check(spec, decl, Options(stop_at_first=False, threads=1), engine=engine(name))
     violated = (p for p in verdict.violations if p.status is Status.VIOLATED)
     found = {ERROR if p.kind in ("undefined", "range") else p.name: len(p.trace.steps) for p in violated}
     if found == expected:
-        return None
+        return case.decided(Engine(name), verdict)
     added = "; ".join(each.span.text for each in decl.constraints)
     return Finding("meaning", name, f"with `{added}` for {decl.only}, {name} finds {found}, and not {expected}")
 
 
 def compiled_findings_match_definitions(case: Case) -> Finding | None:
-    return findings_match_definitions(case, "native") if has_compiler() else None
+    return findings_match_definitions(case, "native") if has_compiler() else case.skip("no C compiler")
 
 
 def _varied(spec: ir.Spec, decl: ir.InstanceDecl, random: Random) -> ir.InstanceDecl:

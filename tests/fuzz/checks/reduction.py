@@ -25,7 +25,8 @@ from quorate.reduction.split import split
 from quorate.reduction.widening import differences, widened
 from quorate.verdict import Status, Verdict
 
-from tests.fuzz.case import Case, Finding
+from tests.fuzz.accounts import Engine
+from tests.fuzz.case import INCOMPLETE, UNDEFINED, Case, Finding
 
 EACH = (Reductions.EAGER, Reductions.DEAD, Reductions.SUBSUMPTION, Reductions.LAZY, Reductions.SYMMETRY)
 MODES = (Reductions.NONE, *EACH, *(Reductions.ALL & ~each for each in EACH), Reductions.ALL)
@@ -146,25 +147,37 @@ def reductions_agree(case: Case) -> Finding | None:
     try:
         wider = widened(declared)
         results = searches(wider)
-    except Unavailable:
-        return None
-    if (found := disagreement(wider, results)) or results[Reductions.ALL].end is not End.COMPLETE:
+    except Unavailable as reason:
+        return case.skip(str(reason))
+    if found := disagreement(wider, results):
         return found
+    if results[Reductions.ALL].end is not End.COMPLETE:
+        return case.skip(f"the reduced search has more than {COMPILED:,} states")
     spec = without_liveness(case.spec)
     plain = check(spec, case.decl, OPTIONS, engine=up_to(INTERPRETED))
     reduced = check(spec, case.decl, replace(OPTIONS, threads=2), engine=engine("reduced"))
-    return contradiction(plain, reduced, may_doubt=bool(differences(declared)))
+    if plain.cut:
+        case.skip(f"only violations are compared: {INCOMPLETE}")
+    found = contradiction(case, plain, reduced, may_doubt=bool(differences(declared)))
+    known = {p.name for p in plain.properties if p.status is not Status.UNKNOWN}
+    compared = tuple(p for p in reduced.properties if p.name in known)
+    return found or case.decided(Engine.REDUCED, replace(reduced, properties=compared))
 
 
-def contradiction(plain: Verdict, reduced: Verdict, *, may_doubt: bool) -> Finding | None:
+def contradiction(case: Case, plain: Verdict, reduced: Verdict, *, may_doubt: bool) -> Finding | None:
     """A property with different results in two verdicts."""
     faulty = any(p.kind in ("undefined", "range") for verdict in (plain, reduced) for p in verdict.properties)
     results = {p.name: p.status for p in reduced.properties}
+    doubts = {UNDEFINED: faulty, "the reduced search has more runs": may_doubt, "it was cut short": reduced.cut}
+    doubt = next((reason for reason, applies in doubts.items() if applies), None)
     for p in plain.properties:
         status = results.get(p.name, Status.UNKNOWN)
-        excused = status is Status.UNKNOWN and (may_doubt or faulty or reduced.cut)
-        if p.status not in (status, Status.UNKNOWN) and not excused:
-            return Finding("reduction", "verdict", f"{p.name}: plain {p.status.name}, reduced {status.name}")
-    if not (faulty or may_doubt or plain.cut or reduced.cut) and plain.census.vacuous != reduced.census.vacuous:
+        if p.status not in (status, Status.UNKNOWN):
+            if status is not Status.UNKNOWN or doubt is None:
+                return Finding("reduction", "verdict", f"{p.name}: plain {p.status.name}, reduced {status.name}")
+            case.excuse(f"only the plain search decides a property: {doubt}")
+    if doubt or plain.cut:
+        return case.skip(f"vacuity is not compared: {doubt or INCOMPLETE}")
+    if plain.census.vacuous != reduced.census.vacuous:
         return Finding("reduction", "vacuity", f"plain {plain.census.vacuous}, reduced {reduced.census.vacuous}")
     return None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from contextlib import chdir, suppress
+from contextlib import chdir
 from dataclasses import replace
 from functools import partial
 from itertools import islice
@@ -20,7 +20,7 @@ from quorate.language import ir
 from quorate.language.load import abstract_of
 from quorate.source import SpecError
 
-from tests.fuzz.case import Case, Finding
+from tests.fuzz.case import UNDEFINED, Case, Finding
 from tests.fuzz.checks import export, safety
 
 View = Callable[[State], State]
@@ -50,16 +50,20 @@ def refinements_are_properties(case: Case) -> Finding | None:
 def _with_refinement(case: Case, *checks) -> Finding | None:
     """The first finding about a pair of specs: the case and a variant, in either role."""
     if case.spec.messages:
-        return None
+        return case.skip("the spec has messages")
     random = Random(case.text)
     abstract, concrete = random.sample([case.text, _variant(case.text, random)], 2)
     with TemporaryDirectory() as directory, chdir(directory):
         Path("abstract.spec").write_text(abstract, encoding="utf-8")
-        refining = Case(concrete.replace("\ninstance ", "\nrefinement Same of abstract\ninstance "))
-        for check in checks if refining.sizes else ():
-            with suppress(SpecError, TimeoutError):  # beyond this engine
+        refining = case.variant(concrete.replace("\ninstance ", "\nrefinement Same of abstract\ninstance "))
+        if not refining.sizes:
+            return case.skip("too many initial states")
+        for check in checks:
+            try:
                 if (finding := check(refining)) is not None:
                     return replace(finding, said=f"{finding.said}\nin:\n{refining.text}which refines:\n{abstract}")
+            except (SpecError, TimeoutError) as error:
+                case.beyond(error)
     return None
 
 
@@ -85,7 +89,7 @@ def mappings_agree(case: Case) -> Finding | None:
     def image(state: State) -> State:
         return (*(concrete.evaluate(expr, state) for _, expr in refinement.images), state[-1])
 
-    return _compared(name, concrete, abstract, image, lambda state: state, image)
+    return _compared(case, name, concrete, abstract, image, lambda state: state, image)
 
 
 def _by_definition(case: Case) -> Finding | None:
@@ -93,11 +97,13 @@ def _by_definition(case: Case) -> Finding | None:
     spec, decl = case.spec, replace(case.decl, limits=())
     concrete = Interpreter(instantiate(spec, decl))
     abstract = Interpreter(instantiate(abstract_of(spec, spec.refinements[0]), decl))
-    return _compared("Same", concrete, abstract, partial(_image, spec), partial(_image, spec), lambda state: state)
+    return _compared(
+        case, "Same", concrete, abstract, partial(_image, spec), partial(_image, spec), lambda state: state
+    )
 
 
 def _compared(
-    name: str, concrete: Interpreter, abstract: Interpreter, image: View, visible: View, counterpart: View
+    case: Case, name: str, concrete: Interpreter, abstract: Interpreter, image: View, visible: View, counterpart: View
 ) -> Finding | None:
     """Compare the `image` of concrete states with the `visible` part of abstract ones.
 
@@ -105,15 +111,18 @@ def _compared(
     """
     clauses = {p.name: p.clauses for p in concrete.spec.properties}
     for state in islice(concrete.initial(), STATES):
-        with suppress(Fault):
+        try:
             if concrete.holds(clauses[f"{name}.initially"], state) != (
                 image(state) in map(visible, abstract.initial())
             ):
                 return Finding("refinement", "initially", f"`{name}.initially` is wrong about {state}")
+        except Fault:
+            case.skip(UNDEFINED)
     for before, after in _steps(concrete):
-        with suppress(Fault):
+        try:
             steps = list(abstract.steps(counterpart(before)))
             if any(isinstance(step, FailedStep) for step in steps):
+                case.skip(UNDEFINED)
                 continue
             allowed = [counterpart(before), *(step.state for step in steps if isinstance(step, Taken))]
             expected = image(after) in map(visible, allowed)
@@ -123,6 +132,8 @@ def _compared(
                 return Finding("refinement", "undefined", f"`{name}` is undefined from {before} to {after}: {fault}")
             if holds != expected:
                 return Finding("refinement", "step", f"`{name}` is {holds} from {before} to {after}")
+        except Fault:
+            case.skip(UNDEFINED)
     return None
 
 

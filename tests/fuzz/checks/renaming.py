@@ -16,7 +16,7 @@ from quorate.native.compiler.program import generate
 from quorate.source import SpecError
 from quorate.verdict import Status, Verdict
 
-from tests.fuzz.case import ALL_FINDINGS, Case, Finding
+from tests.fuzz.case import ALL_FINDINGS, INCOMPLETE, NO_RANKING, Case, Finding
 from tests.fuzz.checks.export import export_agrees
 from tests.fuzz.checks.liveness import fair_runs_agree
 from tests.fuzz.checks.safety import bounded_runs_agree, compiled_code_agrees
@@ -40,7 +40,7 @@ TLA = "Sequences Naturals Len Head Nat Cardinality IF CASE DOMAIN SUBSET WF_x In
 def names_for_solvers(case: Case) -> Finding | None:
     """Each obligation has the same result with the words of its own SMT-LIB text as names."""
     if not case.has_proofs:
-        return None
+        return case.skip(NO_RANKING)
     expected, text = case.proof.verdict, case.proof.text
 
     def same_proof(other: Case) -> Finding | None:
@@ -51,7 +51,11 @@ def names_for_solvers(case: Case) -> Finding | None:
         for before, after in zip(expected.obligations, found.obligations, strict=True):
             if {before.status, after.status} == {Status.HOLDS, Status.VIOLATED}:
                 return Finding("", "", f"prove: `{after.name}` is {after.status.value}, before {before.status.value}")
-        return None if other.spec.liveness or Random(other.text).random() < 0.8 else bounded_runs_agree(other)
+            if before.status is not after.status:
+                case.excuse("an obligation is decided with only one choice of names")
+        if other.spec.liveness or Random(other.text).random() < 0.8:
+            return case.skip("bounded model checking gets only a sample")
+        return bounded_runs_agree(other)
 
     return _renamed(case, re.sub(r";.*", "", text) + SMT, same_proof)
 
@@ -72,9 +76,11 @@ def names_for_tla(case: Case) -> Finding | None:
 def _renamed(case: Case, text: str, check: Callable[[Case], Finding | None], long: float = 0.0) -> Finding | None:
     """The finding of the interpreter or of a check, after renaming. Raises SpecError if the language refuses a name."""
     new = hostile(case, text, long)
-    other = Case(WORD.sub(lambda word: new.get(word[0], word[0]), case.text))
+    other = case.variant(WORD.sub(lambda word: new.get(word[0], word[0]), case.text))
     before, after = (_summary(each.written.verdict) for each in (case, other))
     differs = before != after and not case.written.verdict.cut
+    if before != after and not differs:
+        case.excuse(f"names change the order of states, and {INCOMPLETE}")
     found = Finding("", "interpreter", f"interpreter: {after}\nbefore: {before}") if differs else check(other)
     names = ", ".join(f"{old} as {name}" for old, name in new.items())
     return found and replace(found, said=f"{found.said}\nwith {names}")

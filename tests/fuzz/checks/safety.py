@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import fields, replace
 from random import Random
 
@@ -19,6 +18,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.language import ir
+from quorate.language.liveness import without_liveness
 from quorate.language.load import load_source
 from quorate.language.specialise import for_instance
 from quorate.native.engine import explore as compiled
@@ -34,7 +34,20 @@ from quorate.prove.transitions import placed
 from quorate.source import Source
 from quorate.verdict import Assurance, Status, Verdict
 
-from tests.fuzz.case import ALL_FINDINGS, CLAIMS, STATES, Case, Explored, Finding, check_few, items
+from tests.fuzz.accounts import Engine
+from tests.fuzz.case import (
+    ALL_FINDINGS,
+    CLAIMS,
+    FAULT_IN_VIOLATED,
+    INCOMPLETE,
+    STATES,
+    UNDEFINED,
+    Case,
+    Explored,
+    Finding,
+    check_few,
+    items,
+)
 from tests.native.agreeing import summarise, verdict
 
 STEPS = 3
@@ -45,6 +58,8 @@ WORLDS = 4
 
 ROUNDS = 3
 """The number of attempts to prove a spec, each without the properties that failed before."""
+
+MANY_WORLDS = f"the constants have more than {WORLDS} interpretations"
 
 
 def constants_exist(case: Case) -> Finding | None:
@@ -82,13 +97,16 @@ def history_changes_nothing(case: Case) -> Finding | None:
     names = {p.name for p in case.spec.properties if not any(re.search(rf"\b{g}\b", _text(p)) for g in ghosts)}
     names &= {p.name for p in case.spec.properties if p.kind in CLAIMS}
     if not ghosts or not names:
-        return None
+        return case.skip("no ghost state, or each property reads it")
     for each in case.sizes:
         alone = replace(each, verdict=check_few(case.spec, replace(each.decl, only=tuple(names))))
         ends = {name for name, _ in each.verdict.census.bounds} - {name for name, _ in alone.verdict.census.bounds}
         if ends and alone.complete:
             return Finding("history", "ends", f"history cuts off steps at the {', '.join(sorted(ends))} {each.changed}")
-        for name in sorted(names) if each.complete and alone.complete else ():
+        if not (each.complete and alone.complete):
+            case.skip(INCOMPLETE)
+            continue
+        for name in sorted(names):
             statuses = [_status(explored.verdict, name) for explored in (each, alone)]
             if statuses[0] is not statuses[1]:
                 said = " with history, ".join(status.value for status in statuses)
@@ -100,63 +118,67 @@ def compiled_code_agrees(case: Case) -> Finding | None:
     """Native code and the interpreter find the same states, steps and faults; with symmetry, the same verdicts."""
     decl = case.decl
     options = Options(depth=case.depth, stop_at_first=False, symmetry=False, threads=1)
-    question = problem(Interpreter(instantiate(for_instance(case.spec, decl), decl)), options)
+    question = problem(Interpreter(instantiate(for_instance(without_liveness(case.spec), decl), decl)), options)
     answer = interpreted(question, options)
     reference = summarise(question, answer)
     for threads in (1, 3):
         if (native := summarise(question, compiled(question, replace(options, threads=threads)))) != reference:
             return Finding("native", f"{threads}", f"interpreter: {reference}\nnative, {threads} threads: {native}")
-    reduced = verdict(question, compiled(question, replace(options, symmetry=True)))
-    if reduced != (whole := verdict(question, answer)):
+    symmetric = compiled(question, replace(options, symmetry=True))
+    if (reduced := verdict(question, symmetric)) != (whole := verdict(question, answer)):
         return Finding("symmetry", "", f"interpreter: {whole}\nnative with symmetry: {reduced}")
-    return None
+    return case.answered(Engine.NATIVE, question, symmetric.symmetry)
 
 
 def bounded_runs_agree(case: Case) -> Finding | None:
     """Bounded model checking and the interpreter find the same violations in runs of the same length."""
     if case.worlds > WORLDS:
-        return None
+        return case.skip(MANY_WORLDS)
     depth = STEPS if case.depth is None else min(STEPS, case.depth)
     options = Options(depth=depth, stop_at_first=False, deadlock=False)
-    reference = check(case.spec, case.decl, options)
+    reference = check(without_liveness(case.spec), case.decl, options)
     bounded = check(case.spec, case.decl, options, engine=BOUNDED)
-    expected, found = _lengths(reference), _lengths(bounded)
+    expected, found = _lengths(case, reference), _lengths(case, bounded)
     if expected != found:
         kinds = {p.name: p.kind for p in (*reference.properties, *bounded.properties)}
         apart = {name for name in {**expected, **found} if expected.get(name) != found.get(name)}
         what = ", ".join(sorted({kinds[name] for name in apart}))
         return Finding("bmc", what, f"interpreter: {expected}\nbmc: {found}")
-    return None
+    return case.decided(Engine.BOUNDED, bounded)
 
 
 def induction_agrees(case: Case) -> Finding | None:
     """Properties that are inductive on an instance hold there, and reported violations are real."""
     if case.worlds > WORLDS:
-        return None
+        return case.skip(MANY_WORLDS)
     for left, found in _claims(case, lambda left: prove_instance(growing(left.spec), left.decl, 1, 1.0)):
         explored = left.written
+        if not explored.complete:
+            case.skip(f"violations are not compared: {INCOMPLETE}")
         for p in found.properties if explored.complete else ():
             if p.kind in ("undefined", "range") and explored.false:
-                continue  # the interpreter does not evaluate a violated property again, so it can miss a fault in it
+                case.excuse(FAULT_IN_VIOLATED)
+                continue
             if p.status is Status.VIOLATED and p.name not in explored.false:
                 return Finding("prove -i", "violated", f"prove -i: `{p.name}` is violated\ninterpreter: it holds")
         finding = _contradiction("prove -i", found, [explored], left.spec)
         if finding is not None:
             return finding
+        left.proved_by(found)
     return None
 
 
 def steps_agree(case: Case) -> Finding | None:
     """Every step of a random run of the interpreter satisfies the formulas of the prover."""
     if case.worlds > WORLDS:
-        return None
+        return case.skip(MANY_WORLDS)
     spec = for_instance(growing(case.spec), case.decl)
     interpreter, random = Interpreter(instantiate(spec, case.decl)), Random(case.text)
     state = random.choice(list(interpreter.initial()))
     for _ in range(STEPS):
         steps = [taken for taken in interpreter.steps(state) if isinstance(taken, Taken) and taken.state != state]
         if not steps:
-            break
+            return case.skip(f"the run has fewer than {STEPS} steps")
         taken = random.choice(steps)
         if not _is_step(interpreter, state, taken.state):
             name = spec.actions[taken.action].qualified
@@ -188,6 +210,7 @@ def meanings_agree(case: Case) -> Finding | None:
     for wanted in (literal for each in literals for literal in (each, -each)):
         answer = solver.solve([*given, wanted])
         if answer["answer"] != "sat":
+            case.skip("no small state gives a clause one of its values")
             continue
         structure = Structure(FiniteModel(solver.scope, frozenset(answer["model"])), solver.grounder)
         decoder = Decoder(planned.spec, planned.evaluator, structure)
@@ -195,10 +218,13 @@ def meanings_agree(case: Case) -> Finding | None:
         interpreter, state = Interpreter(instance), decoder.state(instance, planned.state)
         clauses = [clause for p in stated(planned.spec) for clause in p.clauses]
         for fact, clause in zip(planned.invariants, clauses, strict=True):
-            with suppress(Fault):
+            try:
                 expected, found = interpreter.holds([clause], state), structure.truth(fact.formula, {})
-                if expected != found:
-                    return Finding("meaning", "", f"`{fact.name}` is {found} for the prover, {expected} in {state}")
+            except Fault:
+                case.skip(UNDEFINED)
+                continue
+            if expected != found:
+                return Finding("meaning", "", f"`{fact.name}` is {found} for the prover, {expected} in {state}")
     return None
 
 
@@ -208,6 +234,7 @@ def proofs_hold(case: Case) -> Finding | None:
         finding = _contradiction("prove", found, left.sizes, left.spec) or _false_alarm(left, found)
         if finding is not None:
             return finding
+        left.proved_by(found)
         case.proved |= {p.name for p in found.properties if p.status is Status.HOLDS}
     return None
 
@@ -216,7 +243,8 @@ def easy_proofs_hold(case: Case) -> Finding | None:
     """The same without the search for hard proofs, which takes most of the time if obligations stay undecided."""
     found = case.prove(portfolio=False)
     case.proved |= {p.name for p in found.properties if p.status is Status.HOLDS}
-    return _contradiction("prove", found, case.sizes, case.spec)
+    finding = _contradiction("prove", found, case.sizes, case.spec) or _false_alarm(case, found)
+    return finding or case.proved_by(found)
 
 
 def _claims(case: Case, prover: Callable[[Case], Verdict]) -> Iterator[tuple[Case, Verdict]]:
@@ -229,7 +257,7 @@ def _claims(case: Case, prover: Callable[[Case], Verdict]) -> Iterator[tuple[Cas
         rest = without(case.text, failed)
         if failed == stated or items(rest) == items(case.text):  # a refinement stays, even if it fails
             return
-        case = Case(rest)
+        case = case.variant(rest)
 
 
 def _contradiction(engine: str, claimed: Verdict, explored: Iterable[Explored], spec: ir.Spec) -> Finding | None:
@@ -254,11 +282,15 @@ def _contradiction(engine: str, claimed: Verdict, explored: Iterable[Explored], 
 def _false_alarm(case: Case, claimed: Verdict) -> Finding | None:
     """A property that is reported as violated, but holds in all instances of these sizes."""
     for o in claimed.obligations:
-        if o.failure is not None and o.failure.run is not None and not case.spec.quorums:
+        if o.failure is not None and o.failure.run is not None:
+            if case.spec.quorums:
+                return case.skip("violations are not compared: the spec has quorums")
             sizes = tuple((name, int(size)) for name, size in o.failure.larger or o.failure.sizes)
             decl = replace(case.decl, sizes=sizes, constants=(), limits=())
             false = _false_anywhere(case.spec, decl, len(o.failure.run.steps))
-            if false is not None and o.property not in false:
+            if false is None:
+                case.skip(f"violations are not compared: {INCOMPLETE}")
+            elif o.property not in false:
                 return Finding("prove", "violated", f"prove: `{o.property}` is violated\ninterpreter: it holds {sizes}")
     return None
 
@@ -298,15 +330,15 @@ def _status(verdict: Verdict, name: str) -> Status:
     return next(p.status for p in verdict.properties if p.name == name)
 
 
-def _lengths(found: Verdict) -> dict[str, int]:
-    """The length of the shortest run to each violation or witness.
-
-    The interpreter stops judging a property that it has found violated, so it may miss a fault at the same depth.
-    """
+def _lengths(case: Case, found: Verdict) -> dict[str, int]:
+    """The length of the shortest run to each violation or witness."""
     lengths = {p.name: len(p.trace.steps) for p in found.properties if p.trace is not None}
     faults = {p.name for p in found.properties if p.kind in ("undefined", "range")}
     earliest = min((length for name, length in lengths.items() if name not in faults), default=STEPS + 1)
-    return {name: length for name, length in lengths.items() if name not in faults or length < earliest}
+    kept = {name: length for name, length in lengths.items() if name not in faults or length < earliest}
+    if kept != lengths:
+        case.excuse(FAULT_IN_VIOLATED)
+    return kept
 
 
 def without(text: str, names: set[str]) -> str:

@@ -46,7 +46,9 @@ def steering_agrees(case: Case) -> Finding | None:
         if wrong := _wrong(case, saved, hunted):
             return Finding("steering", wrong, f"hunt: {wrong}")
     expected, found = (_summary(each, counts=not symmetry) for each in (reference, native))
-    if comparable and expected != found:
+    if expected != found and not comparable:
+        case.excuse("states of a waypoint were dropped, or an operation is undefined")
+    elif expected != found:
         return Finding("steering", "engines", f"interpreter: {expected}\nnative: {found}")
     return None
 

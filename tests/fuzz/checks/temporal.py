@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 
-from quorate.explore.check import check
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import bindings
@@ -14,14 +13,15 @@ from quorate.language.specialise import for_instance
 from quorate.support.graphs import components
 from quorate.verdict import Status
 
-from tests.fuzz.case import ALL_FINDINGS, Case, Finding
+from tests.fuzz.accounts import Engine
+from tests.fuzz.case import INCOMPLETE, Case, Finding
 
 
 def initial_states_agree(case: Case) -> Finding | None:
     """The solutions of `initially` are the states that pass it as a filter, each of them once."""
     spec = for_instance(case.spec, case.decl)
     if any(v.initial is None and v.of_network for v in spec.variables):
-        return None
+        return case.skip("the initial messages depend on the state")
     solver = Interpreter(instantiate(spec, case.decl))
     candidates = Interpreter(instantiate(replace(spec, initially=()), case.decl)).initial()
     expected, found = {state for state in candidates if solver.holds(spec.initially, state)}, [*solver.initial()]
@@ -33,13 +33,15 @@ def initial_states_agree(case: Case) -> Finding | None:
 def temporal_forms_agree(case: Case) -> Finding | None:
     """A liveness property is violated exactly if a run of the graph is fair and violates it."""
     if not case.spec.liveness:
-        return None
-    results, graph = {p.name: p for p in check(case.spec, case.decl, ALL_FINDINGS).properties}, _Graph(case)
+        return case.skip("no liveness property")
+    if case.whole is None:
+        return case.skip(INCOMPLETE)
+    results, graph = {p.name: p for p in case.whole.properties}, _Graph(case)
     for property_ in case.spec.liveness:
         expected = any(graph.violates(property_, clause) for clause in property_.clauses)
         if expected != (results[property_.name].status is Status.VIOLATED):
             return Finding("temporal", "", f"`{property_.name}`: violated is {expected} by the definition")
-    return None
+    return case.decided(Engine.INTERPRETER, case.whole)
 
 
 @dataclass(frozen=True)

@@ -1,0 +1,168 @@
+"""Random small protocols with any wanted combination of features, which all act on the same few fields and messages."""
+
+from __future__ import annotations
+
+from collections.abc import Set
+from random import Random
+
+from tests.fuzz.features import Feature as F
+from tests.fuzz.generate import indented
+from tests.fuzz.refusals import is_allowed
+
+NETWORKS = {F.SET: "duplicating, reordering", F.BAG: "reordering", F.FIFO: "fifo", F.ROUNDS: "synchronous"}
+FAULTS = (F.CRASH, F.STOP, F.PARTITION, F.LINK)
+
+
+def combined_text(seed: int, number: int) -> str:
+    """The text of a spec with one instance, and with about a third of the features."""
+    random, chosen = Random(f"combined {seed} {number}"), set[F]()
+    for feature in random.sample(list(F), random.randint(6, 14)):
+        chosen |= {feature} if is_allowed({*chosen, feature}) else set()
+    return text_with(chosen, random)
+
+
+def text_with(features: Set[F], random: Random) -> str:
+    """The text of a spec with at least these features. It has errors if the language does not allow them together."""
+    return _Writer(_completed(set(features), random), random).spec()
+
+
+def _completed(features: set[F], random: Random) -> set[F]:
+    """The features, and those that they need."""
+    features |= {F.LOSSY, F.LIVENESS} if F.FAIR_LOSSY in features else set()
+    features |= {F.BUFFERED} if F.AFTER_SYNC in features else set()
+    if features & {F.BUFFERED, F.SYNC} and F.STOP not in features:
+        features.add(F.CRASH)
+    if not features & NETWORKS.keys():
+        features.add(random.choice([each for each in NETWORKS if is_allowed({*features, each})] or [F.FIFO]))
+    return features | ({F.LOSSY} if F.SET in features else set())
+
+
+class _Writer:
+    def __init__(self, features: Set[F], random: Random) -> None:
+        self.features, self.random = features, random
+
+    def one(self, *options: str) -> str:
+        return self.random.choice(options)
+
+    def given(self, feature: F, *lines: str) -> list[str]:
+        return list(lines) if feature in self.features else []
+
+    def spec(self) -> str:
+        lines = ["spec Random", "sort Node", *["constant liar: Node"] * self.has_liar]
+        lines += ["message Ping from Node to Node", *self.given(F.INITIAL_MESSAGES, "message Wake from Node to Node")]
+        lines += [*self.network(), *self.rogue(), "role Node", *indented([*self.fields(), *self.steps()])]
+        lines += self.given(F.INITIALLY, f"initially {self.start()}")
+        receivers = self.one("a == b", "a != b")
+        lines += self.given(
+            F.INITIAL_MESSAGES, f"initially forall a, b in Node where {receivers}: send Wake from a to b"
+        )
+        lines += self.given(
+            F.GHOST, "ghost began: Set[Node] = {}", "after Node.start(n)", "    began := began union {n}"
+        )
+        lines += [*self.properties(), *self.liveness(), "instance small", *indented(self.instance())]
+        return "\n".join(lines) + "\n"
+
+    def network(self) -> list[str]:
+        lossy = self.given(F.FAIR_LOSSY, "fair lossy") or self.given(F.LOSSY, "lossy")
+        flags = (
+            [*lossy, NETWORKS[kind], *self.given(F.BREAKING, "breaking")] for kind in NETWORKS if kind in self.features
+        )
+        return [f"network {', '.join(each)}" for each in flags]
+
+    def fields(self) -> list[str]:
+        forgets = F.CRASH in self.features and (not self.features & {F.BUFFERED, F.SYNC} or self.random.random() < 0.5)
+        kept = "volatile" if forgets else "durable"
+        lines = [f"durable level: 0..2 = {'any' if F.INITIALLY in self.features else 0}", f"{kept} peer: Node? = none"]
+        lines += self.given(F.BUFFERED, f"buffered {'level' if F.INITIALLY not in self.features else 'mark'}")
+        lines += ["durable mark: Bool = false"] * self.has_mark
+        lines += [f"fault {fault}" for fault in FAULTS if fault in self.features]
+        return lines + ["fault byzantine where self == liar"] * self.has_liar
+
+    def rogue(self) -> list[str]:
+        """A Byzantine node of another role."""
+        lines = ["sort Rogue", "message Fake from Rogue to Node", "role Rogue", "    fault byzantine where true"]
+        return lines * self.has_rogue
+
+    @property
+    def has_mark(self) -> bool:
+        """Whether another field is buffered, because `level` starts with any value."""
+        return {F.BUFFERED, F.INITIALLY} <= self.features
+
+    @property
+    def has_liar(self) -> bool:
+        return F.BYZANTINE in self.features and not self.has_rogue
+
+    @property
+    def has_rogue(self) -> bool:
+        """The reduced search uses no symmetry if a constant names the Byzantine node."""
+        return {F.BYZANTINE, F.SYMMETRY} <= self.features
+
+    def start(self) -> str:
+        first = "exists a in Node: a.level == 0 and (forall b in Node where b != a: b.level == {})"
+        return self.one(first.format(1), first.format(2), "forall a in Node: a.level == 0")
+
+    def steps(self) -> list[str]:
+        send = "send Ping to each o in Node where o != self" + " after sync" * (F.AFTER_SYNC in self.features)
+        write, sync = ["level := 1", *["mark := true"] * self.has_mark], self.given(F.SYNC, "sync")
+        start = self.random.choice([[*write, *sync, send], [*write, send, *sync]])
+        hear = ["peer := m.from", *self.random.choice([[], sync, sync]), self.one("level := 2", "level := 2", "skip")]
+        ranked = F.LIVENESS in self.features and self.random.random() < 0.8  # only `start` leaves the level 0
+        guard = "require level != 0" if ranked else self.one("require peer == none", "require level <= 1")
+        lines = self.step("action start", ["require level == 0", *start]) + self.step("on Ping(m)", [guard, *hear])
+        wake = self.one("level := 2", "peer := self")
+        lines += self.given(
+            F.INITIAL_MESSAGES,
+            *self.step("on Wake(m)", ["require level == 1" if ranked else "require level <= 1", wake]),
+        )
+        lines += self.step("on Fake(m)", ["require level == 1", "level := 2"]) * self.has_rogue
+        lines += self.given(F.FAIR_LOSSY, *self.step("action repeat", ["require level == 1", send]))
+        check = self.one(*["peer != none"] * 5, "level == 2")
+        use = [f"require {check} and the peer != self", "level := 2"]
+        lines += self.given(F.PARTIAL, *self.step("action settle", use))
+        return lines + self.given(F.ROUNDS, *self.step("action rest", ["require level != 0"]))
+
+    def step(self, head: str, body: list[str]) -> list[str]:
+        fair = self.given(F.LIVENESS, self.one("fair", "fair", "strongly fair"))
+        return [head, *indented([*fair, *body])]
+
+    def properties(self) -> list[str]:
+        claims = [self.one("a.level == 2 => a.peer != none", "a.peer != a", "a.level == 2 => b.level != 0")]
+        claims.append(self.one("a.peer == b and a.level == 0 => b.peer != a", "a.peer == none or a.level != 0"))
+        claims += self.given(F.GHOST, self.one("a.peer == b => b in began", "a in began => a.level != 0"))
+        claims += self.given(F.SENT, f"{self.one('a.peer == b', 'b.level == 1 and a != b')} => sent Ping from b to a")
+        others = "a != b" + " or a == liar" * self.has_liar
+        claims += self.given(F.FLYING, *(f"flying Ping from a to b => {each}" for each in ("a.level != 0", others)))
+        lines = [line for i, c in enumerate(claims) for line in (f"invariant I{i}", f"    forall a, b in Node: {c}")]
+        lines += ["step Rises", "    forall a in Node: old(a.level) <= a.level"]
+        lines += self.given(F.GHOST, "step Remembers", "    old(began) subset began")
+        pinged = "sent Ping from a to b"
+        lines += self.given(F.SENT, "step Stays", f"    forall a, b in Node: old({pinged}) => {pinged}")
+        lines += ["reachable Done", f"    {self.one('forall', 'exists')} a in Node: a.level == 2"]
+        chosen = f"    chosen = {{a in Node | {self.one('a.level == 2', 'a.peer == a', 'a.level == 1')}}}"
+        lines += self.given(F.REFINEMENT, "refinement Agrees of consensus", "    Value = Node", chosen)
+        never = "    chosen = {a in Node | a.level > 2}"
+        return lines + self.given(F.REFINEMENT, "refinement Stutters of consensus", "    Value = Node", never)
+
+    def liveness(self) -> list[str]:
+        """The first property has a ranking, which is right if no fault takes a level back."""
+        calm = [f"assuming no Node.{fault}" for fault in (F.CRASH, F.STOP) if fault in self.features]
+        excused = [*self.given(F.STOP, "a.stopped"), *["a == liar"] * self.has_liar]
+        goal = " or ".join(["a.level != 0", *excused])
+        begins = ["liveness Begins", *indented([*calm, f"forall a in Node: eventually {goal}"])]
+        begins += ["proof Begins", "    decreases {b in {a} | b.level == 0}"]
+        form = self.one("eventually", "always eventually", "eventually always", "a.level == 1 leads to")
+        hears = [
+            *calm * self.random.randint(0, 1),
+            f"forall a in Node: {form} {self.one('a.level == 2', 'a.peer != none')}",
+        ]
+        fair = self.given(F.AFTER_SYNC, "fair Node.send Ping") + self.given(F.PARTITION, "fair heal")
+        return self.given(F.LIVENESS, *fair, *begins, "liveness Hears", *indented(hears))
+
+    def instance(self) -> list[str]:
+        lines = ["Node = 2", *["Rogue = 1"] * self.has_rogue, *["allow deadlock"] * (F.DEADLOCK not in self.features)]
+        both = self.one("a.level == 2", "a.peer != none", "a.level == 1")
+        lines += self.given(F.CONSTRAINT, f"constraint not (forall a in Node: {both})")
+        repeats = F.SET not in self.features and F.FAIR_LOSSY in self.features
+        if F.LIMIT in self.features or repeats or self.features & {F.BUFFERED, F.BYZANTINE}:
+            lines += ["crashes <= 1", "partitions <= 1", f"messages <= {2 + (F.INITIAL_MESSAGES in self.features)}"]
+        return lines

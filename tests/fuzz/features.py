@@ -1,0 +1,132 @@
+"""The constructs that are counted in pairs, and how each is recognised in the typed form or in a result."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+from enum import StrEnum
+from typing import Protocol
+
+from quorate.bounds import Limit
+from quorate.language import ir
+from quorate.language.analysis import Analysis
+from quorate.language.constructs import groups
+from quorate.language.specialise import for_instance
+from quorate.language.traverse import everything, subterms
+from quorate.verdict import Census
+
+
+class Feature(StrEnum):
+    SET = "set network"
+    BAG = "reordering"
+    FIFO = "fifo"
+    ROUNDS = "synchronous"
+    LOSSY = "lossy"
+    BREAKING = "breaking"
+    CRASH = "crash"
+    STOP = "stop"
+    BYZANTINE = "byzantine"
+    PARTITION = "partition"
+    LINK = "link"
+    BUFFERED = "buffered"
+    SYNC = "sync"
+    AFTER_SYNC = "after sync"
+    INITIALLY = "initially"
+    INITIAL_MESSAGES = "initial messages"
+    SENT = "sent"
+    FLYING = "flying"
+    PARTIAL = "partial operation"
+    GHOST = "ghost state"
+    CONSTRAINT = "constraint"
+    LIMIT = "limit"
+    DEADLOCK = "deadlock"
+    REFINEMENT = "refinement"
+    LIVENESS = "liveness"
+    FAIR_LOSSY = "fair lossy"
+    SYMMETRY = "symmetry"
+
+
+class Claim(Protocol):
+    """A property, a goal of a search, or the result for one of them."""
+
+    name: str
+    kind: str
+
+
+def of_model(spec: ir.Spec, decl: ir.InstanceDecl, census: Census) -> set[Feature]:
+    """The features of an instance that bear on each result.
+
+    A fault counts only if the census has such a step.
+    """
+    starts, spec = spec.initially, for_instance(spec, decl)
+    taken = {count.name for count in census.actions if count.taken}
+    written = tuple(action.body for action in spec.actions if action.kind in ("action", "timeout", "on"))
+    found = {*_network(spec.network), *_steps(a for a in spec.actions if a.qualified in taken)}
+    found |= _operations(spec, (written, spec.procedures, decl.constraints))
+    analysis, messages = Analysis(spec), [v for v in spec.variables if v.holds_messages]
+    present = {
+        Feature.BUFFERED: any(v.kind == "synced" for v in spec.variables),
+        Feature.INITIALLY: any(analysis.reads(each).isdisjoint(v.name for v in messages) for each in starts),
+        Feature.INITIAL_MESSAGES: any(v.initial is None or _has_message(v.initial) for v in messages),
+        Feature.CONSTRAINT: decl.constraints,
+        Feature.LIMIT: any(isinstance(part, Limit) for part in everything(spec.actions)),
+    }
+    return found | {feature for feature, has in present.items() if has}
+
+
+def of_claims(spec: ir.Spec, claims: Collection[Claim]) -> set[Feature]:
+    """The features that bear only on some properties. They count if such a property is among those decided."""
+    kinds, names = {claim.kind for claim in claims}, {claim.name for claim in claims}
+    analysis, stored = Analysis(spec), {v.name: v.kind for v in spec.variables}
+    clauses = (clause for p in spec.properties if p.name in names for clause in p.clauses)
+    read = {stored[name] for clause in clauses for name in analysis.reads(clause)}
+    present = {
+        Feature.GHOST: "ghost" in read,
+        Feature.SENT: "sent" in read,
+        Feature.FLYING: "flying" in read,
+        Feature.DEADLOCK: "deadlock" in kinds,
+        Feature.REFINEMENT: {each.name for each in spec.refinements} & names,
+        Feature.LIVENESS: "liveness" in kinds,
+        Feature.FAIR_LOSSY: "liveness" in kinds and spec.network is not None and spec.network.fair,
+    }
+    found = _operations(spec, tuple(p for p in spec.claims if p.name in names))
+    return found | {feature for feature, has in present.items() if has}
+
+
+def _has_message(value: ir.Expr) -> bool:
+    return any(isinstance(part.type, ir.Message) for part in subterms(value))
+
+
+def _network(network: ir.Network | None) -> Iterator[Feature]:
+    if network is not None:
+        kinds = {"set": Feature.SET, "bag": Feature.BAG, "fifo": Feature.FIFO}
+        yield Feature.ROUNDS if network.synchronous else kinds[network.kind]
+        yield from [Feature.LOSSY] * (network.lossy and not network.synchronous)
+        yield from [Feature.BREAKING] * network.breaking
+
+
+def _steps(actions: Iterable[ir.ActionDecl]) -> Iterator[Feature]:
+    faults = {"crash": Feature.CRASH, "stop": Feature.STOP, "lie": Feature.BYZANTINE}
+    for action in actions:
+        if action.kind in faults:
+            yield faults[action.kind]
+        if action.kind == "partition":
+            yield Feature.LINK if action.role else Feature.PARTITION
+        if action.interrupts:
+            yield Feature.SYNC
+        if action.releases:
+            yield Feature.AFTER_SYNC
+
+
+def _operations(spec: ir.Spec, parts: tuple[object, ...]) -> set[Feature]:
+    """The features of the expressions in these parts, and in the definitions that they use."""
+    analysis, found = Analysis(spec), set[Feature]()
+    for part in everything(parts):
+        if isinstance(part, ir.Call):
+            found |= _operations(spec, (analysis.definitions[part.name].body,))
+        elif isinstance(part, ir.SentMatch):
+            found.add(Feature.SENT)
+        elif isinstance(part, ir.InTransit):
+            found.add(Feature.FLYING)
+        elif isinstance(part, ir.Node) and groups.PARTIAL.has_root(part) and not analysis.total(part):
+            found.add(Feature.PARTIAL)
+    return found
