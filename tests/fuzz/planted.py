@@ -102,7 +102,10 @@ FAULTS = {
         kind="liveness",
     ),
     "endless": fault(
-        "rankings_hold", 68, (conditions._obstacles, "_last_elements(finiteness, property_)", "()"), kind="liveness"
+        "rankings_hold",
+        68,
+        (conditions._obstacles, "missing_maxima(finiteness, property_, claim.ranking)", "()"),
+        kind="liveness",
     ),
     "goal": fault(
         "names_for_solvers",
