@@ -21,6 +21,7 @@ from quorate.language import ir
 from quorate.language.liveness import without_liveness
 from quorate.language.load import load_source
 from quorate.language.specialise import for_instance
+from quorate.language.traverse import everything
 from quorate.native.engine import explore as compiled
 from quorate.prove.instance.bounded_check import ENGINE as BOUNDED
 from quorate.prove.instance.induction import prove_instance
@@ -172,6 +173,8 @@ def steps_agree(case: Case) -> Finding | None:
     """Every step of a random run of the interpreter satisfies the formulas of the prover."""
     if case.worlds > WORLDS:
         return case.skip(MANY_WORLDS)
+    if any(isinstance(part, ir.InTransit) for part in everything((case.spec.properties, case.decl.constraints))):
+        return case.skip("a formula reads the messages in a bag or a queue, which proofs do not have")
     spec = for_instance(growing(case.spec), case.decl)
     interpreter, random = Interpreter(instantiate(spec, case.decl)), Random(case.text)
     state = random.choice(list(interpreter.initial()))
