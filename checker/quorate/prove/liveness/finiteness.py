@@ -10,7 +10,7 @@ import itertools
 from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
-from typing import TypeAlias
+from typing import TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -63,8 +63,10 @@ class Finiteness:
                 return True
             case ty.Option() | ty.Record() | ty.Message():
                 return all(map(self.can_be_bounded, ty.component_types(type_, self.spec)))
-            case _:
+            case ty.Set() | ty.Map() | ty.Seq() | ty.Quorum() | ty.Bag() | ty.Queue():
                 return all(isinstance(part, _FINITE) for part in self._parts(type_)) and not self.endless_in(type_)
+            case _:
+                assert_never(type_)
 
     def has_greatest(self, extreme: ir.Extreme) -> bool:
         """Whether the elements have finitely many keys. Integer keys always do: variables and maps hold only ranges."""

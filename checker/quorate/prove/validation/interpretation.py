@@ -209,8 +209,12 @@ class Interpretation:
                 if (number := scalars.pop()) < 0:
                     raise TooCostly  # the value occurs nowhere
                 return [*self.objects[self._sort(type_)]][number]
-            case _:
+            case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return scalars.pop()
+            case ty.Bag() | ty.Queue():
+                raise TypeError("proofs need the network as a monotonic message set")
+            case _:
+                assert_never(type_)
 
     # --- values, as entries of tables
 

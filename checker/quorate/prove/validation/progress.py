@@ -23,7 +23,7 @@ class Help(Enum):
 
 
 @frozen
-class Progress:
+class RankingValues:
     """A property for these values of its `names`. All methods raise Fault, CutOff and TooCostly."""
 
     claim: Claim

@@ -24,7 +24,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import FairParameter, Owner, Quantified, SampleElement
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.transitions import ObligationKind, Transition
-from quorate.prove.validation.progress import Help, Progress
+from quorate.prove.validation.progress import Help, RankingValues
 from quorate.prove.validation.rules import Rules
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.prove.validation.situations import Situation
@@ -68,14 +68,16 @@ class RankingRules(Rules):
 
     # --- comparisons
 
-    def _compare(self, step: Transition | None, conditions: Callable[[Progress], _Conditions]) -> None:
+    def _compare(self, step: Transition | None, conditions: Callable[[RankingValues], _Conditions]) -> None:
         """Compare some obligations of one property, for random values of its names."""
         if not self.planned:
             return
         claim = self.chance.choice(self.planned)
         name, own = claim.liveness.name, self.own[claim.liveness.name, id(step and step.path)]
         with self.meter.at_most(_AT_A_TIME * self.one_test), suppress(Fault, CutOff, NoValue):
-            progress = Progress(claim, self.reference, self._drawn(claim.clause.binders, {}, partial(Quantified, name)))
+            progress = RankingValues(
+                claim, self.reference, self._drawn(claim.clause.binders, {}, partial(Quantified, name))
+            )
             if step is None:
                 self._definedness(progress, [o for o in own if o.kind == "defined"])
             pairs, left = dict[Obligation, _Condition](), list(own)
@@ -99,7 +101,7 @@ class RankingRules(Rules):
                 raise self._alarm(f"the goal of `{o.name}` is true, although the interpreter refutes it")
             self.tests[id(o)] += 1
 
-    def _definedness(self, p: Progress, obligations: Sequence[Obligation]) -> None:
+    def _definedness(self, p: RankingValues, obligations: Sequence[Obligation]) -> None:
         clause, ranking = p.claim.clause, p.claim.ranking
         try:
             for formula in (
@@ -126,7 +128,7 @@ class RankingRules(Rules):
 
     # --- the conditions about one state
 
-    def _of_state(self, p: Progress) -> _Conditions:
+    def _of_state(self, p: RankingValues) -> _Conditions:
         ranking, state = p.claim.ranking, self.state
         if ranking.condition is not None:
             yield "start", partial(self._start, p)
@@ -137,7 +139,7 @@ class RankingRules(Rules):
         else:
             yield from self._of_source(p, ranking.strong, self.claims[ranking.strong.source])
 
-    def _start(self, p: Progress) -> tuple[bool, bool]:
+    def _start(self, p: RankingValues) -> tuple[bool, bool]:
         clause, state = p.claim.clause, self.state
         if clause.premise is None and self.reference.with_initial_values(state) != state:
             return False, True
@@ -145,7 +147,7 @@ class RankingRules(Rules):
         starts = all(p.true(formula, state) for formula in first)
         return starts and not p.true(clause.goal, state), p.true(p.claim.ranking.condition, state)
 
-    def _order(self, p: Progress, hint: ir.Least, is_total: bool) -> tuple[bool, bool]:
+    def _order(self, p: RankingValues, hint: ir.Least, is_total: bool) -> tuple[bool, bool]:
         drawn = (self._drawn((hint.least,), p.names, partial(_sample, i)) for i in range(3))
         a, b, c = (names[hint.least.uid] for names in drawn)
         before, is_pending = partial(p.is_before, hint, self.state), p.is_pending(self.state)
@@ -153,7 +155,7 @@ class RankingRules(Rules):
             return is_pending, before(a, b) or before(b, a)
         return is_pending and before(a, b) and before(b, c), before(a, c)
 
-    def _of_source(self, p: Progress, strong: ir.StrongStep, source: Claim) -> _Conditions:
+    def _of_source(self, p: RankingValues, strong: ir.StrongStep, source: Claim) -> _Conditions:
         """The source has its premise and its assumptions, and its goal enables the strongly fair step."""
         state, binders = self.state, source.clause.binders
         own = {(b.name, ty.erased(b.type)): p.names[b.uid] for b in p.claim.clause.binders}
@@ -179,7 +181,7 @@ class RankingRules(Rules):
 
     # --- the conditions about a step
 
-    def _of_step(self, step: Taken, p: Progress) -> _Conditions:
+    def _of_step(self, step: Taken, p: RankingValues) -> _Conditions:
         claim, before, after = p.claim, self.state, step.state
         clause, strong, action = claim.clause, claim.ranking.strong, self.spec.actions[step.action]
 
