@@ -759,7 +759,7 @@ def test_shell_completion_works() -> None:
 
 def test_version(quorate: Run) -> None:
     code, out, _ = quorate("--version")
-    assert code == 0 and re.fullmatch(r"quorate (\d+\.\d+\.\d+|unknown)\n", out)
+    assert code == 0 and re.fullmatch(r"quorate \d+\.\d+\.\d+(\.dev\d+(\+g[\w.]+)?)?\n", out)
 
 
 def test_a_proof_notices_a_change(quorate: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

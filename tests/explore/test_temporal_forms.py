@@ -183,7 +183,7 @@ def test_the_export_has_the_formulas_of_tla() -> None:
     for formula in (
         "\\A l \\in Lamp :\n        SF_vars(",
         "<>[](lit = {})",
-        "lit = {} => []<><<\\E l \\in Lamp : light(l)>>_vars",
+        "=> []<><<(\\E l \\in Lamp : light(l)) /\\ ~(\\E l \\in Lamp : dim(l))>>_vars",
     ):
         assert formula in module.text
     spec = spec_of(BEACON.format(fairness="", claim="eventually taken light"))
