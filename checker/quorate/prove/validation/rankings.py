@@ -75,9 +75,8 @@ class RankingRules(Rules):
         claim = self.chance.choice(self.planned)
         name, own = claim.liveness.name, self.own[claim.liveness.name, id(step and step.path)]
         with self.meter.at_most(_AT_A_TIME * self.one_test), suppress(Fault, CutOff, NoValue):
-            progress = RankingValues(
-                claim, self.reference, self._drawn(claim.clause.binders, {}, partial(Quantified, name))
-            )
+            names = self._drawn(claim.clause.binders, {}, partial(Quantified, name))
+            progress = RankingValues(claim, self.reference, names)
             if step is None:
                 self._definedness(progress, [o for o in own if o.kind == "defined"])
             pairs, left = dict[Obligation, _Condition](), list(own)
