@@ -52,10 +52,10 @@ def test_recorded_histories_have_their_known_verdicts(folder: str) -> None:
         pytest.skip("QUORATE_DATA does not have these histories")
     known = dict(line.split("\t") for line in verdicts.read_text().splitlines())
     words = {"consistent": "linearizable", "inconsistent": "not linearizable"}
-    found = {
-        name: words[check_history(str(verdicts.parent / name), "register", "linearizable").answer] for name in known
-    }
-    assert found == known and len(known) > 50
+    results = {name: check_history(str(verdicts.parent / name), "register", "linearizable") for name in known}
+    found = {name: words[result.answer] for name, result in results.items() if not result.is_empty}
+    empty = dict.fromkeys(known.keys() - found.keys(), "linearizable")  # no operation succeeded
+    assert found | empty == known and len(found) > 50 and len(empty) == (2 if folder == "knossos" else 0)
 
 
 @pytest.mark.parametrize(

@@ -18,7 +18,8 @@ from quorate.language.endless import endless_orders
 from quorate.language.fair_loss import for_fair_runs, needs_losses
 from quorate.language.liveness import without_liveness
 from quorate.language.order_bounds import OrderBounds
-from quorate.language.specialise import for_instance, unused_uids, with_limits
+from quorate.language.specialise import for_instance, with_limits
+from quorate.language.traverse import unused_uids
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.frozen import frozen
 
