@@ -10,7 +10,7 @@ from typing import Literal
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import Objects
+from quorate.prove.logic.symbols import Objects, Uninterpreted
 from quorate.prove.logic.terms import Term
 
 
@@ -77,12 +77,14 @@ def _value(exists: bool, v: Term, part: Term) -> Term | None:
 
 def _without_map(exists: bool, v: Term, parts: list[Term]) -> Term | None:
     """The formula without a variable for a map, if a part defines all values of the map. Such a map always exists,
-    but a solver has no axiom that says so."""
+    but a solver has no axiom that says so. This needs that only its entries matter, and not which map it is."""
     both: Literal["and", "or"] = "and" if exists else "or"
     for i, part in enumerate(parts):
         others = parts[:i] + parts[i + 1 :]
         definition = _definition(exists, v, part)
         if definition is not None:
+            if not all(_reads_only_entries(other, v) for other in others):
+                return None
             rest = _with_values(_joined(both, others), v, *definition)
             return _without_map(exists, v, _parts(both, rest)) if v.name in rest.free else rest
         op, cases = _junction(part)
@@ -91,6 +93,18 @@ def _without_map(exists: bool, v: Term, parts: list[Term]) -> Term | None:
         if any(_definition(exists, v, each) for case in cases for each in _parts(both, case)):
             return _joined(op, [_quantified(exists, v, _joined(both, [*others, case])) for case in cases])
     return None
+
+
+def _reads_only_entries(formula: Term, v: Term) -> bool:
+    """Whether the variable occurs only as the map of which an entry is read."""
+    if v.name not in formula.free:
+        return True
+    others = formula.args[1:] if _is_entry(formula, v) else formula.args
+    return formula != v and all(_reads_only_entries(each, v) for each in others)
+
+
+def _is_entry(x: Term, v: Term) -> bool:
+    return isinstance(x.name, Uninterpreted) and x.name.owner == v.sort and x.args[:1] == (v,)
 
 
 def _parts(op: str, f: Term) -> list[Term]:
@@ -107,8 +121,8 @@ def _definition(exists: bool, v: Term, part: Term) -> tuple[Term, Term] | None:
     if equation.op in ("eq", "iff"):
         a, b = equation.args
         for item, value in ((a, b), (b, a)):
-            any_key = item.args[:1] == (v,) and {*item.args[1:]} == keys and len(item.args) == len(keys) + 1
-            if item.op == "app" and any_key and v.name not in value.free:
+            any_key = {*item.args[1:]} == keys and len(item.args) == len(keys) + 1
+            if _is_entry(item, v) and any_key and v.name not in value.free:
                 return item, value
     return None
 
