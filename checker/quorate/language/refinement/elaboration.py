@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
-from quorate.language.elaborate import build
+from quorate.language.elaborate import assertions, build
 from quorate.language.elaborate.context import Failed, Scope, Symbols
 from quorate.language.elaborate.liveness import LivenessProperties
 from quorate.language.elaborate.properties import Properties
@@ -47,7 +47,8 @@ class Refinements:
 
     def _mappings(self) -> None:
         """If a refinement has an error, the names of its properties are broken: their uses are not reported."""
-        named = (item.name for item in self.items if isinstance(item, s.PropertyItem | s.LivenessItem))
+        named = [item.name for item in self.items if isinstance(item, s.PropertyItem | s.LivenessItem)]
+        named += [tree.name for item in self.items for tree in assertions.within(item)]
         taken = {name: symbol.span for name, symbol in self.symbols.names.items()}
         taken |= {word.text: word.span for word in named if word is not None}
         for item in self.items:
@@ -70,14 +71,14 @@ class Refinements:
             return spec
         spec = replace(spec, definitions=(*spec.definitions, *(d for each in self.found for d in each.definitions)))
         starts = {start_of(each.name) for each in self.found}
-        properties = (p for each in self.found for p in each.properties)
+        properties = [p for each in self.found for p in each.properties]
         generated = [_at_first(p, spec, self.symbols) if p.name in starts else p for p in properties]
-        names = {p.name for p in generated}
+        own = (p for p in spec.properties if all(p is not each for each in properties))
         sources = (*spec.bases, *(x for each in self.found for x in (each.abstract.source, *each.abstract.bases)))
         return replace(
             spec,
             bases=tuple({source.name: source for source in sources}.values()),
-            properties=(*(p for p in spec.properties if p.name not in names), *generated),
+            properties=(*own, *generated),
             instances=tuple(map(self._checked, spec.instances)),
             refinements=tuple(each.parts for each in self.found),
         )
