@@ -218,3 +218,54 @@ def test_a_search_without_a_ghost_has_the_initial_states_of_the_proof():
     assert proof(text).assurance is Assurance.PROVED
     found = checked(text)
     assert not violated(found) and found.census.states == 4
+
+
+# --- steps with a map as a parameter
+
+TAKE = """
+    sort Node
+    record Pair(a: Bool, b: Bool)
+    constant wanted: Bool
+    constant offers: Set[Map[Node, Pair]]
+    constant flags: Set[Map[Node, Bool]]
+    assume wanted and exists m in offers: true
+    state done: Bool = false
+"""
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        """(m in offers)
+        require forall n in Node: m[n].a == wanted
+        require wanted or (forall n in Node: m[n].b == wanted)""",
+        """(m in Map[Node, Bool])
+        require (m in flags) == wanted""",
+    ],
+    ids=["its entries and its domain", "its membership"],
+)
+def test_a_step_is_not_enabled_without_a_map_that_satisfies_all_guards(step):
+    head, _, guards = step.partition("\n")
+    assert unproved(f"{TAKE}    action take{head}\n        fair\n{guards}\n        done := true\n{ENDS}{RANKING}")
+
+
+# --- names and limits
+
+
+def test_a_refinement_cannot_have_the_name_of_an_assertion():
+    with pytest.raises(SpecError, match="`Safe` is declared twice"):
+        loaded(f"{FLIP}    after flip\n        assert Safe: not b\n    refinement Safe of abstract\n", FLIP)
+
+
+def test_an_unsupported_entry_that_no_formula_reads_does_not_prevent_a_proof():
+    text = f"    sort Node\n{FLIP}    state m: Map[Node, Bool] = [n in Node -> false]\n    action count\n"
+    text += "        m := [n in Node -> (sum x in Node: 1) > 1]\n    invariant I\n        b or not b\n"
+    found = prove(loaded(text).spec, OPTIONS)
+    assert found.assurance is Assurance.PROVED and found.validation.untested == ("count",)
+
+
+def test_a_set_that_is_too_large_for_the_interpreter_does_not_contradict_a_proof():
+    text = "    sort Node\n    state s: Set[Node] = {n in Node | true}\n    state b: Bool = false\n    action look\n"
+    text += "        b := s in subsets(s) minus {{}}\n    invariant I\n        b or not b\n"
+    text += "    instance i\n        Node = 21\n"
+    assert prove(loaded(text).spec, OPTIONS).assurance is Assurance.PROVED

@@ -18,7 +18,7 @@ from typing import assert_never
 
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import Instance, default_instance, instantiate
-from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import everything
@@ -27,6 +27,7 @@ from quorate.support.host import IN_BROWSER, thread_time
 
 _LEAST_STATES, _MOST_STATES = 50, 500  # for each instance
 _MOST_INITIAL = 100  # leaves room for their successors
+_TOO_MANY_SUBSETS = "Q0612"  # a limit of the interpreter, which proofs do not have
 
 
 class FalseProof(Exception):
@@ -71,7 +72,7 @@ class _Comparison:
                 self.require(name, holds, state)
             yield state
             expansion = self.interpreter.expand(state)
-            if expansion.faulty and self.complete:
+            if expansion.faulty and self.complete and self.has_undefined_step(state):
                 raise self.difference("all steps were proved to be defined, but one is undefined or out of range")
             for _, after in expansion.steps:
                 for name, keeps in self.steps:
@@ -80,12 +81,16 @@ class _Comparison:
                     seen.add(after)
                     found.append(after)
 
+    def has_undefined_step(self, state: State) -> bool:
+        steps = (*self.interpreter.steps(state), *self.interpreter.steps_beyond(state))
+        return any(isinstance(step, FailedStep) and step.fault.code != _TOO_MANY_SUBSETS for step in steps)
+
     def require(self, name: str, holds: Callable[..., bool], *states: State) -> None:
         try:
             if not holds(*states):
                 raise self.difference(f"`{name}` was proved, but is violated")
-        except Fault:
-            if self.complete:
+        except Fault as fault:
+            if self.complete and fault.code != _TOO_MANY_SUBSETS:
                 raise self.difference(f"`{name}` was proved, but is undefined") from None
 
     def difference(self, what: str) -> FalseProof:

@@ -23,6 +23,7 @@ from quorate.prove.cross_check import FalseProof
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Parameter, Stored
 from quorate.prove.logic.terms import Term
+from quorate.prove.logic.values import NotInLogic
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.prove.transitions import DEFINEDNESS, range_of
@@ -30,6 +31,7 @@ from quorate.prove.validation.formulas import Formulas, with_arbitrary_values
 from quorate.prove.validation.reference import Choices, Reference
 from quorate.prove.validation.samples import Sampler
 from quorate.prove.validation.situations import ClauseKey, Situation, Situations, is_premise
+from quorate.support.work import TooCostly
 from quorate.verdict import show
 
 Truth: TypeAlias = Callable[[ClauseKey], bool | None]
@@ -164,7 +166,10 @@ class Rules:
             signature, step = self.plan.evaluator.signature, situation.transition
             type_ = next(v.type for v in self.spec.variables if v.name == name)
             value = self.plan.start[name] if step is None else step.after.state(name)
-            found = signature.equal(type_, value, signature.symbol(type_, Stored(name, _AFTER)))
+            try:
+                found = signature.equal(type_, value, signature.symbol(type_, Stored(name, _AFTER)))
+            except NotInLogic:  # the entries of a map or a set are translated only if a formula reads them
+                raise TooCostly from None
             self._made[situation, name] = found
         return found
 
