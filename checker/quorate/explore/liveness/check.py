@@ -19,7 +19,6 @@ from quorate.explore.liveness.assumptions import assumptions, fair_actions, list
 from quorate.explore.liveness.endless.find import EndlessRuns
 from quorate.explore.liveness.endless.larger import initial_states
 from quorate.explore.liveness.endless.search import ClauseChoice
-from quorate.explore.liveness.endless.within import StepsWithin
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.labelling import labelled
 from quorate.explore.liveness.questions import FairRuns, FoundRun, OutOfBudget, Question, Undefined
@@ -184,15 +183,24 @@ class _Checker:
         found = self.violation()
         if self.property_.clauses[0].form == "always":
             return self.reached(*found) if found else _holds(self.property_, "", all_runs=self.covers_all_runs())
-        if found is not None and not self.endless.is_fair_with_more(self.steps, self.property_, *found):
-            self.steps = StepsWithin(self.endless.bounds)
-            self.runs = ReferenceRuns(self.steps, self.endless.budget)
-            found = self.violation()
-        if found is not None:
+        if found is not None and self.is_confirmed(*found):
             return self.violated(*found)
+        if found is not None and (within := self.endless.steps_within) is not None:
+            self.steps, self.runs = within, ReferenceRuns(within, self.endless.budget)
+            found = self.violation()
+            if found is not None and self.is_confirmed(*found):
+                return self.violated(*found)
         all_runs = self.covers_all_runs()
-        beyond = None if all_runs else self.endless.find(self.targets)
-        return self.without_violation(all_runs=all_runs) if beyond is None else beyond_bounds(beyond)
+        if not all_runs and (beyond := self.endless.find(self.targets)) is not None:
+            return beyond_bounds(beyond)
+        if found is not None:
+            orders = listed(list(self.endless.bounds.orders))
+            return unknown(self.property_, f"a run violates it, but may be fair only because of the end of {orders}")
+        return self.without_violation(all_runs=all_runs)
+
+    def is_confirmed(self, clause: ir.LeadsTo, run: FoundRun) -> bool:
+        """Whether a fair run of the instance is also one with longer orders."""
+        return self.exact or self.endless.is_fair_with_more(self.steps, self.property_, clause, run)
 
     def covers_all_runs(self) -> bool:
         """Whether the instance has each run that would violate the property without the bounds."""

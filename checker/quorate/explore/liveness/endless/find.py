@@ -8,14 +8,15 @@ from functools import cached_property
 from itertools import chain, islice
 
 from quorate.explore.liveness.endless.confirm import EndlessRun, confirmed
-from quorate.explore.liveness.endless.larger import retaken
+from quorate.explore.liveness.endless.counterparts import Counterparts
 from quorate.explore.liveness.endless.loops import candidates
 from quorate.explore.liveness.endless.search import SPARE, ClauseChoice, ClauseView, LoopSearch, Node, ShiftEdge
 from quorate.explore.liveness.endless.system import System, bounds_of
+from quorate.explore.liveness.endless.within import StepsWithin
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.labelling import labelled
 from quorate.explore.liveness.questions import FoundRun
-from quorate.explore.liveness.replay import loop_from_state, unserved, violation_of
+from quorate.explore.liveness.replay import violation_of
 from quorate.explore.liveness.state_space import SearchBudget
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter
@@ -52,18 +53,24 @@ class EndlessRuns:
     def system(self) -> System:
         return System(self.bounds, {name: max(size + 1, _LEAST) + SPARE for name, size in self.bounds.orders.items()})
 
+    @cached_property
+    def _counterparts(self) -> Counterparts | None:
+        with suppress(SpecError, Fault):  # longer orders make a domain too large, or a constant undefined
+            return None if self.obstacle else Counterparts(self.instance, self.system.steps)
+        return None
+
+    @cached_property
+    def steps_within(self) -> FairSteps | None:
+        """The steps of the instance with the fairness of longer orders, if these can be had. Raises OutOfBudget."""
+        return None if self._counterparts is None else StepsWithin(self.instance, self._counterparts, self.budget)
+
     def is_fair_with_more(self, source: FairSteps, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> bool:
-        """False if a run is fair only because a step finds no element to choose before the end of an order."""
-        if not self.bounds.orders or self.obstacle:
+        """Whether a run is shown not to owe its fairness to the end of an order."""
+        if not self.bounds.orders:
             return True
         excluded = violation_of(source.interpreter, property_, clause, run.names).excluded
-        with suppress(SpecError, Fault):
-            steps = self.system.steps
-            again = retaken(labelled(source, run.states, run.loop_from, excluded), steps.interpreter)
-            if again is not None:
-                fairest = labelled(steps, again.states, run.loop_from, excluded)
-                return not unserved(steps, loop_from_state(steps, fairest, run.loop_from))
-        return True
+        steps = labelled(source, run.states, run.loop_from, excluded)
+        return self._counterparts is not None and self._counterparts.has_fair_run(steps, run.loop_from, excluded)
 
     def find(self, targets: Callable[[], Iterator[ClauseChoice]]) -> EndlessRun | None:
         """A run for one of the targets. None says nothing about the property. Raises OutOfBudget.

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from typing import assert_never
 
 from quorate.explore.liveness.replay import Execution
@@ -13,7 +13,6 @@ from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.endless import parts
-from quorate.support.frozen import frozen
 
 
 def larger(instance: Instance, spec: ir.Spec, sizes: Mapping[str, int]) -> Interpreter:
@@ -27,7 +26,7 @@ def larger(instance: Instance, spec: ir.Spec, sizes: Mapping[str, int]) -> Inter
         old = world.domains
         if id(old) not in domains:
             domains[id(old)] = Domains(spec, {**old.sizes, **sizes}, old.families, old.bounds, old.names)
-        pattern = _Pattern(old, domains[id(old)])
+        pattern = Resizing(old, domains[id(old)])
         constants = {c.name: pattern.extended(c.type, world.constants[c.name]) for c in spec.constants}
         worlds.append(World(constants, pattern.new))
     return Interpreter(replace(instance, spec=spec, worlds=tuple(worlds)))
@@ -36,8 +35,12 @@ def larger(instance: Instance, spec: ir.Spec, sizes: Mapping[str, int]) -> Inter
 def initial_states(interpreter: Interpreter, world: int) -> Iterator[State]:
     """The initial states of a world. It has none if its constants do not satisfy the `assume` lines."""
     machine = interpreter.machine((*[None] * len(interpreter.spec.variables), world))
-    assumed = [clause for p in interpreter.spec.properties if p.kind == "assume" for clause in p.clauses]
-    return (state for state in machine.initial(world) if interpreter.holds(assumed, state))
+    return (state for state in machine.initial(world) if is_assumed(interpreter, state))
+
+
+def is_assumed(interpreter: Interpreter, state: State) -> bool:
+    """Whether the constants of a state satisfy the `assume` lines."""
+    return all(interpreter.holds(p.clauses, state) for p in interpreter.spec.properties if p.kind == "assume")
 
 
 def retaken(run: Execution, target: Interpreter) -> Execution | None:
@@ -48,25 +51,27 @@ def retaken(run: Execution, target: Interpreter) -> Execution | None:
     if first is None:
         return None
     steps: list[Taken] = []
-    for wanted in map(_label, run.steps):
+    for wanted in map(label_of, run.steps):
         enabled = target.steps(steps[-1].state if steps else first)
-        step = next((each for each in enabled if isinstance(each, Taken) and _label(each) == wanted), None)
+        step = next((each for each in enabled if isinstance(each, Taken) and label_of(each) == wanted), None)
         if step is None:
             return None
         steps.append(step)
     return Execution(first, steps)
 
 
-def _label(step: Taken) -> tuple[int, list[Value]]:
-    return step.action, [value for _, value in step.choices]
+def label_of(step: Taken) -> tuple[int, tuple[Value, ...]]:
+    """The action of a step, and its choices."""
+    return step.action, tuple(value for _, value in step.choices)
 
 
-@frozen
-class _Pattern:
-    """Extends the values of constants from the `old` domains to the `new` ones."""
+@dataclass
+class Resizing:
+    """Extends values from the `old` domains to the `new` ones, which have longer orders, and restricts them again."""
 
     old: Domains
     new: Domains
+    _differs: dict[ty.Type, bool] = field(default_factory=dict)
 
     def extended(self, type_: ty.Type, value: Value) -> Value:
         span = self.new.spec.span
@@ -91,6 +96,32 @@ class _Pattern:
             case _:
                 assert_never(type_)
 
+    def restricted(self, type_: ty.Type, value: Value) -> Value:
+        """The value without the entries and members for new elements. Other new elements remain."""
+        match type_:
+            case _ if value is None or not self.differs(type_):
+                return value
+            case ty.Option(item):
+                return self.restricted(item, value)
+            case ty.Record() | ty.Message():
+                return self.by_fields(type_, value, self.restricted)
+            case ty.Seq(_, item):
+                return tuple(self.restricted(item, each) for each in value)
+            case ty.Map(key, item):
+                entries = zip(self.new.values(key, self.new.spec.span), value, strict=True)
+                return tuple(self.restricted(item, each) for k, each in entries if self.old.has(key, k))
+            case ty.Set(item):
+                members = (self.restricted(item, each) for each in value)
+                return frozenset(each for each in members if self.old.has(item, each))
+            case ty.Bag(item):
+                return tuple((self.restricted(item, each), copies) for each, copies in value)
+            case ty.Queue():
+                return tuple((kind, self.restricted(ty.Message(kind), each)) for kind, each in value)
+            case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+                return value
+            case _:
+                assert_never(type_)
+
     def wrapped(self, type_: ty.Type, value: Value) -> Value:
         """The old key or member that a new one is like."""
         match type_:
@@ -110,8 +141,10 @@ class _Pattern:
                 assert_never(type_)
 
     def by_fields(self, type_: ty.Record | ty.Message, value: Value, f: Callable[[ty.Type, Value], Value]) -> Value:
-        return tuple(f(field, each) for (_, field), each in zip(self.new.fields(type_), value, strict=True))
+        return tuple(f(part, each) for (_, part), each in zip(self.new.fields(type_), value, strict=True))
 
     def differs(self, type_: ty.Type) -> bool:
-        orders = (part.name for part in parts(self.new.spec, type_) if isinstance(part, ty.Order))
-        return any(self.old.sizes[name] != self.new.sizes[name] for name in orders)
+        if type_ not in self._differs:
+            orders = (part.name for part in parts(self.new.spec, type_) if isinstance(part, ty.Order))
+            self._differs[type_] = any(self.old.sizes[name] != self.new.sizes[name] for name in orders)
+        return self._differs[type_]

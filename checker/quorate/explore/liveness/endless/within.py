@@ -2,30 +2,50 @@
 
 from __future__ import annotations
 
-from quorate.explore.liveness.endless.facts import Facts
-from quorate.explore.liveness.endless.larger import larger
-from quorate.explore.liveness.endless.search import SPARE
-from quorate.explore.liveness.endless.system import Bounds
-from quorate.explore.liveness.fair_steps import Enabled, FairSteps
-from quorate.interpret.interpreter import State
+from collections.abc import Iterator
+
+from quorate.explore.liveness.endless.counterparts import Counterparts
+from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
+from quorate.explore.liveness.state_space import SearchBudget
+from quorate.interpret.interpreter import Interpreter, State, Taken
 
 
 class StepsWithin(FairSteps):
-    """A step that chooses an element after the last one counts as enabled and is never taken, as with `.next`."""
+    """A step that chooses an element after the last one counts as enabled and is never taken, as with `.next`.
 
-    def __init__(self, bounds: Bounds) -> None:
-        longer = {name: 2 * size + SPARE for name, size in bounds.orders.items()}
-        super().__init__(larger(bounds.instance, bounds.instance.spec, longer))
-        self._facts = Facts(self.interpreter.instance.worlds[0].domains, tuple(longer))
-        self._sizes = tuple(bounds.orders.values())
+    All states and steps are those of the instance. A state gains a group only if each run to it enables that group with
+    longer orders. So no run is lost that is fair there, but a run that is fair here needs to be confirmed.
+    """
+
+    def __init__(self, instance: Interpreter, counterparts: Counterparts, budget: SearchBudget) -> None:
+        """Raises OutOfBudget."""
+        super().__init__(instance)
+        self._gained: dict[State, frozenset[Group]] = {}
+        for state, counterpart in _pairs(instance, counterparts):
+            budget.check()
+            groups = frozenset[Group]() if counterpart is None else counterparts.groups(counterpart)
+            self._gained[state] = groups & self._gained.get(state, groups)
 
     def enabled(self, state: State) -> Enabled:
         found = super().enabled(state)
-        steps, cut = [], set(found.cut)
-        for step in found.steps:
-            facts = (self._facts.of_choices(step.taken), *self._facts.of_state(step.taken.state))
-            if all(at < self._sizes[order] for fact in facts for order, at in fact.elements):
-                steps.append(step)
-            elif step.group is not None:
-                cut.add(step.group)
-        return Enabled(tuple(steps), frozenset(cut), found.bounded or len(steps) < len(found.steps))
+        gained = self._gained[state] - found.groups
+        return Enabled(found.steps, found.cut | gained, found.bounded or bool(gained))
+
+
+def _pairs(instance: Interpreter, counterparts: Counterparts) -> Iterator[tuple[State, State | None]]:
+    """Each reachable state with the counterparts that its runs lead to, and with None if one of them has none that
+    agrees with it."""
+
+    def paired(state: State, other: State | None) -> tuple[State, State | None]:
+        return state, other if other is not None and counterparts.agree(state, other) else None
+
+    todo = [paired(state, each) for state in instance.initial() for each in counterparts.of_initial(state) or (None,)]
+    seen = set(todo)
+    while todo:
+        state, counterpart = todo.pop()
+        yield state, counterpart
+        steps = [step for step in instance.steps(state) if isinstance(step, Taken)]
+        for step, other in zip(steps, counterparts.of_steps(steps, counterpart), strict=True):
+            if (after := paired(step.state, other)) not in seen:
+                seen.add(after)
+                todo.append(after)
