@@ -243,8 +243,8 @@ class Symbols:
     links: dict[tuple[NodeType, NodeType], tuple[ir.VariableDecl, ...]] = field(default_factory=dict)
     # kinds of messages that some formula mentions with `sent`
     history: frozenset[str] = frozenset()
-    # kinds of messages whose sending can be seen without receiving them: with `sent`, `flying` or `after … lie`
-    observed: frozenset[str] = frozenset()
+    # kinds of messages for which one lie at a time is enough: only handlers see them, and nothing else sends a lie
+    single_lies: frozenset[str] = frozenset()
     # kinds of messages that some role handles
     handled: frozenset[str] = frozenset()
     # whether some formula reads a bag or the queues

@@ -299,8 +299,7 @@ class Declarations:
         symbols.handled = frozenset(h.message.text for h in handlers)
         trees = [tree for tree in s.walk(self.items) if isinstance(tree, s.Sent | s.SentDomain)]
         symbols.history = frozenset(tree.message.text for tree in trees if not tree.flying)
-        lies = (item.target[-1] for item in self._of(s.AfterItem) if "lie" in (word.text for word in item.target))
-        symbols.observed = frozenset(word.text for word in (*(tree.message for tree in trees), *lies))
+        symbols.single_lies = self._single_lies()
         if symbols.messages:  # in case the network has an error
             symbols.network = ir.Network("set", False)
         networks = [*self._of(s.NetworkItem)]
@@ -317,6 +316,15 @@ class Declarations:
             hint = "add `network lossy, duplicating, reordering`, or a more reliable network"
             message = "this spec declares messages, but no `network`"
             symbols.report.add("Q0405", message, first.span, hint)
+
+    def _single_lies(self) -> frozenset[str]:
+        """The kinds of messages that the spec only handles, and sends from the node that takes the step."""
+        in_roles = s.walk(tuple(self._of(s.RoleItem)))
+        own = {id(tree) for tree in in_roles if isinstance(tree, s.SendStatement) and tree.sender is None}
+        others = (x for x in s.walk(self.items) if id(x) not in own and not isinstance(x, s.HandlerItem | s.WaitItem))
+        named = [word for tree in others if isinstance(word := vars(tree).get("message"), s.Word)]
+        named += (item.target[-1] for item in self._of(s.AfterItem) if "lie" in (word.text for word in item.target))
+        return frozenset(self.symbols.messages) - {word.text for word in named}
 
     def _declared_network(self, item: s.NetworkItem) -> ir.Network:
         report = self.symbols.report

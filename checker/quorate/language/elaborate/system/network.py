@@ -176,9 +176,8 @@ class Networking:
     def is_absent(self, decl: ir.MessageDecl, message: ir.Construct, span: Span) -> ir.Expr:
         """The condition under which sending a Byzantine message again has an effect.
 
-        The message must not be in transit. If nothing observes the messages of a queue, it must be empty: a lie can as
-        well be sent when it is next to arrive. In proofs that do not know the messages in transit, the condition is
-        true.
+        The message must not be in transit. A queue with only kinds in `single_lies` must be empty: a lie can as well be
+        sent when it is next to arrive. In proofs that do not know the messages in transit, the condition is true.
         """
         if self._forgets and decl.name in self.symbols.handled:
             return build.truth(True, span)
@@ -186,7 +185,7 @@ class Networking:
             *_, sender, receiver = message.fields
             waiting = self._queue(decl, sender, receiver, span)
             assert isinstance(waiting.type, t.Queue)
-            if not self.symbols.observed.isdisjoint(waiting.type.kinds):
+            if not self.symbols.single_lies.issuperset(waiting.type.kinds):
                 waiting = ir.InTransit(self._channels(decl, span), message.fields, type=t.Bag(message.type), span=span)
             length = ir.QueueLength(type=t.Int(), span=span, operand=waiting)
             return build.compare(length, "==", ir.Const(type=t.Int(), span=span, value=0))

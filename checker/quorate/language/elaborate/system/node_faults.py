@@ -208,7 +208,7 @@ class Failures:
         sent = ir.Construct(type=t.Message(decl.name), span=span, fields=tuple(parts))
         networking = Networking(self.symbols)
         rounds = Rounds(self.symbols)
-        first = rounds.no_lie_in_flight(decl) if rounds.exist and decl.name not in self.symbols.observed else None
+        first = rounds.no_lie_in_flight(decl) if rounds.exist and decl.name in self.symbols.single_lies else None
         new = ir.Require(first or networking.is_absent(decl, sent, span), span)
         guards = (ir.Require(lies, span), *rounds.arrival(), new)
         body = (*guards, *networking.send(decl, sent, None, span))

@@ -66,8 +66,8 @@ class Rounds:
     def no_lie_in_flight(self, decl: ir.MessageDecl) -> ir.Expr:
         """The condition that no Byzantine message of this kind is in transit.
 
-        One at a time is enough if nothing observes them: the next can follow after it has arrived, and one that never
-        arrives has no effect.
+        One at a time is enough for `single_lies`: the next can follow after it has arrived, and one that never arrives
+        has no effect.
         """
         binder = self._under_way(decl)
         lies = self.symbols.is_byzantine(build.sender(decl, build.use(binder)))
