@@ -264,3 +264,80 @@ def test_a_step_that_only_sends_an_unhandled_message_is_taken():
         Node = 1
     """
     assert status(text, "Logs") is Status.HOLDS
+
+
+FOOLED = """
+sort Node
+constant faulty: Set[Node]
+message Val(v: 0..1) from Node to Node
+network synchronous
+role Node
+    fault byzantine where self in faulty
+    durable fooled: Bool = false
+    action tick
+        skip
+    on Val(m)
+        fooled := m.v == 1
+initially
+    forall n, m in Node: send Val(0) from n to m
+invariant I
+    forall n in Node: not n.fooled
+instance two
+    Node = 2
+    faulty = {n1}
+    allow deadlock
+"""
+
+OVERTAKEN = """
+sort Src
+sort Dst
+constant faulty: Set[Src]
+message M(v: 0..1) from Src to Dst
+message Mark from Src to Dst
+network fifo
+role Src
+    fault byzantine where self in faulty
+role Dst
+    durable open: Bool = false
+    durable got: 0..2 = 0
+    on M
+        require open and got < 2
+        got := got + 1
+    on Mark
+        open := false
+state started: Bool = false
+action start(s in Src, d in Dst)
+    require not started
+    started := true
+    d.open := true
+    send Mark from s to d
+invariant I
+    forall d in Dst: d.got < 2
+instance one
+    Src = 1
+    Dst = 1
+    faulty = {s0}
+    messages <= 3
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize(("text", "steps"), [(FOOLED, 3), (OVERTAKEN, 5)], ids=["rounds", "fifo"])
+def test_a_lie_does_not_wait_for_a_message_from_outside_of_roles(text, steps):
+    assert len(result(verdict_of(text), "I").trace.steps) == steps
+
+
+def test_a_fair_run_does_not_stop_before_an_unhandled_message_is_sent():
+    text = """
+        sort Node
+        message M to Node
+        network reordering
+        action tell(n in Node)
+            fair
+            send M to n
+        liveness L
+            eventually false
+        instance one
+            Node = 1
+        """
+    assert [step.action for step in result(verdict_of(text), "L").trace.steps] == ["tell"]

@@ -34,7 +34,7 @@ def needs_losses(spec: ir.Spec) -> bool:
 def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     """The spec whose runs decide the liveness properties of an instance. It has no other claims, and no limits yet."""
     relevant = replace(spec, properties=tuple(p for p in spec.properties if p.kind == "assume"))
-    unlimited = for_instance(relevant, replace(decl, limits=()), errors=HistoryErrors.OF_SENDS)
+    unlimited = for_instance(relevant, replace(decl, limits=()), errors=HistoryErrors.OF_SENDS, fair_runs=True)
     return _with_losses(unlimited, counted="messages" in dict(decl.limits)) if needs_losses(unlimited) else unlimited
 
 

@@ -35,15 +35,20 @@ ALLOWED = Allowlist(
 
 
 def without_history(
-    spec: ir.Spec, constraints: tuple[ir.Expr, ...] = (), errors: HistoryErrors = HistoryErrors.UNSTORED
+    spec: ir.Spec,
+    constraints: tuple[ir.Expr, ...] = (),
+    errors: HistoryErrors = HistoryErrors.UNSTORED,
+    *,
+    fair_runs: bool = False,
 ) -> ir.Spec:
     """The spec without ghost state and sets of sent messages on which no property, step or constraint depends.
 
-    The same steps are enabled or pass a bound, because what can fail in a message is still evaluated.
+    The same steps are enabled or pass a bound, because what can fail in a message is still evaluated. For
+    `fair_runs`, the same fair steps also change the state.
     """
     if why_history_is_kept(spec, constraints):
         return spec
-    history = _History(spec, constraints, errors)
+    history = _History(spec, constraints, errors, fair_runs)
     return _without_variables(spec, history, history.names - history.needed())
 
 
@@ -113,7 +118,7 @@ class _History:
     are `checked`, these parts include all that can fail.
     """
 
-    def __init__(self, spec: ir.Spec, constraints: Iterable[ir.Expr], errors: HistoryErrors) -> None:
+    def __init__(self, spec: ir.Spec, constraints: Iterable[ir.Expr], errors: HistoryErrors, fair_runs: bool) -> None:
         self.errors = errors
         self.names = frozenset(v.name for v in spec.variables if _is_history(spec, v))
         self.sources: dict[str, set[str]] = {name: set() for name in self.names}
@@ -132,7 +137,8 @@ class _History:
             self.read |= self._reads(formula)
         taken = {step.action for property_ in spec.liveness for clause in property_.clauses for step in clause.taken}
         for action in spec.actions:
-            if action.qualified in taken:  # it counts only if it changes something, which may be just the sent messages
+            if action.qualified in taken or (fair_runs and action.fairness is not None):
+                # it counts only if it changes something, which may be just the sent messages
                 self.read |= {p.variable for p in reached(spec, action.body) if isinstance(p, ir.Assign)} - self._copies
             for binder in action.parameters:
                 self._choose(binder)

@@ -20,7 +20,9 @@ from quorate.language.traverse import freshened, statements, subterms, unused_ui
 from quorate.source import Span
 
 
-def for_instance(spec: ir.Spec, instance: ir.InstanceDecl, errors: HistoryErrors = HistoryErrors.UNSTORED) -> ir.Spec:
+def for_instance(
+    spec: ir.Spec, instance: ir.InstanceDecl, errors: HistoryErrors = HistoryErrors.UNSTORED, *, fair_runs: bool = False
+) -> ir.Spec:
     """The spec with the properties and limits of the instance, and without state that does not affect them."""
     if instance.only is not None:
         wanted = {*instance.only}
@@ -31,7 +33,7 @@ def for_instance(spec: ir.Spec, instance: ir.InstanceDecl, errors: HistoryErrors
         spec = replace(spec, properties=kept, liveness=liveness, rankings=rankings)
     if not spec.liveness:
         spec = without_liveness(spec)
-    return with_bounds(without_history(spec, instance.constraints, errors), instance)
+    return with_bounds(without_history(spec, instance.constraints, errors, fair_runs=fair_runs), instance)
 
 
 # --- limits -----------------------------------------------------------------------------------------
