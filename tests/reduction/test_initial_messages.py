@@ -1,65 +1,36 @@
-"""The reduced search begins with the messages of `initially`."""
-
-from __future__ import annotations
+"""The reduced search steps aside if the initial states depend on the messages in transit."""
 
 import pytest
-import quorate
-from quorate.native.build import find_compiler
-from quorate.verdict import Status
+from quorate.explore.engine import Unavailable
+from quorate.explore.problem import Options, problem
+from quorate.reduction.widening import widened
 
-pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+from tests.explore.exploring import interpreter_of
 
-BATON = """spec Baton
+SPEC = """
 sort Node
-{first}
-message Baton to Node
-message Unread to Node
-network {network}
+message M(v: 0..2) to Node
+network reordering
+state k: 0..2 = any
 role Node
-    durable runs: Bool = false
-    durable waves: Bool = false
-    on Baton
-        require not runs
-        runs := true
-    action hand_over(n in Node)
-        require runs and n != self
-        runs := false
-        send Baton to n
-    action wave
-        waves := true
+    durable x: 0..2 = 0
+    on M(m)
+        x := m.v
+invariant I
+    forall n in Node: n.x <= k
+instance one
+    Node = 1
 initially
-    send Baton to first
-    send Unread to first
-invariant OneRunner
-    forall a, b in Node: a.runs and b.runs => a == b
-reachable Waving
-    exists n in Node: n.waves
-{more}
-instance three
-    Node = 3
-    allow deadlock
-    {value}
+    forall n in Node: send M(0) to n
 """
-SET = "lossy, duplicating, reordering"
-FIXED = {"first": "constant first: Node", "value": "first = n0", "network": SET, "more": ""}
-CHOSEN = {**FIXED, "first": "state first: Node = any", "value": ""}
-OBSERVED = "reachable Early\n    exists n in Node: sent Baton to n and not sent Baton to first or n.waves and n.runs"
 
 
-@pytest.mark.parametrize(
-    ("parts", "status"),
-    [
-        pytest.param(FIXED, Status.VIOLATED, id="to a constant"),
-        pytest.param(CHOSEN, Status.VIOLATED, id="to any node"),
-        pytest.param({**CHOSEN, "more": OBSERVED}, Status.VIOLATED, id="exact", marks=pytest.mark.slow),
-        pytest.param({**CHOSEN, "network": "reordering"}, Status.HOLDS, id="in a bag", marks=pytest.mark.slow),
-    ],
-)
-def test_the_verdict_is_that_of_the_interpreter(parts: dict[str, str], status: Status) -> None:
-    spec = quorate.loads(BATON.format(**parts))
-    plain, reduced = (
-        {p.name: p.status for p in spec.check(engine=engine, stop_at_first=False).properties}
-        for engine in ("interpreter", "reduced")
-    )
-    assert plain == reduced
-    assert (reduced["OneRunner"], reduced["Waving"]) == (status, Status.REACHED)
+@pytest.mark.parametrize("line", ["k == copies(flying M)", "forall n in Node: send M(copies(flying M)) to n"])
+def test_initially_cannot_read_the_messages_in_transit(line):
+    with pytest.raises(Unavailable, match="messages in transit"):
+        widened(problem(interpreter_of(f"{SPEC}    {line}\n"), Options()))
+
+
+def test_initial_messages_can_depend_on_the_state():
+    text = SPEC.replace("M(0)", "M(k)")
+    assert widened(problem(interpreter_of(text), Options())).interpreter.spec.network.kind == "set"

@@ -18,6 +18,7 @@ from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.endless import reached
 from quorate.language.history import HistoryErrors
 from quorate.language.liveness import without_liveness
 from quorate.language.load import reload
@@ -64,6 +65,8 @@ def widened(problem: Problem) -> Problem:
         spec = _with_ghosts_of(spec, without_liveness(reload(spec, "set")), decl)
     except SpecError as error:
         raise Unavailable(f"it needs the set of all sent messages: {error.diagnostics[0].message}") from None
+    if any(isinstance(part, ir.InTransit) for part in reached(spec, (spec.variables, spec.initially, spec.actions))):
+        raise Unavailable("an initial state or a step depends on the messages in transit")
     wider = problem_of(Interpreter(instantiate(spec, decl)), Options())
     if [goal.span for goal in wider.goals] != [goal.span for goal in problem.goals]:
         raise Unavailable("the properties are different for the set of all sent messages")
