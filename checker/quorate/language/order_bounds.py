@@ -13,7 +13,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.language.elaborate import build
-from quorate.language.traverse import children, free, freshened, substitute, subterms
+from quorate.language.traverse import bottom_up, children, free, freshened, substitute, subterms
 from quorate.source import Span
 
 LAST = "last "
@@ -104,6 +104,27 @@ class OrderBounds:
         else:
             inner = (*self.conditions(where), *_if(where, self.conditions(body)))
         return (*domain, *(build.quantified("forall", (first,), condition) for condition in inner))
+
+
+class _NoConditions(Exception):
+    """The expression repeats an operation that can reach the end of an order."""
+
+
+def false_past_the_end(formula: ir.Expr, analysis: Analysis, uids: Iterator[int]) -> ir.Expr:
+    """The formula, but false where it needs an element past the end of an order, if there are conditions for that."""
+
+    def with_last(expr: ir.Expr) -> ir.Expr:
+        if not (isinstance(expr, ir.Read) and expr.name.startswith(LAST)):
+            return expr
+        each = ir.Binder("element", next(uids), expr.type, None, expr.span)
+        return ir.Extreme("max", each, None, build.use(each), type=expr.type, span=expr.span)
+
+    try:
+        conditions = OrderBounds(analysis, uids, _NoConditions).conditions(formula)
+    except _NoConditions:
+        return formula
+    guards = [freshened(bottom_up(condition, with_last), uids) for condition in conditions]
+    return ir.And((*guards, formula), type=ty.Bool(), span=formula.span) if guards else formula
 
 
 def _last(expr: ir.Expr) -> ir.Expr | None:

@@ -16,6 +16,7 @@ from quorate.language.analysis import Analysis
 from quorate.language.endless import reached
 from quorate.language.history import HistoryErrors, without_assertions, without_history
 from quorate.language.liveness import without_liveness
+from quorate.language.order_bounds import false_past_the_end
 from quorate.language.traverse import freshened, statements, subterms, unused_uids
 from quorate.source import Span
 
@@ -56,7 +57,7 @@ def with_constraints(spec: ir.Spec, constraints: tuple[ir.Expr, ...]) -> ir.Spec
 
     def within(constraint: ir.Expr) -> ir.Within:
         bound = Constraint(" ".join(constraint.span.text.split()))
-        return ir.Within(freshened(constraint, uids), bound, constraint.span)
+        return ir.Within(false_past_the_end(freshened(constraint, uids), analysis, uids), bound, constraint.span)
 
     def constrained(action: ir.ActionDecl) -> ir.ActionDecl:
         changed = written(spec, action)
