@@ -95,7 +95,8 @@ def test_induction_on_an_instance_refuses_the_messages_in_transit(network: str) 
         return [p.name for p in found.properties if p.status is Status.HOLDS]
 
     assert proved("    check Bounded\n") == ["Bounded"]
-    for lines in ("", "    check Bounded\n    constraint copies(flying Work) <= 1\n"):
+    others = ("    constraint copies(flying Work) <= 1\n", "initially\n    copies(flying Work) == 0\n")
+    for lines in ("", *(f"    check Bounded\n{line}" for line in others)):
         with pytest.raises(SpecError, match="do not support the messages in transit"):
             proved(lines)
 

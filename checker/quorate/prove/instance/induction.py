@@ -101,7 +101,8 @@ def _refuse_messages_in_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> None:
     """Raises SpecError (Q0902) for a formula that reads a bag or a queue, which the message set has replaced."""
     analysis = Analysis(spec)
     checked = (p for p in spec.properties if decl.only is None or p.name in decl.only or p.kind == "terminal")
-    for formula in (*(clause for p in checked for clause in p.clauses), *decl.constraints):
+    initial = (*spec.initially, *(v.initial for v in spec.variables if v.initial is not None))
+    for formula in (*(clause for p in checked for clause in p.clauses), *decl.constraints, *initial):
         if any(isinstance(part, ir.InTransit) for part in subterms(analysis.inlined(formula, count()))):
             message = "proofs do not support the messages in transit in a bag or a queue"
             hint = "`quorate check` decides it for an instance"
