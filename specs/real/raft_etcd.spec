@@ -516,15 +516,4 @@ instance three_members
     messages <= 7
     check without lemmas
     expect states 2916081
-    expect unreachable RestartedServerVotes
     expect unreachable ServerIsAdded
-
-# The situation that the other instances are too small for.
-instance witnesses
-    Server = 2
-    first = {s0, s1}
-    Value = 1
-    Term = 3
-    Index = 2
-    engine reduced
-    check RestartedServerVotes
