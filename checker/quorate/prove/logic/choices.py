@@ -14,7 +14,7 @@ from functools import lru_cache
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.symbols import BuiltIn, Element, LogicVariable, Objects, Stored, Uninterpreted
+from quorate.prove.logic.symbols import BuiltIn, Element, Folded, LogicVariable, Objects, Stored, Uninterpreted
 from quorate.prove.logic.terms import Choice, Name, Rank, Selection, Term
 from quorate.support.frozen import frozen
 
@@ -101,10 +101,12 @@ class _Lifting:
         return x.sort != t.BOOL and not x.quantified and not is_literal and not self.is_kept(x)
 
     def is_kept(self, x: Term) -> bool:
-        """Whether the term is made of constants that are to be kept."""
+        """Whether the term is made of constants that are to be kept, or has a folded definition, which may be one."""
         if self.kept is None:
             return False
-        owners = (y.name.owner for y in t.subterms(x) if isinstance(y.name, Uninterpreted))
+        owners = [y.name.owner for y in t.subterms(x) if isinstance(y.name, Uninterpreted)]
+        if any(isinstance(owner, Folded) for owner in owners):
+            return True
         return not x.free and all(isinstance(owner, Stored) and owner.name in self.kept for owner in owners)
 
 
