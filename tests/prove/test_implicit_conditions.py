@@ -91,7 +91,8 @@ def test_check_reports_an_undefined_domain_of_a_liveness_property():
     assert "Undefined" in violated(checked(FOR_SOME, instance="Node = 2"))
 
 
-def test_a_maximum_of_the_entries_that_differ_from_a_constant_gives_no_last_element():
+@pytest.mark.parametrize("first", ["c", "first", "first_of(n)"])
+def test_a_maximum_of_the_entries_that_differ_from_a_constant_gives_no_last_element(first):
     text = """
         sort Node
         sort Value
@@ -102,6 +103,9 @@ def test_a_maximum_of_the_entries_that_differ_from_a_constant_gives_no_last_elem
         state m: Map[Node, Map[Term, Value]] = [n in Node -> [t in Term -> c]]
         state now: Term = zero
         state done: Bool = false
+        define first = c
+        define first_of(n in Node) = c
+        folded first, first_of
         action tick
             now := now.next
         action finish
@@ -111,7 +115,8 @@ def test_a_maximum_of_the_entries_that_differ_from_a_constant_gives_no_last_elem
         lemma Flat
             forall n in Node, t in Term: m[n][t] == c
         lemma Mention
-            forall n in Node: (exists t in Term: m[n][t] != c) => m[n][max t in Term where m[n][t] != c] != c
+            forall n in Node: (exists t in Term: m[n][t] != c) => m[n][max t in Term where m[n][t] != FIRST] != c
+            forall n in Node: (max t in Term where t == zero or m[n][t] != FIRST) == zero
         lemma Last
             exists t in Term: forall u in Term: u <= t
         proof Last from Flat, Mention
@@ -120,7 +125,31 @@ def test_a_maximum_of_the_entries_that_differ_from_a_constant_gives_no_last_elem
         proof Ends
             decreases {b in Bool | not done}
     """
-    assert proved(proof(text, options=replace(OPTIONS, timeout=0.3))) == {"Flat", "Mention"}
+    assert proved(proof(text.replace("FIRST", first), options=replace(OPTIONS, timeout=0.3))) == {"Flat", "Mention"}
+
+
+@pytest.mark.parametrize("mention", ["define unused = size(Ballot)", "reachable Many\n            size(Ballot) > 2"])
+def test_a_size_outside_of_steps_does_not_give_an_order_an_end(mention):
+    found = proof(f"""
+        order Ballot from zero
+        state highest: Ballot = zero
+        state ready: Bool = false
+        state done: Bool = false
+        action preempt(b in Ballot)
+            require b > highest
+            highest := b
+            ready := false
+        action advance
+            fair
+            done := ready
+            ready := true
+        liveness Decides
+            eventually done
+        proof Decides
+            decreases {{b in Ballot | b > highest}}, {{k in Bool | not ready}}, {{k in Bool | not done}}
+        {mention}
+    """)
+    assert not proved(found) and "Ballot has no end" in found.properties[0].message
 
 
 # --- types and initial states

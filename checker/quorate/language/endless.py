@@ -25,11 +25,11 @@ def endless_orders(spec: ir.Spec) -> frozenset[str]:
     compared = {part.left.type for part in steps if isinstance(part, ir.Binary) and part.operator in _COMPARISONS}
     compared |= {part.key.type for part in steps if isinstance(part, ir.Extreme)}
     moving = {part for type_ in compared for part in parts(spec, type_)} & _chosen(spec, steps)
+    moving -= node_types(spec) | {part.of for part in steps if isinstance(part, ir.SizeOf)}
     return frozenset(
         order.name
         for order in spec.orders
-        if order.name in stepped
-        or (ty.Order(order.name) in moving and not names_nodes(spec, order.name) and not _acts(spec, order))
+        if order.name in stepped or (ty.Order(order.name) in moving and not _acts(spec, order))
     )
 
 

@@ -64,7 +64,7 @@ def bounds_of(instance: Instance, spec: ir.Spec) -> Bounds:
     """The bounds of an instance. `spec` is its spec without limits."""
     sizes, given, kinds = instance.worlds[0].domains.sizes, dict(instance.decl.limits), {a.kind for a in spec.actions}
     used = in_use(spec)  # a longer order would change the meaning of a step that counts its elements
-    endless = sorted(endless_orders(spec) | endless_orders(used))
+    endless = sorted(endless_orders(spec))
     orders = {name: sizes[name] for name in endless if not names_nodes(used, name)}
     limits = {name: given[name] for name, counted in LIMITED.items() if name in given and kinds.intersection(counted)}
     return Bounds(instance, spec, orders, limits, given.get("messages"))
