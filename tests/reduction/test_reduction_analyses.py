@@ -38,7 +38,7 @@ def problem_with(text: str, base: str = BASE) -> Problem:
 
 def cause_in(text: str) -> Cause | None:
     asked = problem_with(text)
-    use = exact_kinds(uses_of_sent(asked.interpreter.spec, asked.goals)).get("Ask")
+    use = exact_kinds(uses_of_sent(asked.interpreter.spec, asked.goals, asked.stop_on)).get("Ask")
     return use and use.cause
 
 
@@ -73,6 +73,10 @@ STEPS = {
     "require asked(b) or a.round.prev == zero": Cause.PARTIAL,
     "require (asked(b) and a.round.next == b.round) or a == b": Cause.PARTIAL,
     "require exists m in sent Ask: m.round.next == a.round": Cause.PARTIAL,
+    # The end of an order at one element would hide an undefined operation at the next.
+    "require forall n in Node: the n.last == zero and asked(n) and n.round.next == a.round": Cause.PARTIAL,
+    "require not exists n in Node: the n.last == zero or not asked(n) or n.round.next == a.round": Cause.PARTIAL,
+    "require forall n in Node: asked(n) and the n.last == zero": None,
 }
 
 
@@ -97,6 +101,16 @@ PROPERTIES = {
 @pytest.mark.parametrize("text", PROPERTIES)
 def test_a_use_in_a_property_is_monotone_only_if_more_messages_keep_the_finding(text: str) -> None:
     assert cause_in(text.replace(": ", "\n    ", 1)) is PROPERTIES[text]
+
+
+@pytest.mark.parametrize(
+    ("options", "exact"),
+    [(Options(), False), (Options(known=frozenset({"P"})), True), (Options(stop_at_first=False), True)],
+)
+def test_only_a_violation_that_ends_the_search_may_hide_an_undefined_operation(options: Options, exact: bool) -> None:
+    text = "invariant P\n    forall n in Node: not asked(n) and the n.last == zero\n"
+    asked = problem(interpreter_of(BASE + text + INSTANCE), options)
+    assert [each.exact for each in split(asked).observed] == [exact]
 
 
 def test_only_literals_narrow_the_observed_messages() -> None:

@@ -7,7 +7,7 @@ each of its findings and each of its undefined operations, unless it shows a fin
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Container, Iterable, Sequence
 from dataclasses import replace
 from enum import Enum, auto
 from typing import cast
@@ -53,13 +53,13 @@ class SentUse:
     span: Span
 
 
-def uses_of_sent(spec: ir.Spec, goals: Iterable[Goal]) -> tuple[SentUse, ...]:
-    """The uses of `sent` in a spec that is specialised for an instance."""
+def uses_of_sent(spec: ir.Spec, goals: Iterable[Goal], stop_on: Container[int] = ()) -> tuple[SentUse, ...]:
+    """The uses of `sent` in a spec that is specialised for an instance. `stop_on`: the goals that end the search."""
     analysis, uses = Analysis(spec), list[SentUse]()
     for action in spec.actions:
         uses += _Walk(analysis, action).action(action)
-    for goal in goals:
-        uses += _Walk(analysis, goal).goal(goal)
+    for subject, goal in enumerate(goals):
+        uses += _Walk(analysis, goal).goal(goal, subject in stop_on)
     return tuple(uses)
 
 
@@ -127,12 +127,12 @@ class _Walk:
     def is_inbox(self, action: ir.ActionDecl, binder: ir.Binder) -> bool:
         return action.handles and binder is action.parameters[-1] and isinstance(binder.domain, ir.Read)
 
-    def goal(self, goal: Goal) -> list[SentUse]:
+    def goal(self, goal: Goal, ends_search: bool) -> list[SentUse]:
         place = _Place(not goal.is_violation, Cause.PROPERTY, settles=not goal.is_violation)
-        if goal.kind == "reachable":  # a witness does not end the search, so it must not hide an undefined operation
-            place = replace(place, settles=None)
-        elif goal.kind == "step":
+        if goal.kind == "step":
             place = _Place(None, Cause.STEP_PROPERTY)
+        elif goal.kind == "reachable" or (goal.is_violation and not ends_search):
+            place = replace(place, settles=None)  # the search goes on, so this must not hide an undefined operation
         self.junction([(clause, False) for clause in goal.clauses], False, place)
         return self.uses
 
@@ -209,6 +209,8 @@ class _Walk:
                 self.each(then, otherwise, place=place)
             case ir.Quantified(kind, binders, where, body):
                 exists = kind == "exists"
+                if not isinstance(self.owner, Goal) and self.may_pass_an_end(expr):
+                    place = place.part()  # an end at one element can hide an undefined operation at another
                 self.domains(binders, expr, place.part().negated(not exists))
                 test = [] if where is None else [(where, not exists)]
                 self.junction([*test, (body, False)], not exists, place.part(exists))

@@ -20,7 +20,8 @@ def split(problem: Problem) -> Split:
     require(locality.ALLOWED, problem)
     spec = problem.interpreter.spec
     places = locality.locality(spec)
-    observed = (Observed(use.kind, use.pattern, use.cause is not None) for use in uses_of_sent(spec, problem.goals))
+    uses = uses_of_sent(spec, problem.goals, problem.stop_on)
+    observed = (Observed(use.kind, use.pattern, use.cause is not None) for use in uses)
     return Split(places.local, places.owners, tuple(dict.fromkeys(observed)))
 
 
@@ -52,7 +53,7 @@ def obstacles(problem: Problem) -> Iterator[str]:
     spec = problem.interpreter.spec
     if unknown := ghost_fields.ALLOWED.obstacle(spec, *problem.goals):
         yield f"all fields of ghost records are kept: {unknown}"
-    yield from map(_exact, exact_kinds(uses_of_sent(spec, problem.goals)).values())
+    yield from map(_exact, exact_kinds(uses_of_sent(spec, problem.goals, problem.stop_on)).values())
     steps = {
         access.action.qualified: access
         for access in locality.locality(spec).foreign
