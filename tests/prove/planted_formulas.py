@@ -236,7 +236,7 @@ FORMULAS = {
     "range_is_not_checked": fault(OFFERS, transitions._Taking.assigned, "if has_range(", "if False and has_range("),
     "unwrap_is_total": fault(OFFERS, definedness._operation, "e.option(expr.operand, env).some", "t.TRUE"),
     "or_guards_like_and": fault(OFFERS, definedness._in_turn, "t.not_(value) if until else value", "value"),
-    "clause_is_taken_as_total": fault(OFFERS, Analysis._total_root, "_ALWAYS_DEFINED.has_root(expr)", "True"),
+    "clause_is_taken_as_total": fault(OFFERS, Analysis.total_root, "_ALWAYS_DEFINED.has_root(expr)", "True"),
     "negated_iff": fault(OFFERS, normal_forms.negation_normal, "t.or_(a, b), t.or_", "a, t.or_"),
     "else_ends_the_step": fault(OFFERS, _Lowering.choice, "choice.otherwise + rest", "choice.otherwise"),
     "check_assumes_later_guards": fault(STEPS, transitions._Taking.check, "tuple(self.facts)", "self.facts"),

@@ -47,9 +47,10 @@ class Analysis:
 
         A lookup in a map counts as partial if its keys contain integers, since a key may be out of range.
         """
-        return all(self._total_root(e) for e in subterms(expr))
+        return all(self.total_root(e) for e in subterms(expr))
 
-    def _total_root(self, expr: ir.Expr) -> bool:
+    def total_root(self, expr: ir.Expr) -> bool:
+        """Whether the expression is defined if its operands are."""
         match expr:
             case ir.Extreme() | ir.Recur():
                 return False
