@@ -298,3 +298,41 @@ def test_a_set_that_is_too_large_for_the_interpreter_does_not_contradict_a_proof
     text += "        b := s in subsets(s) minus {{}}\n    invariant I\n        b or not b\n"
     text += "    instance i\n        Node = 21\n"
     assert prove(loaded(text).spec, OPTIONS).assurance is Assurance.PROVED
+
+
+# --- initial messages
+
+WAKING = """
+    sort Node
+    constant K: 0..2
+    message Wake(v: 0..1) to Node
+    message Other to Node
+    network lossy, duplicating, reordering
+    role Node
+        durable chosen: Bool = any
+        durable awake: Bool = false
+        on Wake(m)
+            awake := true
+        on Other(m)
+            skip
+    define woken(n in Node) = sent Wake(0) to n
+"""
+
+
+@pytest.mark.parametrize(
+    ("condition", "claim", "is_true"),
+    [("n.chosen and not woken(n)", "not n.chosen", False), ("woken(n)", "not woken(n)", True)],
+)
+def test_a_definition_in_an_initial_send_reads_the_earlier_messages(condition, claim, is_true):
+    text = f"{WAKING}    initially\n        forall n in Node where {condition}: send Wake(0) to n\n"
+    text += f"    invariant I\n        forall n in Node: {claim}\n"
+    assert proved(proof(text)) == ({"I"} if is_true else set())
+    assert violated(checked(text, instance="Node = 1")) == ({} if is_true else {"I": 0})
+
+
+def test_an_initial_send_that_reads_the_state_does_not_hide_the_range_of_another_kind():
+    sends = "        forall n in Node: send Wake(K) to n\n        forall n in Node where n.chosen: send Other to n\n"
+    text = f"{WAKING}    initially\n{sends}    invariant I\n        K < 2\n"
+    for run in (lambda: proof(text), lambda: checked(text, instance="Node = 1")):
+        with pytest.raises(SpecError, match="outside its range"):
+            run()

@@ -16,7 +16,7 @@ from quorate.language import types as t
 from quorate.language.name_uses import Alternatives, NameUses
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, words
-from quorate.language.traverse import freshened, substitute
+from quorate.language.traverse import freshened, substitute, subterms
 from quorate.source import Diagnostic, Fix, Span, most_similar, replacing
 from quorate.support.frozen import frozen
 
@@ -275,6 +275,18 @@ class Symbols:
         found = self._qualified(qualified)
         assert isinstance(found, Definition) and found.decl is not None
         return found.decl
+
+    def reads(self, expr: ir.Expr) -> set[str]:
+        """The variables and constants that an expression reads, directly or through definitions."""
+        todo, called, found = [expr], set[str](), set[str]()
+        while todo:
+            for part in subterms(todo.pop()):
+                if isinstance(part, ir.Read):
+                    found.add(part.name)
+                elif isinstance(part, ir.Call) and part.name not in called:
+                    called.add(part.name)
+                    todo.append(self.definition(part.name).body)
+        return found
 
     def procedure(self, qualified: str) -> ir.ProcedureDecl:
         """The declared procedure that a typed statement calls."""

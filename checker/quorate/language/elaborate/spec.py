@@ -163,7 +163,8 @@ class _Elaborator:
 
     def _spec(self, name: s.Word, instances: tuple[ir.InstanceDecl, ...]) -> ir.Spec:
         symbols = self.symbols
-        network, rounds = tuple(self.start.network(Networking(symbols).variables())), Rounds(symbols)
+        constants = {constant.name for constant in self.declarations.constants}
+        network, rounds = tuple(self.start.network(Networking(symbols).variables(), constants)), Rounds(symbols)
         return ir.Spec(
             name=name.text,
             span=name.span,
@@ -336,9 +337,7 @@ class _Elaborator:
                 for clause in item.clauses:
                     with self.report.recovering():
                         self.start.formulas.append(self.expressions.boolean(clause, Scope()))
-                scope = Scope()
-                self.start.sends += self.bodies.body(item.sends, scope, BodyKind())
-                self.start.dependent |= scope.reads.state is not None
+                self.start.sends += self.bodies.body(item.sends, Scope(), BodyKind())
 
     def _from_durable(self, variable: _Variable) -> None:
         assert variable.role is not None and variable.decl.initial is not None

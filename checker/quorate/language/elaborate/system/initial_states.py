@@ -82,17 +82,13 @@ def matches(ex: Expressions, value: ir.Expr, type_: t.Type, tree: s.ExprTree, sc
 
 @dataclass
 class InitialStates:
-    """The `formulas` about the initial states of one file, and the assignments of the messages that it `sends` there.
-
-    `dependent`: these messages depend on the state.
-    """
+    """The `formulas` about the initial states of one file, and the assignments of the messages that it `sends`."""
 
     symbols: Symbols
     formulas: list[ir.Expr] = field(default_factory=list)
     sends: list[ir.Statement] = field(default_factory=list)
-    dependent: bool = False
 
-    def network(self, variables: list[ir.VariableDecl]) -> Iterator[ir.VariableDecl]:
+    def network(self, variables: list[ir.VariableDecl], constants: set[str]) -> Iterator[ir.VariableDecl]:
         """The variables of the network with the initial messages. May add formulas."""
         values = {variable.name: variable.initial for variable in variables if variable.initial is not None}
         named: dict[int, ir.Expr] = {}
@@ -104,7 +100,7 @@ class InitialStates:
                 values[send.variable] = self._after(replace(send, value=substitute(send.value, named)), number, values)
         for variable in variables:
             value = values[variable.name]
-            if self.dependent and value is not variable.initial:
+            if self.symbols.reads(value) - constants:
                 read = ir.Read(variable.name, type=variable.type, span=value.span)
                 self.formulas.append(build.compare(read, "==", value))
                 yield replace(variable, initial=None)
@@ -123,5 +119,20 @@ class InitialStates:
         return ir.Call(name, (values[send.variable],), type=before.type, span=send.span)
 
     def _inserted(self, expr: ir.Expr, values: dict[str, ir.Expr]) -> ir.Expr:
-        another = self.symbols.another
-        return bottom_up(expr, lambda e: another(values.get(e.name, e)) if isinstance(e, ir.Read) else e)
+        """The expression with these values for the variables of the network, also inside of definitions."""
+        symbols = self.symbols
+
+        def inserted(part: ir.Expr) -> ir.Expr:
+            if isinstance(part, ir.Read):
+                return symbols.another(values.get(part.name, part))
+            if not isinstance(part, ir.Call) or symbols.reads(symbols.definition(part.name).body).isdisjoint(values):
+                return part
+            called = symbols.definition(part.name)
+            arguments = {binder.uid: each for binder, each in zip(called.parameters, part.arguments, strict=True)}
+            body = symbols.another(substitute(self._inserted(called.body, values), arguments))
+            tests = [build.compare(symbols.another(x), "==", symbols.another(x)) for x in part.arguments]
+            # The arguments must be defined even if the body does not use them.
+            branches = body, symbols.another(body)
+            return ir.If(build.all_of(tests), *branches, type=part.type, span=part.span) if tests else body
+
+        return bottom_up(expr, inserted)

@@ -20,7 +20,6 @@ from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.endless import reached
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import subterms
 from quorate.source import Span
 
 
@@ -204,25 +203,12 @@ def at_once(symbols: Symbols, statements: list[ir.Statement]) -> list[ir.Stateme
     """
     match statements:
         case [ir.Assign(transit) as put, ir.Assign(_, ir.Binary("union", _, new) as more, span) as record]:
-            if _depends_on(symbols, new, transit):
+            if transit in symbols.reads(new):
                 name = symbols.fresh("messages", new.type, span)
                 return [ir.Let(name, new, span), put, replace(record, value=replace(more, right=build.use(name)))]
         case _:
             pass
     return statements
-
-
-def _depends_on(symbols: Symbols, expr: ir.Expr, variable: str) -> bool:
-    """Whether the expression, or a definition that it uses, reads the variable."""
-    todo, called = [expr], set[str]()
-    while todo:
-        for part in subterms(todo.pop()):
-            if isinstance(part, ir.Read) and part.name == variable:
-                return True
-            if isinstance(part, ir.Call) and part.name not in called:
-                called.add(part.name)
-                todo.append(symbols.definition(part.name).body)
-    return False
 
 
 def _ends(
