@@ -24,13 +24,15 @@ from quorate.prove.failures.premises import exact_premises, satisfies_premises, 
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.counterexample import RankingInState
 from quorate.prove.logic import terms as t
+from quorate.prove.logic.choices import is_representative
 from quorate.prove.logic.state_facts import FactWriter
 from quorate.prove.logic.symbols import Sort, instance_sorts
+from quorate.prove.logic.terms import Choice, Term
 from quorate.prove.logic.values import NotInLogic
 from quorate.prove.obligations import Obligation, ProofPlan, stated
 from quorate.prove.solver.budget import LITERALS_PER_SECOND, PER_SECOND, Budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
-from quorate.prove.solver.grounding import FiniteScope
+from quorate.prove.solver.grounding import YES, FiniteScope
 from quorate.prove.structure import Decoder, Structure
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
@@ -320,6 +322,11 @@ def _objects(plan: ProofPlan, model: FiniteModel, check: FiniteCheck) -> dict[tu
     return found
 
 
+def _is_extreme(x: Term) -> bool:
+    """Whether the term is a part of the value of a `max` or `min` outside of all quantifiers."""
+    return isinstance(x.name, Choice) and x.name.variable is not None and not is_representative(x) and not x.free
+
+
 def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck) -> tuple[str, ...]:
     """The facts about the state that enable the step and make the goal false."""
     words = FactWriter(plan.spec, objects=_objects(plan, model, check))
@@ -341,7 +348,10 @@ def _relevant(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
     fixed.sort(key=lambda x: bool(names[x]))  # facts without text are not shown, so they are dropped last
     always = {*plan.axioms, *plan.ranges}
     guards = [f for f in o.givens if not f.source and f not in always]
-    reached = check.grounder.literal(t.and_(*(f.formula for f in guards), t.not_(o.goal)))
-    answer = check.solve([*fixed, -reached], smallest=True)
+    failing = t.and_(*(f.formula for f in guards), t.not_(o.goal))
+    # The value of a `max` counts as chosen, like a parameter. Else each absent rival would be a fact.
+    chosen, structure = filter(_is_extreme, t.subterms(failing)), Structure(model, grounder)
+    fixed = [*(grounder.scalar(x, {}).get(structure.value(x, {}), YES) for x in chosen), *fixed]
+    answer = check.solve([*fixed, -grounder.literal(failing)], smallest=True)
     core = {names[x] for x in answer.get("smallest", ()) if names.get(x)}
     return tuple(sorted(core))
