@@ -682,7 +682,8 @@ def test_sigterm_prints_the_results_so_far(endless: str, place: str, arguments: 
     work."""
     directory = Path(endless).parent
     (directory / "run.ndjson").write_text('{"action": "step", "args": {"i": 0}}\n')
-    (directory / "history.ndjson").write_text('{"process": 1, "type": "invoke", "f": "write", "value": ["x", 1]}\n')
+    write = '{"process": 1, "type": "invoke", "f": "write", "value": ["x", 1]}\n'
+    (directory / "history.ndjson").write_text(write + write.replace("invoke", "ok"))
     command = [sys.executable, "-c", SENDS_SIGTERM, place, *arguments.split()]
     environment = {**os.environ, "PYTHONPATH": str(ROOT)}
     ran = subprocess.run(command, cwd=directory, env=environment, capture_output=True, text=True, timeout=600)

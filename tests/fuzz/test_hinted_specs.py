@@ -7,7 +7,6 @@ from collections.abc import Iterator
 import pytest
 from catalogue import seeds
 from quorate.prove import guidance
-from quorate.prove.logic import terms as t
 
 from tests.fuzz.case import Case
 from tests.fuzz.checks.guidance import hints_prove_nothing_false
@@ -29,7 +28,7 @@ def test_hints_prove_nothing_false(seed: int) -> None:
         assert list(findings(seed)) == []
 
 
-def test_an_instance_for_an_undefined_argument_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(guidance, "has_value", lambda *_: t.TRUE)
+def test_an_induction_that_assumes_its_goal_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(guidance.Guide, "_below", lambda self, goal, *_: self.e.truth(goal.formula, goal.env))
     with solving_here():
         assert any(findings(2))

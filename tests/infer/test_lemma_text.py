@@ -176,7 +176,7 @@ def test_a_variable_is_not_named_like_a_declaration() -> None:
 @pytest.mark.parametrize("name", sample(6, one_in(40, [str(path.relative_to(ROOT)) for path in PROTOCOLS])))
 def test_the_properties_of_the_gallery_are_read_back_unchanged(name: str) -> None:
     spec = load(ROOT / name).spec
-    declared = (p for p in spec.properties if p.kind != "step" and p.span.text == p.name)
+    declared = (p for p in spec.properties if p.kind != "step" and not p.asserted and p.span.text == p.name)
     formulas = tuple(c for p in declared if p.name not in [r.name for r in spec.refinements] for c in p.clauses)
     texts = printed(spec, formulas)
     for formula, text, again in zip(formulas, texts, read(spec, *texts), strict=True):
