@@ -55,7 +55,22 @@ after Node.up(n)
     mark.moved := true
 """
 
+BARE = """
+record Mark(moved: Bool)
+role Node
+    ghost moved: Bool = false
+    ghost met: Bool = false
+    ghost mark: Mark = Mark(false)
+    ghost peer: Node = self
+
+after Node.up
+    moved := true
+    mark.moved := true
+    peer.met := true
+"""
+
 FILES = {
+    "bare": "spec Bare extends plain\n" + BARE,
     "plain": "spec Plain\nsort Node\n" + PROTOCOL,
     "open": "spec Open extends plain\n" + PROOF,
     "closed": "spec Closed extends plain\nprivate proof\n" + PROOF,
@@ -120,6 +135,9 @@ def test_a_ghost_variable_takes_its_assignments_and_their_branches_along() -> No
         ("alike without Client.moved", "Node.moved mark"),
         ("alike without Client.moved, Node.moved, mark", ""),
         ("hidden", "Node.moved mark"),
+        ("bare without Node.moved", "Node.mark Node.met"),
+        ("bare without Node.moved\nrole Node\n    ghost moved: Bool = false", "Node.mark Node.met"),
+        ("bare without Node.met", "Node.moved Node.mark"),
     ],
 )
 def test_a_ghost_variable_leaves_the_assignments_to_its_namesakes(head: str, assigned: str) -> None:
@@ -132,6 +150,7 @@ def test_a_ghost_variable_leaves_the_assignments_to_its_namesakes(head: str, ass
     [
         ("after Node.up(n)\n    if true\n        seen := {}", "seen"),
         ("after Node.up\n    forall n in Node: n.moved := false", "Node.moved"),
+        ("after Node.up\n    moved := false", "Node.moved"),
         ("replace after Node.up\n    skip", "after Node.up"),
         ("replace define is_seen(n in Node) = true", "is_seen"),
         ("role Node\n    replace ghost moved: Bool = true", "Node.moved"),

@@ -96,6 +96,14 @@ class _Inheriting:
         return allowed & {word.text for word in words}
 
 
+@dataclass(frozen=True)
+class _Ghosts:
+    """The qualified names of the ghost variables, and the `fields` of records, which are assigned like a node's."""
+
+    names: frozenset[str] = frozenset()
+    fields: frozenset[str] = frozenset()
+
+
 @dataclass
 class _Removal:
     """Removes the declarations with these `names`, the `proofs` of these properties, and what is about `missing` ones.
@@ -108,7 +116,7 @@ class _Removal:
     proofs: frozenset[str]
     kept: frozenset[str] | None = None
     missing: frozenset[str] = frozenset()
-    ghosts: frozenset[str] = frozenset()
+    ghosts: _Ghosts = _Ghosts()
     within: s.AfterItem | None = None
 
     def file(self, file: s.File) -> s.File:
@@ -175,15 +183,18 @@ class _Removal:
                 return False
 
 
-def _assigned(target: s.ExprTree, block: s.AfterItem, ghosts: frozenset[str]) -> frozenset[str]:
+def _assigned(target: s.ExprTree, block: s.AfterItem, ghosts: _Ghosts) -> frozenset[str]:
     """The ghost variables that an assignment in the block may change. Several roles may have a field."""
     match target:
         case s.Name(_, text):
-            return ghosts & {text}
+            role = None if block.names else _role_of("self", block)
+            return ghosts.names & {f"{role}.{text}" if role else text} or ghosts.names & {text}
         case s.Dot(_, s.Name(_, node), word) if (role := _role_of(node, block)) is not None:
-            return ghosts & {_qualified(role, word)}
+            return ghosts.names & {_qualified(role, word)}
         case s.Dot(_, operand, word):
-            return _assigned(operand, block, ghosts) | {name for name in ghosts if name.endswith(f".{word.text}")}
+            of_nodes = frozenset(name for name in ghosts.names if name.endswith(f".{word.text}"))
+            may_be_record = word.text in ghosts.fields or not of_nodes
+            return of_nodes | _assigned(operand, block, ghosts) if may_be_record else of_nodes
         case s.Subscript():
             return _assigned(target.operand, block, ghosts)
         case _:
@@ -196,8 +207,12 @@ def _role_of(name: str, block: s.AfterItem) -> str | None:
     return block.target[0].text if name == node and len(block.target) > 1 else None
 
 
-def _ghosts(files: Iterable[s.File]) -> frozenset[str]:
-    return frozenset(name for file in files for name, tree in _declarations(file) if _is_ghost(tree))
+def _ghosts(files: Sequence[s.File]) -> _Ghosts:
+    trees = (tree for file in files for tree in s.walk(file.items))
+    return _Ghosts(
+        frozenset(name for file in files for name, tree in _declarations(file) if _is_ghost(tree)),
+        frozenset(tree.name.text for tree in trees if isinstance(tree, s.Parameter)),
+    )
 
 
 def _declarations(file: s.File) -> Iterator[tuple[str, s.Tree]]:
@@ -302,7 +317,7 @@ def _needed(files: Sequence[s.File]) -> set[str]:
     return found.union(*map(blocks.__getitem__, found))
 
 
-def _assignments(tree: s.Tree, ghosts: frozenset[str]) -> Iterator[tuple[s.Tree, frozenset[str]]]:
+def _assignments(tree: s.Tree, ghosts: _Ghosts) -> Iterator[tuple[s.Tree, frozenset[str]]]:
     """The assignments of an `after` block, each with the variables that it may change."""
     if isinstance(tree, s.AfterItem):
         statements = (each for each in s.walk(tree) if isinstance(each, s.AssignStatement))
