@@ -51,7 +51,7 @@ class WalkProgress(Progress):
 
 @frozen
 class WalkSample:
-    """What some walks have found, and their number."""
+    """The results of some walks, and their number."""
 
     answer: Answer
     walks: int

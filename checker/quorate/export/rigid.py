@@ -92,7 +92,7 @@ class _Extents:
         return self.end(declared.high if upper else declared.low, upper=upper)
 
     def _declared(self, place: ir.Expr) -> ty.Type:
-        """The type of an expression. That of a part of a variable has its ranges."""
+        """The type of an expression. For a part of a variable, it includes the declared ranges."""
         match place:
             case ir.Read(name):
                 return next((v.type for v in self.expressions.spec.variables if v.name == name), place.type)

@@ -1,4 +1,4 @@
-"""What a liveness property that holds relies on, in words."""
+"""The assumptions of a liveness verdict, in words."""
 
 from __future__ import annotations
 

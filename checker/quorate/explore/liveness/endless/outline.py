@@ -46,9 +46,9 @@ class StateOutline(NamedTuple):
 
 def outline(facts: Sequence[StatePart], fixed: Iterable[Element], stepped: Sequence[bool], detail: int) -> StateOutline:
     """The outline of a state. `fixed` are marks in each state. For the orders that are `stepped`, the pattern also
-    tells which marks are neighbours.
+    records which marks are neighbours.
 
-    With more `detail` than 0, it has what is stored below all marks, and tells more distances and copies apart.
+    If `detail` is above 0, it includes the values below all marks, and distinguishes more distances and copies.
     """
     held = {*fixed, *(element for fact in facts if fact.kept is Kept.HELD for element in fact.elements)}
     every = held.union(*(fact.elements for fact in facts))

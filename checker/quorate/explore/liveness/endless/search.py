@@ -43,7 +43,7 @@ class ClauseChoice:
 
 
 class Key(NamedTuple):
-    """What is equal in states that are merged. `pending`: the premise was true, and the goal was false since.
+    """States with equal keys are merged. `pending`: the premise was true, and the goal was false since.
 
     `again`: a loop can begin here; see `Violation`.
     """

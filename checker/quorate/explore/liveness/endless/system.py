@@ -21,7 +21,7 @@ from quorate.support.frozen import frozen
 
 @frozen
 class Bounds:
-    """What a run can use up in an instance. `spec` is the spec without its limits.
+    """The bounds that a run can reach in an instance. `spec` is the spec without its limits.
 
     `orders` has the sizes of the orders without an end, and `limits` the limits on steps that the spec has. `messages`
     is the limit on messages, if there is one.
