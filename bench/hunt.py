@@ -20,7 +20,7 @@ from statistics import median
 
 import click
 from quorate.explore.problem import Options
-from quorate.explore.search import Progress
+from quorate.explore.progress import Progress
 from quorate.explore.simulate import Walks, simulate
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt

@@ -54,8 +54,8 @@ def clocked(spent: list[float]) -> Iterator[None]:
 def search(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options) -> tuple[int, int]:
     """Search all states. Returns the numbers of states and transitions."""
     from quorate.engines import engine
+    from quorate.explore.answer import End
     from quorate.explore.problem import problem
-    from quorate.explore.search import End
     from quorate.interpret.instance import instantiate
     from quorate.interpret.interpreter import Interpreter
     from quorate.language.liveness import without_liveness

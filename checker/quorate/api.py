@@ -22,7 +22,7 @@ from quorate.verdict import Trace, Verdict
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
-    from quorate.explore.search import Progress
+    from quorate.explore.progress import Progress
     from quorate.infer.results import RepairProgress
     from quorate.steering.route import Route
 

@@ -8,11 +8,12 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from quorate import engines
+from quorate.explore.answer import Answer, End
 from quorate.explore.check import check
 from quorate.explore.engine import Engine
 from quorate.explore.forecast import Forecast, command_line
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import Answer, End, OnProgress, Progress
+from quorate.explore.progress import OnProgress, Progress
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen

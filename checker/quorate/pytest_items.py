@@ -12,7 +12,6 @@ from typing import Any
 
 import pytest
 
-from quorate.ci.cache import VerdictCache, distrusted
 from quorate.ci.job_results import result_of
 from quorate.ci.jobs import Job
 from quorate.ci.plan import plan
@@ -25,6 +24,7 @@ from quorate.interpret.instance import find_instance
 from quorate.language import ir
 from quorate.language.load import load
 from quorate.report.cases import NOT_DECIDED, Case, cases, numbers, whole
+from quorate.report.formats.cache import VerdictCache, distrusted
 from quorate.report.results import Result
 from quorate.report.text.style import clean
 from quorate.source import SpecError

@@ -13,6 +13,7 @@ from enum import Enum
 from functools import cached_property
 from os import PathLike, fspath
 
+from quorate.support.digests import digest
 from quorate.support.frozen import frozen, frozen_by_identity
 
 SUFFIXES = (".spec", ".quorate")
@@ -48,6 +49,11 @@ class Source:
     def line(self, number: int) -> str:
         """The line with this number, from 1, or an empty string after the end."""
         return self.lines[number - 1] if 0 < number <= len(self.lines) else ""
+
+
+def digests(sources: Iterable[Source]) -> tuple[tuple[str, str], ...]:
+    """The names and digests of sources. Uses the texts in memory, because the files may have changed."""
+    return tuple((source.name, digest(source.text)) for source in sources)
 
 
 @frozen

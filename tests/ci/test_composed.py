@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 from projects import BROKEN, Project
-from quorate.ci.cache import VerdictCache
 from quorate.ci.git_changes import changed_since
 from quorate.ci.job_results import result_of
 from quorate.ci.plan import plan
 from quorate.ci.run_job import perform
 from quorate.ci.settings import ProjectSettings
+from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result
 from quorate.source import SUFFIXES
 from quorate.verdict import Outcome, PropertyResult

@@ -9,7 +9,6 @@ from pathlib import Path
 import pytest
 from mutants import is_proved
 from projects import BROKEN, good
-from quorate.ci.cache import VerdictCache, is_answer
 from quorate.ci.job_events import Crash, Finished, Interrupted, Overrun
 from quorate.ci.job_results import result_of
 from quorate.ci.jobs import Job
@@ -18,6 +17,7 @@ from quorate.ci.pool import Pool
 from quorate.ci.run_job import perform
 from quorate.ci.settings import JobLimits, ProjectSettings, find_settings, matches
 from quorate.ci.spec_files import looks_like_spec
+from quorate.report.formats.cache import VerdictCache, is_answer
 from quorate.support.digests import digest
 from quorate.support.units import bytes_of, seconds_of
 from quorate.verdict import Assurance, Outcome, Verdict
@@ -100,7 +100,7 @@ def test_a_key_depends_on_the_text_the_options_and_the_program(here: Path, monke
     limits = replace(ProjectSettings(here).limits, depth=3)
     (bounded,) = jobs(here, good(3), cache, replace(ProjectSettings(here), limits=limits))
     with monkeypatch.context() as patch:
-        patch.setattr("quorate.ci.cache.program_digest", lambda: "another")
+        patch.setattr("quorate.report.formats.cache.program_digest", lambda: "another")
         (elsewhere,) = jobs(here, good(3), cache)
     assert len({first.key, other.key, bounded.key, elsewhere.key}) == 4
     longer = replace(ProjectSettings(here).limits, timeout=1.0)

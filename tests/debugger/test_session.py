@@ -7,7 +7,7 @@ from textwrap import dedent
 import pytest
 from quorate.bounds import EndOf
 from quorate.debugger.session import Session
-from quorate.explore.search import End
+from quorate.explore.answer import End
 from quorate.interpret.instance import default_instance
 from quorate.language.load import load_source
 from quorate.source import Source, SpecError

@@ -8,7 +8,7 @@ import pytest
 from quorate.cli import run
 from quorate.explore import forecast
 from quorate.explore.problem import Options
-from quorate.explore.search import LEVELS, Growth, Progress
+from quorate.explore.progress import LEVELS, Growth, Progress
 from quorate.support.budget import Budget
 
 # The sizes of the levels in the instances of the gallery that are largest, or whose growth ends most suddenly.

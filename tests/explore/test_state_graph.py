@@ -5,9 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from quorate.explore.answer import TooManyStates
 from quorate.explore.check import check
 from quorate.explore.problem import Options
-from quorate.explore.search import TooManyStates
 from quorate.explore.state_graph import state_graph
 from quorate.interpret.instance import find_instance
 from quorate.language.ir import InstanceDecl, Spec

@@ -7,12 +7,12 @@ from typing import Any, Literal
 
 import pytest
 from quorate.engines import engine
+from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.check import check
 from quorate.explore.engine import Engine
 from quorate.explore.problem import Options, Problem
 from quorate.explore.reference import explore
-from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found
 from quorate.interpret.replay import NotARun
 from quorate.native.build import find_compiler
 from quorate.source import SpecError

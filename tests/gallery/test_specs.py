@@ -9,7 +9,6 @@ from typing import Any
 import pytest
 from catalogue import BUGS, PROTOCOLS, ROOT, instance, loaded, names
 from catalogue import SPECS as FILES
-from quorate.ci.cache import VerdictCache
 from quorate.ci.plan import find_specs, plan
 from quorate.ci.run_job import perform
 from quorate.ci.settings import find_settings
@@ -19,6 +18,7 @@ from quorate.explore.problem import Options
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.traverse import everything
+from quorate.report.formats.cache import VerdictCache
 from quorate.source import Source, SpecError
 from quorate.verdict import Assurance, Verdict
 

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 import pytest
 import quorate
+from quorate.explore.answer import End
 from quorate.explore.problem import Options
-from quorate.explore.search import End
 from quorate.hunt import shortening
 from quorate.hunt.hunt import hunt, question_of
 from quorate.hunt.rounds import PORTFOLIO, Hunt, search

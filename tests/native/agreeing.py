@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any
 
+from quorate.explore.answer import FAULT, Answer, End
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.reference import explore as interpreted
-from quorate.explore.search import FAULT, Answer, End
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.ir import InstanceDecl, Spec

@@ -18,8 +18,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from quorate.explore.answer import Answer
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import Answer
 from quorate.interpret.overrides import with_overrides
 from quorate.language.load import load
 from quorate.native import engine as native

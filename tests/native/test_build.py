@@ -14,8 +14,8 @@ from threading import Timer
 
 import pytest
 from processes import ends, interruptible, runs
+from quorate.explore.answer import End
 from quorate.explore.problem import Options
-from quorate.explore.search import End
 from quorate.native import build, engine
 from quorate.native.build import Compilation, Compiler, Work
 from quorate.native.library import Search

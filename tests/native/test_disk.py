@@ -22,7 +22,8 @@ from catalogue import SPECS, is_quick, loaded
 from on_disk import COMMIT, OPTIONS, checkpoint, commit, in_memory, on_disk, plain, shrink, within_level, without_ray
 from quorate.cli import run
 from quorate.cli.output.progress import sentence
-from quorate.explore.search import DiskProgress, End, Progress
+from quorate.explore.answer import End
+from quorate.explore.progress import DiskProgress, Progress
 from quorate.native.build import find_compiler
 from quorate.native.disk import levels, merging
 from quorate.native.disk.errors import ShardLost

@@ -7,10 +7,10 @@ from unittest.mock import patch
 
 import pytest
 from quorate.explore import sample
+from quorate.explore.answer import End
 from quorate.explore.liveness.check import check_liveness
 from quorate.explore.problem import Options, Problem
 from quorate.explore.sample import EnginesDiffer
-from quorate.explore.search import End
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import control_paths
 from quorate.native import engine as native

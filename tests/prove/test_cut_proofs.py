@@ -6,11 +6,11 @@ from dataclasses import replace
 
 import pytest
 from proving import spec
-from quorate.ci.cache import is_answer
 from quorate.prove import prove as prover
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteUnknown
+from quorate.report.formats.cache import is_answer
 from quorate.verdict import Assurance, Status
 
 OPTIONS = ProofOptions(explore=0.0, jobs=1, budget=Budget(shrink=0.0))

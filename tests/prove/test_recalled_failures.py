@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 from proving import spec, verdict
-from quorate.ci.cache import VerdictCache
 from quorate.cli import run
 from quorate.cli.output import progress
 from quorate.prove.prove import prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.report.formats.cache import VerdictCache
 from quorate.verdict import Assurance, Status
 
 WEAK = """spec Weak

@@ -12,10 +12,10 @@ import pytest
 from catalogue import PROTOCOLS, THOROUGH, loaded
 from mutants import MUTANTS, load_mutant
 from quorate.engines import engine
+from quorate.explore.answer import End
 from quorate.explore.check import check
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options
-from quorate.explore.search import End
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.native.build import find_compiler

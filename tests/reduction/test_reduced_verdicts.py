@@ -11,9 +11,10 @@ import quorate
 from quorate import engines
 from quorate.checking import Invocation, SearchAdviser
 from quorate.cli import run
+from quorate.explore.answer import End
 from quorate.explore.check import check
 from quorate.explore.problem import Options
-from quorate.explore.search import End, Growth, Progress
+from quorate.explore.progress import Growth, Progress
 from quorate.native.build import find_compiler
 from quorate.native.engine import nothing
 from quorate.report.formats.json import read_document

@@ -7,12 +7,12 @@ from pathlib import Path
 from textwrap import dedent
 
 import pytest
-from quorate.ci.cache import VerdictCache
 from quorate.ci.plan import plan
 from quorate.ci.settings import ProjectSettings
 from quorate.prove.prove import prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.report.formats.cache import VerdictCache
 from quorate.report.text.proof import report
 from quorate.report.text.style import Look
 from quorate.verdict import Assurance, Status, Verdict

@@ -8,9 +8,9 @@ from dataclasses import replace
 import pytest
 import quorate
 from quorate import Assurance, Outcome, SpecError, Status
-from quorate.ci.cache import is_answer
 from quorate.cli import run
 from quorate.interpret.interpreter import Interpreter
+from quorate.report.formats.cache import is_answer
 from quorate.steering.waypoints import read_waypoints
 from quorate.support.budget import stop_for
 

@@ -1,13 +1,12 @@
-"""Digests of files and texts, for keys of the cache."""
+"""Digests of files, for keys of the cache."""
 
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable
 from pathlib import Path
 
 from quorate.files import read_bytes, text_of
-from quorate.source import Source, SpecError
+from quorate.source import SpecError
 from quorate.support.digests import digest
 
 
@@ -22,8 +21,3 @@ def digest_of(path: str | Path) -> str:
         return digest(start_of(path))
     except SpecError:
         return ""
-
-
-def digests(sources: Iterable[Source]) -> tuple[tuple[str, str], ...]:
-    """The names and digests of sources. Uses the texts in memory, because the files may have changed."""
-    return tuple((source.name, digest(source.text)) for source in sources)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import field, replace
-from typing import Literal
+from dataclasses import asdict, field, replace
+from typing import Any, Literal
 
 from quorate.ci.digests import digest_of
 from quorate.ci.settings import JobLimits
@@ -34,6 +34,14 @@ class Outline:
     def is_current(self) -> bool:
         """Whether the sources are unchanged."""
         return all(digest_of(name) == value for name, value in self.sources)
+
+    def to_json(self) -> Any:
+        return [self.sources, [[name, asdict(place)] for name, place in self.instances], self.proves]
+
+    @staticmethod
+    def from_json(data: Any) -> Outline:
+        sources, instances, proves = data
+        return Outline(tuple(map(tuple, sources)), tuple((name, Place(**at)) for name, at in instances), proves)
 
 
 @frozen

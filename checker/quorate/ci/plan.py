@@ -12,14 +12,13 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Literal
 
-from quorate.ci.cache import VerdictCache
-from quorate.ci.digests import digests
 from quorate.ci.git_changes import is_affected
 from quorate.ci.jobs import Job, Outline
 from quorate.ci.settings import ProjectSettings, matches
 from quorate.ci.spec_files import specs_at
+from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, invalid, unknown
-from quorate.source import Diagnostic, SpecError, has_spec_suffix
+from quorate.source import Diagnostic, SpecError, digests, has_spec_suffix
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
 from quorate.support.resource_limits import ResourceGuard
@@ -122,8 +121,7 @@ def in_order(jobs: Iterable[Job]) -> list[Job]:
 def outline_of(file: str, cache: VerdictCache) -> Outline:
     """The outline of a spec. Raises SpecError with all its errors."""
     key = cache.key("outline", file)
-    known = cache.outline(key)
-    if known is not None and known.is_current:
+    if (stored := cache.read(key)) is not None and (known := Outline.from_json(stored)).is_current:
         return known
     from quorate.language.load import load
 
@@ -138,5 +136,5 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
         loaded.warnings,
     )
     if not outline.warnings:  # warnings must be reported each time, and are not cached
-        cache.keep_outline(key, outline)
+        cache.write(key, outline.to_json())
     return outline

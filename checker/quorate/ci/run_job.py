@@ -5,11 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from fnmatch import fnmatchcase
 
-from quorate.ci.digests import digests
 from quorate.ci.jobs import Job
-from quorate.explore.search import Progress
+from quorate.explore.progress import Progress
 from quorate.language.ir import Spec
-from quorate.source import Diagnostic, SpecError
+from quorate.source import Diagnostic, SpecError, digests
 from quorate.support.budget import Budget
 from quorate.support.machine import cores
 from quorate.verdict import Verdict

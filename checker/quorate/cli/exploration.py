@@ -22,7 +22,7 @@ from quorate.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
     from quorate.checking import Invocation
-    from quorate.explore.search import Progress
+    from quorate.explore.progress import Progress
     from quorate.language.ir import InstanceDecl, Spec
     from quorate.steering.route import Route
 

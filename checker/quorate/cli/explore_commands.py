@@ -10,7 +10,7 @@ from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.output.progress import SearchProgress
 from quorate.debugger.session import NamedStep, Session
-from quorate.explore.search import FAULT, Answer, End
+from quorate.explore.answer import FAULT, Answer, End
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import selected_instances
 from quorate.language.ir import InstanceDecl, Spec

@@ -9,7 +9,6 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from quorate.ci.cache import VerdictCache, distrusted
 from quorate.ci.git_changes import changed_since
 from quorate.ci.job_events import Finished, Interrupted
 from quorate.ci.job_results import denied, is_failure, not_run, result_of, skipped, stale
@@ -19,6 +18,7 @@ from quorate.ci.settings import ProjectSettings
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import now, report_of
+from quorate.report.formats.cache import VerdictCache, distrusted
 from quorate.report.results import Report, Result
 from quorate.source import Diagnostic
 from quorate.verdict import Outcome, Verdict

@@ -7,13 +7,13 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from quorate.ci.cache import VerdictCache
 from quorate.cli.errors import exceeded
 from quorate.cli.load_specs import LoadedSpecs
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_text
 from quorate.cli.output.progress import ProofProgressLine
 from quorate.language.load import Loaded
+from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, interrupted, of_verdict, unknown
 from quorate.report.text.proof import answer, dot, report
 from quorate.report.text.style import sentence

@@ -6,7 +6,6 @@ import json
 import os
 from typing import TYPE_CHECKING, Any
 
-from quorate.ci.digests import digests
 from quorate.cli.errors import exceeded
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.load_specs import LoadedSpecs
@@ -22,7 +21,7 @@ from quorate.report.results import Result, interrupted, invalid, of_verdict, unk
 from quorate.report.text.repair import answer, lacks_only_rankings, report
 from quorate.report.text.style import seconds, sentence
 from quorate.report.text.trace import View
-from quorate.source import SpecError
+from quorate.source import SpecError, digests
 from quorate.support.budget import Stopped
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, program_digest

@@ -14,8 +14,9 @@ from quorate.conform.stepping.single_step import Driver
 from quorate.debugger.step_names import actions_named, matching
 from quorate.debugger.until import nearest
 from quorate.debugger.why import Reasons, why
+from quorate.explore.answer import Answer
 from quorate.explore.problem import first_state
-from quorate.explore.search import Answer, Progress
+from quorate.explore.progress import Progress
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate

@@ -5,8 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.engines import engine, has_compiler
+from quorate.explore.answer import Answer
 from quorate.explore.problem import Goal, Options, Problem
-from quorate.explore.search import Answer, OnProgress
+from quorate.explore.progress import OnProgress
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine, ReducedAnswer
 from quorate.explore.expectations import expectations, notes
@@ -15,8 +16,8 @@ from quorate.explore.left_out import with_left_out
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
 from quorate.explore.liveness.results import of_fault
 from quorate.explore.problem import Goal, Options, Problem, problem
+from quorate.explore.progress import OnProgress
 from quorate.explore.reference import INTERPRETER
-from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, OnProgress
 from quorate.explore.unchecked import with_unchecked_deadlock
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.interpreter import State

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
+from quorate.explore.answer import Answer
 from quorate.explore.capabilities import Accepts, Preserves
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns
 from quorate.explore.problem import Goal, Options, Problem
-from quorate.explore.search import Answer, OnProgress, Progress
+from quorate.explore.progress import OnProgress, Progress
 from quorate.language.constructs.allowlist import Allowlist, named
 from quorate.support.frozen import frozen
 

@@ -12,8 +12,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
+from quorate.explore.answer import Answer, End
 from quorate.explore.problem import Options
-from quorate.explore.search import Answer, End, Growth, Progress
+from quorate.explore.progress import Growth, Progress
 from quorate.language import ir
 from quorate.support import machine
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from quorate.explore.answer import FAULT, End
 from quorate.explore.problem import Options
-from quorate.explore.search import FAULT, End, Limits, search
+from quorate.explore.search import Limits, search
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir

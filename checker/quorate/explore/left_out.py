@@ -6,10 +6,11 @@ import itertools
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
+from quorate.explore.answer import Answer, End
 from quorate.explore.capabilities import Preserves
 from quorate.explore.problem import Options, Problem
 from quorate.explore.reference import INTERPRETER, watch
-from quorate.explore.search import Answer, End, Limits, Watch, search
+from quorate.explore.search import Limits, Watch, search
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.analysis import Analysis

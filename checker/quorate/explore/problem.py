@@ -1,4 +1,4 @@
-"""The input of a search: an instance, the goals to look for, and the limits. Its result is a `search.Answer`."""
+"""The input of a search: an instance, the goals to look for, and the limits. Its result is an `Answer`."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Literal
 
+from quorate.explore.answer import DEADLOCK, FAULT
 from quorate.explore.capabilities import Preserves
-from quorate.explore.search import DEADLOCK, FAULT
 from quorate.explore.vacuity import probes
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State

@@ -6,13 +6,15 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial
 
+from quorate.explore.answer import Answer
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns
 from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.explore.problem import Goal, Options, Problem
-from quorate.explore.search import Answer, Limits, OnProgress, Watch, search
+from quorate.explore.progress import OnProgress
+from quorate.explore.search import Limits, Watch, search
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.support.frozen import frozen

@@ -10,8 +10,8 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import cached_property
 
+from quorate.explore.answer import DEADLOCK, FAULT
 from quorate.explore.problem import Goal, Problem
-from quorate.explore.search import DEADLOCK, FAULT
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State

@@ -5,16 +5,16 @@ It does not depend on the language: a model provides initial states and steps, a
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
-from enum import Enum
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 from quorate.bounds import Bound
-from quorate.explore.capabilities import Preserves
+from quorate.explore.answer import DEADLOCK, FAULT, MOST_WITNESSES, Answer, End, Found, TooManyStates
+from quorate.explore.progress import LEVELS, Growth, OnProgress, Progress
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.expansion import Expansion
-from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopped, Stopwatch, cause_of
+from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopped, Stopwatch
 from quorate.support.frozen import frozen
 from quorate.support.host import thread_time
 from quorate.support.machine import memory_used
@@ -70,130 +70,8 @@ class Limits:
     target: int | None = None
 
 
-MOST_WITNESSES = 64
-"""The most runs to a target, as in runtime.h."""
-
-
-class End(Enum):
-    """Why a search ended. `FOUND`: it found the subjects that `Limits` name before it had covered all states.
-
-    A finding can hide that the budget is used up, which the next search sees as well. It never hides an interrupt.
-    """
-
-    COMPLETE = "complete"
-    FOUND = "found"
-    DEPTH = "depth"
-    STATES = "states"
-    MEMORY = "memory"
-    DISK = "disk"
-    TIME = "time"
-    INTERRUPTED = "interrupted"
-
-    @staticmethod
-    def by(stop: BaseException) -> End:
-        """The end of a search that has caught one of `STOPS`."""
-        return End(cause_of(stop))
-
-
-@frozen
-class DiskProgress:
-    """The `bytes` of a search on disk, the states that it has `inherited` from a checkpoint, and two estimates.
-
-    `total`: the number of all states. `left`: the seconds until the end or, without `total`, until the next level.
-    """
-
-    bytes: int
-    inherited: int
-    total: int | None
-    left: float | None
-
-
-LEVELS = 5
-"""The most levels in a `Growth`."""
-
-
-@frozen
-class Growth:
-    """The sizes of the last complete `levels` of a search in memory, and the `seconds` and `bytes` that all of its
-    states have taken, without preparations such as compiling."""
-
-    levels: tuple[int, ...]
-    seconds: float
-    bytes: int
-
-
-@frozen
-class Progress:
-    """The progress of a running search. `stage` says where a steered search is. `warning` is to be shown once."""
-
-    states: int
-    transitions: int
-    depth: int
-    frontier: int
-    seconds: float
-    disk: DiskProgress | None = None
-    stage: str = ""
-    growth: Growth | None = None
-    warning: str = ""
-
-
-OnProgress: TypeAlias = Callable[[Progress], None] | None
-
-# Subjects other than watches, whose subject is their position.
-DEADLOCK = -1
-FAULT = -2
-
-
-@frozen
-class Found:
-    """A finding. `subject` is the position of a watch, `DEADLOCK` or `FAULT`; `run` shows it.
-
-    For a watch on steps, the last two states of the run are the step. For a fault, an expression or a step property is
-    undefined in the last state. The last state of a violation or fault can be outside of a constraint.
-    """
-
-    subject: int
-    run: tuple[Any, ...]
-
-
-@frozen
-class Answer:
-    """The result of a search. `frontier`: states found but not expanded. `depth`: the depth of the deepest state.
-
-    `taken`: the steps of each action. `discovered`: the new states of each action; a state counts for the action with
-    the lowest number that leads to it from the previous level. `bounds`: the states in which each bound disables a
-    step. `engine`: the engine that did the search, with what it `preserves`. `notes`: sentences to show with the
-    result. `symmetry`: the sorts that symmetry reduction was applied to. `up_to_symmetry`: states that differ only by
-    a renaming were counted as one.
-    """
-
-    end: End
-    states: int
-    transitions: int
-    depth: int
-    frontier: int
-    taken: tuple[int, ...]
-    discovered: tuple[int, ...]
-    bounds: Mapping[Bound, int]
-    found: tuple[Found, ...]
-    seconds: float = 0.0
-    engine: str = ""
-    notes: tuple[str, ...] = ()
-    symmetry: tuple[str, ...] = ()
-    preserves: Preserves = Preserves.NOTHING
-    up_to_symmetry: bool = False
-
-
 _MEMORY_EVERY = 256  # states between two checks of the memory in use
 _PROGRESS_EVERY = 0.25  # seconds
-
-
-class TooManyStates(Exception):
-    """There are more states than the caller has allowed."""
-
-    def __init__(self, seen: int) -> None:
-        super().__init__(f"more than {seen} states")
-        self.seen = seen
 
 
 @dataclass

@@ -12,13 +12,15 @@ from itertools import islice
 from typing import TypeAlias
 
 from quorate.bounds import Bound
+from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.check import Extent, to_verdict
 from quorate.explore.history_errors import unchecked_history
 from quorate.explore.left_out import with_left_out
 from quorate.explore.problem import Options, Problem, problem
+from quorate.explore.progress import OnProgress, Progress
 from quorate.explore.reference import watch
-from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, OnProgress, Progress, Watch
+from quorate.explore.search import Watch
 from quorate.explore.unchecked import with_unchecked_liveness
 from quorate.interpret.evaluation_errors import Fault, shallow
 from quorate.interpret.expansion import Expansion

@@ -8,8 +8,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from quorate.explore.answer import TooManyStates
 from quorate.explore.problem import Goal, Options, problem
-from quorate.explore.search import Progress, TooManyStates
+from quorate.explore.progress import Progress
 from quorate.interpret.evaluation_errors import Fault, shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State, Taken

@@ -8,12 +8,13 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import replace
 
+from quorate.explore.answer import DEADLOCK, Answer, End
 from quorate.explore.check import Extent, extent, to_verdict
 from quorate.explore.engine import Unavailable
 from quorate.explore.history_errors import unchecked_history
 from quorate.explore.left_out import with_left_out
 from quorate.explore.problem import Options, Problem, problem
-from quorate.explore.search import DEADLOCK, Answer, End, OnProgress
+from quorate.explore.progress import OnProgress
 from quorate.explore.unchecked import with_unchecked_liveness
 from quorate.hunt.rounds import Hunt, search
 from quorate.interpret.evaluation_errors import shallow

@@ -15,9 +15,10 @@ from dataclasses import dataclass, field
 from operator import add
 
 from quorate.bounds import Bound
+from quorate.explore.answer import Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import Answer, End, Found, OnProgress
+from quorate.explore.progress import OnProgress
 from quorate.explore.simulate import WalkProgress
 from quorate.hunt.shortening import OnStop, shortened, tidied
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy

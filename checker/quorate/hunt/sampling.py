@@ -5,10 +5,11 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 
+from quorate.explore.answer import Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import Answer, End, Found, OnProgress
+from quorate.explore.progress import OnProgress
 from quorate.explore.simulate import ENGINE, MOST_STARTS, WalkProgress, Walks, WalkSample, interpreted
 from quorate.hunt.walker import Walker, Walking, WalkResult, WalkTask, compiled, first_room
 from quorate.native.build import compiler_notes

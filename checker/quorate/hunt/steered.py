@@ -8,9 +8,10 @@ from dataclasses import replace
 from functools import partial
 from random import Random
 
+from quorate.explore.answer import Answer
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import Answer, OnProgress
+from quorate.explore.progress import OnProgress
 from quorate.hunt.hunt import concluded, question_for, uncompiled
 from quorate.hunt.rounds import Hunt, search
 from quorate.language import ir

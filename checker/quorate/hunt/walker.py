@@ -10,9 +10,9 @@ from functools import cached_property
 from itertools import islice
 
 from quorate.bounds import Bound
+from quorate.explore.answer import DEADLOCK
 from quorate.explore.engine import GOALS, require
 from quorate.explore.problem import Problem
-from quorate.explore.search import DEADLOCK
 from quorate.hunt.features import StateLeaf, leaves
 from quorate.hunt.strategies import ModelFacts, Strategy, facts_of
 from quorate.hunt.structures import (

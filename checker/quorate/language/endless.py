@@ -24,7 +24,7 @@ def endless_orders(spec: ir.Spec) -> frozenset[str]:
     stepped = stepped_orders(spec) - node_orders(spec)
     compared = {part.left.type for part in steps if isinstance(part, ir.Binary) and part.operator in _COMPARISONS}
     compared |= {part.key.type for part in steps if isinstance(part, ir.Extreme)}
-    moving = {part for type_ in compared for part in parts(spec, type_)} & _chosen(spec, steps)
+    moving = {part for type_ in compared for part in ty.types_in(type_, spec)} & _chosen(spec, steps)
     protocol = tuple(replace(action, history=()) for action in spec.actions)  # ghost code must not make an order end
     moving -= node_types(spec) | counted_types(spec, protocol)
     return frozenset(
@@ -66,16 +66,16 @@ def node_orders(spec: ir.Spec) -> frozenset[str]:
     return frozenset(type_.name for type_ in node_types(spec) if isinstance(type_, ty.Order))
 
 
-def parts(spec: ir.Spec, type_: ty.Type, *, members: bool = True) -> Iterator[ty.Type]:
-    """The type and all types in its values. Without `members`: except keys of maps, and elements that sets contain."""
+def _held(spec: ir.Spec, type_: ty.Type) -> Iterator[ty.Type]:
+    """The type and all types in its values, except keys of maps, and elements of orders that sets contain."""
     yield type_
     inner = ty.component_types(type_, spec)
-    if not members and isinstance(type_, ty.Set) and isinstance(type_.item, ty.Order):
+    if isinstance(type_, ty.Set) and isinstance(type_.item, ty.Order):
         inner = ()
-    elif not members and isinstance(type_, ty.Map | ty.Seq):
+    elif isinstance(type_, ty.Map | ty.Seq):
         inner = inner[1:]
     for each in inner:
-        yield from parts(spec, each, members=members)
+        yield from _held(spec, each)
 
 
 def in_use(spec: ir.Spec) -> ir.Spec:
@@ -114,7 +114,7 @@ def _chosen(spec: ir.Spec, steps: list[object]) -> set[ty.Type]:
     """The types in the values that steps choose. A message that a step receives is not chosen."""
     binders = [part.binder for part in steps if isinstance(part, ir.Pick | ir.Extreme)]
     binders += [b for a in spec.actions for b in a.parameters[: -1 if a.receives or a.releases else None]]
-    return {part for binder in binders for part in parts(spec, binder.type)}
+    return {part for binder in binders for part in ty.types_in(binder.type, spec)}
 
 
 def _acts(spec: ir.Spec, order: ir.OrderDecl) -> bool:
@@ -122,10 +122,11 @@ def _acts(spec: ir.Spec, order: ir.OrderDecl) -> bool:
     and the state has them only as keys and in sets."""
     type_ = ty.Order(order.name)
     stored = (variable.type for variable in spec.variables if variable.kind != "observer")
-    if order.from_zero or any(type_ in parts(spec, each, members=False) for each in stored):
+    if order.from_zero or any(type_ in _held(spec, each) for each in stored):
         return False
     for action in spec.actions:
         binders = [*action.parameters, *(p.binder for p in reached(spec, action) if isinstance(p, ir.Pick))]
-        if any(type_ in parts(spec, b.type) for b in binders) and [b.type for b in action.parameters[:1]] != [type_]:
+        chooses = any(type_ in ty.types_in(binder.type, spec) for binder in binders)
+        if chooses and [first.type for first in action.parameters[:1]] != [type_]:
             return False
     return True

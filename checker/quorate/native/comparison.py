@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterator
 from contextlib import closing
 from typing import Protocol
 
+from quorate.explore.answer import Answer, End
 from quorate.explore.problem import Problem
 from quorate.explore.sample import EnginesDiffer, SampledSteps, work_for
-from quorate.explore.search import Answer, End
 from quorate.interpret.domains import Value
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State

@@ -12,9 +12,10 @@ from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Protocol
 
+from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
 from quorate.explore.engine import GOALS, require
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import DEADLOCK, FAULT, LEVELS, Answer, End, Found, Growth, Progress
+from quorate.explore.progress import LEVELS, Growth, Progress
 from quorate.interpret.interpreter import State
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist

@@ -16,7 +16,7 @@ from quorate.explore.engine import GOALS, Unavailable, require
 from quorate.explore.liveness.bound_names import values_of
 from quorate.explore.liveness.questions import FoundRun, Question
 from quorate.explore.problem import Goal, Options, Problem
-from quorate.explore.search import Progress
+from quorate.explore.progress import Progress
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter
@@ -24,7 +24,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.endless import node_orders, parts, stepped_orders
+from quorate.language.endless import node_orders, stepped_orders
 from quorate.language.ir.build import compare, quantified, use
 from quorate.native.build import FAIR_RUNS, Work, build
 from quorate.native.compiler.interchangeable_sorts import permuted_sorts
@@ -128,7 +128,7 @@ class _Goals:
 def _simple(domains: Domains, type_: ty.Type) -> ty.Type:
     """The type itself, if its values can be written as constants. Symmetry would rename elements inside of a value."""
     plain = ty.Order | ty.Enum | ty.Bool | ty.Range | ty.Record | ty.Option
-    if isinstance(type_, ty.Sort) or all(isinstance(part, plain) for part in parts(domains.spec, type_)):
+    if isinstance(type_, ty.Sort) or all(isinstance(part, plain) for part in ty.types_in(type_, domains.spec)):
         return type_
     raise Unsupported(f"a clause binds a name of type `{ty.show(type_)}`")
 

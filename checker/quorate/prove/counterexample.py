@@ -11,7 +11,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
 
-from quorate.explore.search import End, Limits, Watch, search
+from quorate.explore.answer import End
+from quorate.explore.search import Limits, Watch, search
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import Instance, instantiate

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from quorate.explore.answer import FAULT, Found
 from quorate.explore.problem import Problem
-from quorate.explore.search import FAULT, Found
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir

@@ -8,10 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from quorate.explore.answer import FAULT, Answer, End, Found
 from quorate.explore.engine import ReducedAnswer, ReducedProgress, Unavailable
 from quorate.explore.problem import Options, Problem
+from quorate.explore.progress import OnProgress, Progress
 from quorate.explore.sample import LEAST_WORK_UNITS, SampledSteps
-from quorate.explore.search import FAULT, Answer, End, Found, OnProgress, Progress
 from quorate.interpret.runs import Run
 from quorate.native.engine import explore as plain_search
 from quorate.reduction.cut_steps import has_cut_steps, is_covered, with_cut_steps

@@ -17,7 +17,6 @@ from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.endless import parts
 from quorate.language.traverse import binders, children, reached
 from quorate.source import Source, Span
 
@@ -51,15 +50,15 @@ def without_unread_fields(spec: ir.Spec, goals: tuple[Goal, ...]) -> tuple[ir.Sp
 
 def _is_ghost_only(spec: ir.Spec, record: ir.Type) -> bool:
     """Whether values of the record are stored, but only in ghosts with an initial value."""
-    holders = [v for v in spec.variables if record in parts(spec, v.type)]
-    elsewhere = any(record in parts(spec, constant.type) for constant in spec.constants)
+    holders = [v for v in spec.variables if record in ty.types_in(v.type, spec)]
+    elsewhere = any(record in ty.types_in(constant.type, spec) for constant in spec.constants)
     return bool(holders) and not elsewhere and all(v.kind == "ghost" and v.initial is not None for v in holders)
 
 
 def _kept(spec: ir.Spec, record: ir.RecordDecl, used: Sequence[object]) -> tuple[bool, ...]:
     """For each field, whether it can matter: it is read, or its value may be undefined or out of its range."""
     type_, analysis = ty.Record(record.name), Analysis(spec)
-    if any(type_ in parts(spec, whole) for part in used for whole in _taken_as_a_whole(part)):
+    if any(type_ in ty.types_in(whole, spec) for part in used for whole in _taken_as_a_whole(part)):
         return (True,) * len(record.fields)
     needed = {name for name, field_type in record.fields if has_range(field_type, spec)}
     for part in used:

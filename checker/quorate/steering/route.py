@@ -10,7 +10,7 @@ from quorate.explore.history_errors import unchecked_history
 from quorate.explore.left_out import left_out
 from quorate.explore.liveness.check import LivenessResults, unknown
 from quorate.explore.problem import Goal, Options, Problem, problem
-from quorate.explore.search import OnProgress
+from quorate.explore.progress import OnProgress
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter

@@ -11,11 +11,13 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
+from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.check import Extent, extent
 from quorate.explore.problem import Goal, Options, Problem
+from quorate.explore.progress import OnProgress, Progress
 from quorate.explore.reference import watch
-from quorate.explore.search import DEADLOCK, FAULT, Answer, End, Found, OnProgress, Progress, Watch
+from quorate.explore.search import Watch
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.source import Diagnostic, SpecError

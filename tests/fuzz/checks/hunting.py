@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from unittest.mock import patch
 
+from quorate.explore.answer import FAULT, End
 from quorate.explore.reference import explore as interpreted
-from quorate.explore.search import FAULT, End
 from quorate.explore.simulate import Walks
 from quorate.hunt import shortening
 from quorate.hunt.hunt import question_of, verdict_of

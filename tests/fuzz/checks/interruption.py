@@ -10,8 +10,8 @@ from random import Random
 from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
-from quorate.ci.cache import is_answer
 from quorate.prove.prove import ProofProgress
+from quorate.report.formats.cache import is_answer
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, ObligationResult, Status, Verdict
 

@@ -7,11 +7,11 @@ from dataclasses import dataclass, field, replace
 
 from quorate.bounds import Bound
 from quorate.engines import engine
+from quorate.explore.answer import FAULT, End
 from quorate.explore.check import check
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.reference import up_to, watch
-from quorate.explore.search import FAULT, End
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State

@@ -11,10 +11,10 @@ from dataclasses import fields, replace
 from random import Random
 from unittest.mock import patch
 
+from quorate.explore.answer import FAULT, End
 from quorate.explore.check import check
 from quorate.explore.problem import Options, problem
 from quorate.explore.reference import explore as interpreted
-from quorate.explore.search import FAULT, End
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State, Taken

@@ -7,8 +7,8 @@ from dataclasses import replace
 from random import Random
 
 from quorate.engines import engine
+from quorate.explore.answer import FAULT, MOST_WITNESSES
 from quorate.explore.problem import Options
-from quorate.explore.search import FAULT, MOST_WITNESSES
 from quorate.hunt.rounds import Hunt
 from quorate.hunt.steered import hunt_along
 from quorate.interpret.instance import instantiate

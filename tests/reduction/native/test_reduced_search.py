@@ -8,9 +8,9 @@ from dataclasses import replace
 from functools import cache
 
 import pytest
+from quorate.explore.answer import FAULT, End
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options, Problem, problem
-from quorate.explore.search import FAULT, End
 from quorate.interpret.evaluation_errors import CutOff, Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, Interpreter, Taken

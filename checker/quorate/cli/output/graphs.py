@@ -35,8 +35,8 @@ class Graphs:
         (Q0719).
         """
         from quorate.cli.output.progress import SearchProgress
+        from quorate.explore.answer import TooManyStates
         from quorate.explore.problem import Options
-        from quorate.explore.search import TooManyStates
         from quorate.explore.state_graph import state_graph
         from quorate.report.html.graph import dot, draw, graph_page
 

@@ -13,7 +13,7 @@ from quorate.support.budget import Stopwatch
 
 if TYPE_CHECKING:
     from quorate.cli.output.console import Console
-    from quorate.explore.search import DiskProgress, Progress
+    from quorate.explore.progress import DiskProgress, Progress
     from quorate.verdict import ObligationResult
 
 FIRST_PLAIN, EVERY_PLAIN = 2.0, 5.0

@@ -10,7 +10,7 @@ from quorate.explore.liveness.fair_runs import Wanted, fair_run, shortest
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FoundRun, Question, Undefined
 from quorate.explore.liveness.state_space import state_space
-from quorate.explore.search import Progress
+from quorate.explore.progress import Progress
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import State

@@ -13,7 +13,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.endless import in_use, node_types, parts, stepped_orders, whole_types
+from quorate.language.endless import in_use, node_types, stepped_orders, whole_types
 
 ALLOWED = Allowlist(
     "the test for bounds that do not matter",
@@ -33,7 +33,9 @@ def bounds_only_stop_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
     """Whether each effect of a bound is a stopped step. An order of nodes is finite, like a sort."""
     nodes = node_types(spec)
     whole = (
-        part for type_ in whole_types(spec, (in_use(spec), decl.constants, decl.quorums)) for part in parts(spec, type_)
+        part
+        for type_ in whole_types(spec, (in_use(spec), decl.constants, decl.quorums))
+        for part in ty.types_in(type_, spec)
     )
     if decl.constraints or ALLOWED.obstacle(spec, decl):
         return False

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from math import inf
 
+from quorate.explore.answer import TooManyStates
 from quorate.explore.liveness.fair_graph import FairGraph, GraphStep
 from quorate.explore.liveness.fair_runs import Wanted, shortest
 from quorate.explore.liveness.fair_steps import FairSteps, Group
 from quorate.explore.liveness.questions import Undefined
-from quorate.explore.search import Progress, TooManyStates
+from quorate.explore.progress import Progress
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import State
 from quorate.support.budget import Budget, Stopwatch

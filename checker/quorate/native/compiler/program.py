@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.bounds import Bound
+from quorate.explore.answer import FAULT
 from quorate.explore.problem import Problem
-from quorate.explore.search import FAULT
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import footprints
 from quorate.native.compiler.affected_properties import NODE_AT, SHARED_BIT, Touch

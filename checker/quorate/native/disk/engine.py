@@ -8,9 +8,10 @@ from collections.abc import Callable
 from contextlib import ExitStack, closing, nullcontext
 from dataclasses import dataclass, field, replace
 
+from quorate.explore.answer import Answer
 from quorate.explore.engine import GOALS, Unavailable, require
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import Answer, Progress
+from quorate.explore.progress import Progress
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native import engine as native

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.explore.search import End
+from quorate.explore.answer import End
 
 
 class DiskError(Exception):

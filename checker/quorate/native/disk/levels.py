@@ -14,7 +14,7 @@ from dataclasses import replace
 from functools import partial
 from itertools import pairwise
 
-from quorate.explore.search import End
+from quorate.explore.answer import End
 from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, OpenLevel, RowRange, sums
 from quorate.native.disk.errors import Suspended
 from quorate.native.disk.merging import fewer_runs, fewer_spills, merged, task_count

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from quorate.explore.search import DiskProgress, Progress
+from quorate.explore.progress import DiskProgress, Progress
 from quorate.native.disk.checkpoint import Manifest, rows_of
 from quorate.native.disk.shards import Shards
 

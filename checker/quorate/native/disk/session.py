@@ -8,8 +8,8 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
+from quorate.explore.answer import Answer, End
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import Answer, End
 from quorate.native import engine as native
 from quorate.native.compiler.program import Program
 from quorate.native.disk import resuming

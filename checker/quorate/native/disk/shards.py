@@ -13,7 +13,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
-from quorate.explore.search import End
+from quorate.explore.answer import End
 from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, StateFile, rows_of
 from quorate.native.disk.errors import DamagedFile, ShardLost, Suspended, damaged
 from quorate.native.disk.local.directory import file_names

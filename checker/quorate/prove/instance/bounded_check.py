@@ -9,10 +9,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import closing
 
+from quorate.explore.answer import FAULT, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import FAULT, Answer, End, Found, Progress
+from quorate.explore.progress import Progress
 from quorate.interpret.interpreter import State
 from quorate.prove.instance.queries import Says, Statement
 from quorate.prove.instance.unrolling import Unrolling

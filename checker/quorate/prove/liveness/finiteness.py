@@ -15,7 +15,6 @@ from typing import TypeAlias, assert_never
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
-from quorate.language.endless import parts
 from quorate.language.ir import build
 from quorate.language.traverse import everything, free
 
@@ -50,7 +49,7 @@ class Finiteness:
 
     def _parts(self, type_: ty.Type) -> list[ty.Type]:
         """The type and all types in its values, also those of the members of quorums."""
-        found = [*parts(self.spec, type_)]
+        found = [*ty.types_in(type_, self.spec)]
         return found + [family.of for family in self.spec.quorums if ty.Quorum(family.name) in found]
 
     def can_be_bounded(self, type_: ty.Type) -> bool:
@@ -200,7 +199,7 @@ class Finiteness:
             case _ if loose & free(expr):
                 return False
             case _ if not any(
-                isinstance(p, ty.Set | ty.Quorum) and self.endless_in(p) for p in parts(self.spec, expr.type)
+                isinstance(p, ty.Set | ty.Quorum) and self.endless_in(p) for p in ty.types_in(expr.type, self.spec)
             ):
                 return True
             case ir.Read(name=name):

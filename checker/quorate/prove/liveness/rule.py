@@ -10,7 +10,6 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.language.control_paths import Path, paths
-from quorate.language.endless import parts
 from quorate.prove.liveness.claim import Claim, claims
 from quorate.prove.transitions import ObligationKind
 
@@ -47,7 +46,7 @@ def _of_states(spec: ir.Spec, claim: Claim) -> Iterator[ObligationKind]:
         yield "start"
     for binder in (*(b for each in ranking.sets for b in each.binders), *(hint.least for hint in ranking.least)):
         is_range = isinstance(binder.type, ty.Range) and binder.domain is None
-        if not is_range and any(isinstance(part, ty.Int | ty.Range) for part in parts(spec, binder.type)):
+        if not is_range and any(isinstance(part, ty.Int | ty.Range) for part in ty.types_in(binder.type, spec)):
             yield from _times(2, "finite")  # from above and from below
     for _ in ranking.least:
         yield from _times(2, "order")  # total and transitive

@@ -6,11 +6,11 @@ from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
 
+from quorate.explore.answer import TooManyStates
 from quorate.explore.liveness.check import vacuity
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import Undefined
 from quorate.explore.liveness.reference import ReferenceRuns
-from quorate.explore.search import TooManyStates
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir

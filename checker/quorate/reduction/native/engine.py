@@ -6,9 +6,10 @@ from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace
 
+from quorate.explore.answer import FAULT, End, Found
 from quorate.explore.engine import GOALS, require
 from quorate.explore.problem import Options, Problem
-from quorate.explore.search import FAULT, End, Found, OnProgress, Progress
+from quorate.explore.progress import OnProgress, Progress
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun
 from quorate.language.constructs import groups

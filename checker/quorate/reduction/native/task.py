@@ -5,7 +5,7 @@ from __future__ import annotations
 from enum import Flag
 
 from quorate.bounds import Bound
-from quorate.explore.search import End, Found
+from quorate.explore.answer import End, Found
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.support.frozen import frozen

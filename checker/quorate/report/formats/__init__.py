@@ -1,1 +1,1 @@
-"""Reports for other programs, with one module for each format. `json` can also be read back."""
+"""Reports for other programs, with one module for each format. `json` can also be read back, and `cache` stores it."""

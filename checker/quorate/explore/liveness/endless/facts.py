@@ -11,7 +11,6 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State, Taken
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import parts
 
 Element: TypeAlias = tuple[int, int]
 """The number of an order, and a position in it."""
@@ -73,7 +72,7 @@ class Facts:
 
     def mentions(self, type_: ty.Type) -> bool:
         """Whether values of the type can contain elements of the orders."""
-        return any(isinstance(p, ty.Order) and p.name in self.orders for p in parts(self.domains.spec, type_))
+        return any(isinstance(p, ty.Order) and p.name in self.orders for p in ty.types_in(type_, self.domains.spec))
 
     def reader(self, type_: ty.Type) -> Reader:
         found = self._readers.get(type_)
@@ -82,7 +81,7 @@ class Facts:
         return found
 
     def _reader(self, type_: ty.Type) -> Reader:
-        waiting = any(isinstance(part, ty.Bag | ty.Queue) for part in parts(self.domains.spec, type_))
+        waiting = any(isinstance(part, ty.Bag | ty.Queue) for part in ty.types_in(type_, self.domains.spec))
         match type_ if waiting or self.mentions(type_) else None:
             case ty.Order(name):
                 order = self.orders.index(name)

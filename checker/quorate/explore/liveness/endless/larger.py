@@ -12,7 +12,6 @@ from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import parts
 
 
 def larger(instance: Instance, spec: ir.Spec, sizes: Mapping[str, int]) -> Interpreter:
@@ -136,6 +135,6 @@ class Resizing:
 
     def differs(self, type_: ty.Type) -> bool:
         if type_ not in self._differs:
-            orders = (part.name for part in parts(self.new.spec, type_) if isinstance(part, ty.Order))
+            orders = (part.name for part in ty.types_in(type_, self.new.spec) if isinstance(part, ty.Order))
             self._differs[type_] = any(self.old.sizes[name] != self.new.sizes[name] for name in orders)
         return self._differs[type_]

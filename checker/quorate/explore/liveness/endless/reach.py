@@ -9,7 +9,6 @@ from typing import assert_never
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import parts
 from quorate.language.traverse import binders, children, subterms
 
 
@@ -153,18 +152,18 @@ class Reach:
 
         A choice among all maps or sequences chooses an element for each entry, and the instance says how many.
         """
-        tables = (part for part in parts(self._spec, binder.type) if isinstance(part, ty.Map | ty.Seq))
+        tables = (part for part in ty.types_in(binder.type, self._spec) if isinstance(part, ty.Map | ty.Seq))
         if self._is_collection(binder.type) or (binder.domain is None and any(map(self._arity, tables))):
             return math.inf
         arity = self._arity(binder.type)
         return min(arity, 1) if isinstance(binder.domain, ir.Read | ir.BagItems | ir.Heads) else arity
 
     def _arity(self, type_: ty.Type) -> int:
-        return sum(part in self._orders for part in parts(self._spec, type_))
+        return sum(part in self._orders for part in ty.types_in(type_, self._spec))
 
     def _is_collection(self, type_: ty.Type) -> bool:
         """Whether a value can contain any number of elements."""
-        for part in parts(self._spec, type_):
+        for part in ty.types_in(type_, self._spec):
             match part:
                 case ty.Set(key) | ty.Map(key, _) | ty.Seq(key, _) if self._arity(key):
                     return True

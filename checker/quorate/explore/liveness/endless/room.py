@@ -17,7 +17,7 @@ from quorate.explore.liveness.endless.start import Start
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import in_use, parts
+from quorate.language.endless import in_use
 from quorate.language.traverse import binders, children, reached
 
 _MOST = 128
@@ -97,7 +97,7 @@ def _computed(path: cp.Path) -> list[ir.Expr]:
 
 
 def _updates_table(start: Start, path: cp.Path) -> bool:
-    types = (part for update in path.updates for part in parts(start.spec, update.value.type))
+    types = (part for update in path.updates for part in ty.types_in(update.value.type, start.spec))
     return any(isinstance(part, ty.Set | ty.Map) and start.has_elements(part) for part in types)
 
 
@@ -113,7 +113,9 @@ def _collects(start: Start) -> bool:
             case ir.SetOf():
                 return any(_is_whole(start, binder) for binder in part.binders)
             case ir.Binder(domain=None) | ir.ConstantDecl() | ir.VariableDecl(initial=None):
-                return any(isinstance(each, ty.Set) and start.has_elements(each) for each in parts(spec, part.type))
+                return any(
+                    isinstance(each, ty.Set) and start.has_elements(each) for each in ty.types_in(part.type, spec)
+                )
             case _:
                 return False
 

@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import parts, whole_types
+from quorate.language.endless import whole_types
 from quorate.language.traverse import children, subterms
 from quorate.support.frozen import frozen
 
@@ -22,7 +22,9 @@ class Start:
     def has_tables(self) -> bool:
         """Whether a constant, or a variable that starts with `any`, has an entry for each element."""
         free = (v.type for v in self.spec.variables if v.initial is None and not v.holds_messages)
-        types = (part for type_ in (*free, *(c.type for c in self.spec.constants)) for part in parts(self.spec, type_))
+        types = (
+            part for type_ in (*free, *(c.type for c in self.spec.constants)) for part in ty.types_in(type_, self.spec)
+        )
         tables = (part for part in types if isinstance(part, ty.Map | ty.Set))
         return any(self.has_elements(part.key if isinstance(part, ty.Map) else part.item) for part in tables)
 
@@ -33,7 +35,7 @@ class Start:
         return [expr for expr in (*values, *self.spec.initially) if not self._is_uniform(expr)]
 
     def has_elements(self, type_: ty.Type) -> bool:
-        return any(isinstance(part, ty.Order) and part.name in self.orders for part in parts(self.spec, type_))
+        return any(isinstance(part, ty.Order) and part.name in self.orders for part in ty.types_in(type_, self.spec))
 
     def is_about_all(self, root: object) -> bool:
         """Whether a part of the spec counts or tries all elements of an order."""

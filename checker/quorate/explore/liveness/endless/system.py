@@ -14,7 +14,7 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.endless import counted_types, parts, stepped_orders
+from quorate.language.endless import counted_types, stepped_orders
 from quorate.language.specialise import LIMITED, message_count
 from quorate.support.frozen import frozen
 
@@ -135,5 +135,5 @@ class System:
 
     def is_table(self, type_: ty.Type) -> bool:
         """Whether a constant of this type says something about each element of an order."""
-        tables = (part for part in parts(self.bounds.spec, type_) if isinstance(part, ty.Map | ty.Set))
+        tables = (part for part in ty.types_in(type_, self.bounds.spec) if isinstance(part, ty.Map | ty.Set))
         return any(self.facts.mentions(part.key if isinstance(part, ty.Map) else part.item) for part in tables)

@@ -16,7 +16,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import IO
 
-from quorate.explore.search import End
+from quorate.explore.answer import End
 from quorate.native.disk.checkpoint import Manifest, OtherFormat, decode, encode
 from quorate.native.disk.errors import Suspended, damaged, not_resumable, unusable
 from quorate.support.budget import Budget

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from quorate.explore.search import End
+from quorate.explore.answer import End
 from quorate.native.build import build
 from quorate.native.disk.checkpoint import RowRange, Sighting, StateFile, StepTotals
 from quorate.native.disk.errors import ListsTooShort, Suspended, damaged

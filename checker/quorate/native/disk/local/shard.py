@@ -13,7 +13,7 @@ from contextlib import closing, suppress
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.explore.search import End
+from quorate.explore.answer import End
 from quorate.native.build import BuildError, Work, build
 from quorate.native.disk.checkpoint import Manifest, OpenLevel, RowRange, StateFile, engine_digest, rows_of
 from quorate.native.disk.errors import DamagedFile, Suspended, no_cluster

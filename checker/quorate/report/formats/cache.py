@@ -7,17 +7,15 @@ program. Inconclusive verdicts are not cached, so those checks run again. A dama
 from __future__ import annotations
 
 import json
-from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from quorate.ci.jobs import Outline
 from quorate.report.formats.json import decode, encode, verdict_from_json, verdict_to_json
 from quorate.source import Diagnostic, Severity
 from quorate.support.cache_directory import Untrusted, directory, trusted
 from quorate.support.digests import digest, program_digest
 from quorate.support.store import Store
-from quorate.verdict import Assurance, ObligationResult, Outcome, Place, Verdict
+from quorate.verdict import Assurance, ObligationResult, Outcome, Verdict
 
 
 def is_answer(verdict: Verdict) -> bool:
@@ -55,36 +53,26 @@ class VerdictCache:
 
     def verdict(self, key: str) -> Verdict | None:
         """The verdict with this key, or None."""
-        data = self._read(key)
+        data = self.read(key)
         return None if data is None else verdict_from_json(data)
 
     def keep_verdict(self, key: str, verdict: Verdict) -> None:
         """Stores a verdict, if it is final."""
         if is_answer(verdict):
-            self._write(key, verdict_to_json(verdict))
+            self.write(key, verdict_to_json(verdict))
 
     def failure(self, key: str) -> ObligationResult | None:
         """The failed proof obligation with this key, or None."""
-        data = self._read(key)
+        data = self.read(key)
         return None if data is None else decode(ObligationResult, data)
 
     def keep_failure(self, key: str, failed: ObligationResult) -> None:
-        self._write(key, encode(failed))
+        self.write(key, encode(failed))
 
-    def outline(self, key: str) -> Outline | None:
-        """The outline with this key, or None."""
-        if (data := self._read(key)) is None:
-            return None
-        sources, instances, proves = data
-        return Outline(tuple(map(tuple, sources)), tuple((name, Place(**at)) for name, at in instances), proves)
-
-    def keep_outline(self, key: str, outline: Outline) -> None:
-        instances = [[name, asdict(place)] for name, place in outline.instances]
-        self._write(key, [outline.sources, instances, outline.proves])
-
-    def _read(self, key: str) -> Any:
+    def read(self, key: str) -> Any:
+        """The JSON value with this key, or None."""
         content = self.store.get(key)
         return None if content is None else json.loads(content)
 
-    def _write(self, key: str, data: Any) -> None:
+    def write(self, key: str, data: Any) -> None:
         self.store.put(key, json.dumps(data).encode())

@@ -1,0 +1,53 @@
+"""What an engine reports while it searches."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TypeAlias
+
+from quorate.support.frozen import frozen
+
+
+@frozen
+class DiskProgress:
+    """The `bytes` of a search on disk, the states that it has `inherited` from a checkpoint, and two estimates.
+
+    `total`: the number of all states. `left`: the seconds until the end or, without `total`, until the next level.
+    """
+
+    bytes: int
+    inherited: int
+    total: int | None
+    left: float | None
+
+
+LEVELS = 5
+"""The most levels in a `Growth`."""
+
+
+@frozen
+class Growth:
+    """The sizes of the last complete `levels` of a search in memory, and the `seconds` and `bytes` that all of its
+    states have taken, without preparations such as compiling."""
+
+    levels: tuple[int, ...]
+    seconds: float
+    bytes: int
+
+
+@frozen
+class Progress:
+    """The progress of a running search. `stage` says where a steered search is. `warning` is to be shown once."""
+
+    states: int
+    transitions: int
+    depth: int
+    frontier: int
+    seconds: float
+    disk: DiskProgress | None = None
+    stage: str = ""
+    growth: Growth | None = None
+    warning: str = ""
+
+
+OnProgress: TypeAlias = Callable[[Progress], None] | None
