@@ -169,7 +169,7 @@ class Spec:
         """
         from quorate.explore.problem import Options
         from quorate.explore.simulate import Walks, fresh_seed, simulate
-        from quorate.hunt.sampling import sample
+        from quorate.native.walks.sampling import sample
 
         chosen = Walks(walks, length, fresh_seed() if seed is None else seed)
         options = Options(budget=Budget(timeout))

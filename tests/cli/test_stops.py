@@ -14,8 +14,8 @@ import pytest
 from processes import interruptible
 from quorate.ci.job_events import Advanced
 from quorate.cli import run
-from quorate.hunt.walker import Shrinking
 from quorate.native.build import find_compiler
+from quorate.native.walks.walker import Shrinking
 
 pytestmark = pytest.mark.slow
 
@@ -72,7 +72,7 @@ FILES = {
 SEARCHING = "quorate.cli.output.progress:SearchProgress.__call__"
 COUNTING = "quorate.cli.output.progress:CountProgress.__call__"
 COMPILING = "quorate.native.engine:generate"
-COMPILING_WALKS = "quorate.hunt.walker:generate"
+COMPILING_WALKS = "quorate.native.walks.walker:generate"
 
 
 class Case(NamedTuple):

@@ -9,7 +9,7 @@ import pytest
 from quorate.explore.problem import Options
 from quorate.explore.simulate import Walks, interpreted
 from quorate.explore.simulate import simulate as simulate_by
-from quorate.hunt.sampling import sample
+from quorate.native.walks.sampling import sample
 from quorate.support.budget import Budget
 from quorate.support.machine import memory_used
 from quorate.verdict import Assurance, Status, Verdict

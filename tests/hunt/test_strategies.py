@@ -7,10 +7,11 @@ from dataclasses import replace
 import pytest
 from quorate.explore.problem import Options
 from quorate.hunt.hunt import question_of
+from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.shortening import shortened
 from quorate.hunt.strategies import FeatureView, Strategy, ViewScope
-from quorate.hunt.walker import WalkTask, compiled
 from quorate.native import build
+from quorate.native.walks.walker import WalkTask
 
 from tests.explore.exploring import first, spec_of
 
@@ -52,7 +53,7 @@ def walks(invariant, field, **changes):
     starts = question.interpreter.few_initial(1)
     views = (FeatureView(ViewScope.SINGLES, frozenset({field})),)
     plain = Strategy(views, (), (10,) * 5, length=8, step_penalty=0, ranks=False, candidates=4, imitation=0, trimming=0)
-    return compiled(question, 8, starts), WalkTask(starts, 1, 20_000, 1 << 24), replace(plain, **changes)
+    return NoveltyWalker.compiled(question, 8, starts), WalkTask(starts, 1, 20_000, 1 << 24), replace(plain, **changes)
 
 
 def test_a_walk_repeats_for_another_node_what_one_has_done():

@@ -41,7 +41,7 @@ from quorate.explore.problem import Options
 from quorate.explore.simulate import Walks, simulate
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
-from quorate.hunt.sampling import sample
+from quorate.native.walks.sampling import sample
 from quorate.language.load import load
 
 del os.environ["LD_PRELOAD"]

@@ -1,8 +1,8 @@
-"""Random walks in compiled code, for instances that are too large to explore. See `hunt` and `sampling`.
+"""Random walks in compiled code, for instances that are too large to explore. The entry point is `hunt`.
 
 A hunt is a sequence of independent `rounds`. A round keeps, for each of the `features` that it has seen, the cheapest
-state that shows it, and starts short walks from the states of rare features. `runtime/` has these searches in C. It
-does not depend on the model, and is compiled once; `walker` loads it together with the model.
+state that shows it, and starts short walks from the states of rare features. `runtime/` has this search in C, on
+top of `native.walks`; `novelty` loads it together with the model.
 
 A round follows Go-Explore (Ecoffet et al., 2021): keep an archive of cells, return to a rare one, and explore from it.
 Here a cell is a feature, so a state is in many cells at once, and the cells follow from the spec without hints. The

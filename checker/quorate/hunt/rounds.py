@@ -20,14 +20,15 @@ from quorate.explore.capabilities import Preserves
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.simulate import WalkProgress
+from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.shortening import OnStop, shortened, tidied
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy
-from quorate.hunt.walker import LabelledRun, Walker, Walking, WalkResult, WalkTask, compiled, first_room
 from quorate.interpret.interpreter import State
 from quorate.native.build import compiler_notes
 from quorate.native.engine import EVERY
 from quorate.native.kernels import MOST_ROOM
 from quorate.native.library import SearchEnd
+from quorate.native.walks.walker import LabelledRun, Walking, WalkResult, WalkTask, first_room
 from quorate.support import machine
 from quorate.support.budget import STOPS, Cause, Stopwatch
 from quorate.support.frozen import frozen
@@ -79,6 +80,7 @@ def search(question: Problem, plan: Hunt, options: Options, progress: OnProgress
 
 @frozen
 class _Round:
+    walker: NoveltyWalker
     walking: Walking
     strategy: Strategy | None
     future: Future[WalkResult]
@@ -97,7 +99,7 @@ class _Hunter:
     """The number of rounds whose results are counted."""
     pending: deque[_Round] = field(default_factory=deque)
     """The rounds after these that have started, in order."""
-    found: dict[int, tuple[Walker, Strategy | None, LabelledRun]] = field(default_factory=dict)
+    found: dict[int, tuple[NoveltyWalker, Strategy | None, LabelledRun]] = field(default_factory=dict)
     """The first run to each subject, with the walker and the strategy that found it."""
     states: int = 0
     steps: int = 0
@@ -130,7 +132,7 @@ class _Hunter:
         """Go on with lists of this capacity. Rounds that are not counted yet start again."""
         while self.pending:
             self.pending.pop().walking.stop()
-        self.walker = compiled(self.question, room, self._starts(0))
+        self.walker = NoveltyWalker.compiled(self.question, room, self._starts(0))
         self.unchanged_since = self.number, self.steps, self.dropped
         free = self.options.budget.memory_left
         self.threads = max(1, min(self.threads, free // LEAST_MEMORY))
@@ -160,7 +162,7 @@ class _Hunter:
         while len(running) < self.threads and not decided and self.number + len(self.pending) != self.plan.rounds:
             walking, used = self._round(self.number + len(self.pending))
             try:
-                self.pending.append(_Round(walking, used, self.pool.submit(walking.run)))
+                self.pending.append(_Round(self.walker, walking, used, self.pool.submit(walking.run)))
             except BaseException:
                 walking.stop()
                 raise
@@ -193,7 +195,7 @@ class _Hunter:
         self.states = max(self.states, result.states)
         self.discovered = tuple(map(max, self.discovered, result.discovered))
         for subject, labelled in result.found.items():
-            self.found.setdefault(subject, (done.walking.walker, done.strategy, labelled))
+            self.found.setdefault(subject, (done.walker, done.strategy, labelled))
         return result
 
     def _after(self, result: WalkResult) -> End | None:

@@ -11,11 +11,12 @@ from dataclasses import replace
 from random import Random
 from typing import TypeAlias
 
+from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.strategies import Strategy, usual_strategy
-from quorate.hunt.walker import LabelledRun, Walker, WalkTask
 from quorate.interpret.interpreter import State
 from quorate.native.engine import EVERY
 from quorate.native.library import in_thread
+from quorate.native.walks.walker import LabelledRun, WalkTask
 from quorate.support.budget import Cause
 
 SHRINK_STEPS = 1_000_000
@@ -30,13 +31,18 @@ OnStop: TypeAlias = Callable[[Cause], None]
 """Called when the work is stopped. The result is then the shortest run so far."""
 
 
-def tidied(walker: Walker, subject: int, labelled: LabelledRun, seed: int, on_stop: OnStop) -> tuple[State, ...]:
+def tidied(walker: NoveltyWalker, subject: int, labelled: LabelledRun, seed: int, on_stop: OnStop) -> tuple[State, ...]:
     """The states of a run to the subject, without the steps that are easy to delete."""
     return _shrunk(walker, subject, labelled, TIDY_STEPS, seed, on_stop)[1]
 
 
 def shortened(
-    walker: Walker, subject: int, labelled: LabelledRun, successful: Strategy | None, task: WalkTask, on_stop: OnStop
+    walker: NoveltyWalker,
+    subject: int,
+    labelled: LabelledRun,
+    successful: Strategy | None,
+    task: WalkTask,
+    on_stop: OnStop,
 ) -> tuple[State, ...]:
     """The states of a short run to the subject. Without the strategy that found the run, there are no new hunts."""
     labelled, states = _shrunk(walker, subject, labelled, SHRINK_STEPS, task.seed, on_stop)
@@ -63,7 +69,7 @@ def shortened(
 
 
 def _shrunk(
-    walker: Walker, subject: int, labelled: LabelledRun, effort: int, seed: int, on_stop: OnStop
+    walker: NoveltyWalker, subject: int, labelled: LabelledRun, effort: int, seed: int, on_stop: OnStop
 ) -> tuple[LabelledRun, tuple[State, ...]]:
     shrinking = walker.shrinking(subject, labelled, effort, seed)
     states = in_thread(shrinking.states, lambda: None, EVERY, shrinking.stop)

@@ -11,8 +11,8 @@ from quorate.explore.simulate import Walks
 from quorate.hunt import shortening
 from quorate.hunt.hunt import question_of, verdict_of
 from quorate.hunt.rounds import PORTFOLIO, Hunt, search
-from quorate.hunt.sampling import sample
 from quorate.interpret.replay import NotARun
+from quorate.native.walks.sampling import sample
 
 from tests.fuzz.accounts import Engine
 from tests.fuzz.case import ALL_FINDINGS, FAULT_IN_VIOLATED, INCOMPLETE, MANY_STATES, Case, Finding

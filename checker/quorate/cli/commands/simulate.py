@@ -36,7 +36,7 @@ def command(run: Exploration, walks: int, length: int, seed: int | None, timeout
     """
     from quorate.explore.problem import Options
     from quorate.explore.simulate import Walks, fresh_seed, simulate
-    from quorate.hunt.sampling import sample
+    from quorate.native.walks.sampling import sample
 
     chosen = Walks(walks, length, fresh_seed() if seed is None else seed)
 

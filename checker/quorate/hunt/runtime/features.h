@@ -5,7 +5,7 @@
 #ifndef FEATURES_H
 #define FEATURES_H
 
-#include "walk.h"
+#include "walks/walk.h"
 
 #define FIELDS 64 /* if there are more, some share a number */
 

@@ -7,12 +7,12 @@ import random
 from collections.abc import Iterator, Sequence
 
 from quorate.explore.problem import Problem
-from quorate.hunt.walker import compiled, first_room
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed, packing_of
 from quorate.infer.clauses.core import LANES, CSampling, core
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter
 from quorate.native.compiler.state_packing import Layout
+from quorate.native.walks.walker import Walker, first_room
 
 MOST_STARTS = 512
 """If there are more initial states, walks begin in a sample of them. The interpreter lists them slowly."""
@@ -32,7 +32,7 @@ class InstanceSample:
         starts = interpreter.few_initial(MOST_STARTS)
         starts = interpreter.some_initial(MOST_STARTS, chance) if starts is None else starts
         problem = Problem(interpreter)
-        self._walker = compiled(problem, first_room(instance.spec), starts)
+        self._walker = Walker.compiled(problem, first_room(instance.spec), starts)
         program = self._walker.program
         self._size = 8 * program.layout.state_words
         self._packing = packing_of(circuit.tables, instance, program.layout)

@@ -1,6 +1,6 @@
 /* What all searches share: their input and output, the steps of a walk, and the findings on its way.
  *
- * walker.py has the same structures.
+ * walks/structures.py has the same structures.
  *
  * A *label* (walker.h) names a step by its action, its nodes (the *party*) and a hash of its choices. A *finding* is a
  * deadlock, an undefined operation or a goal, numbered as in model.h. A search runs in one thread, and owns all its

@@ -11,10 +11,10 @@ from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.simulate import ENGINE, MOST_STARTS, WalkProgress, Walks, WalkSample, interpreted
-from quorate.hunt.walker import Walker, Walking, WalkResult, WalkTask, compiled, first_room
 from quorate.native.build import compiler_notes
 from quorate.native.engine import EVERY, nothing
 from quorate.native.library import SearchEnd, in_thread
+from quorate.native.walks.walker import Walker, Walking, WalkResult, WalkTask, first_room
 from quorate.support.budget import STOPS, Budget, Stopwatch
 
 _ENDS = {SearchEnd.STEPS: End.COMPLETE, SearchEnd.FOUND: End.FOUND, SearchEnd.MEMORY: End.MEMORY}
@@ -42,7 +42,7 @@ def _compiled(question: Problem, walks: Walks, options: Options, progress: OnPro
     memory = options.budget.memory_left
     task, room = WalkTask(starts, chance.getrandbits(64), walks.length, memory), first_room(interpreter.spec)
     while True:
-        walker = compiled(question, room, starts)
+        walker = Walker.compiled(question, room, starts)
         walking = walker.sample(task, walks.number)
         result = _watched(walking, progress, clock, options.budget)
         if walking.stopped or result.ending is not SearchEnd.CAPACITY:

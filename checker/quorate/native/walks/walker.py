@@ -1,4 +1,4 @@
-"""A model that is compiled for walks, and the searches of `runtime/` on it. Several can run at once, in threads."""
+"""A model that is compiled for walks, and the searches of `runtime/walks/` on it. Several can run at once."""
 
 from __future__ import annotations
 
@@ -6,37 +6,26 @@ import ctypes
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from ctypes import POINTER, byref, c_uint8, c_uint32, c_uint64
-from functools import cached_property
 from itertools import islice
+from pathlib import Path
+from typing import ClassVar, Self
 
 from quorate.bounds import Bound
 from quorate.explore.answer import DEADLOCK
 from quorate.explore.engine import GOALS, require
 from quorate.explore.problem import Problem
-from quorate.hunt.features import StateLeaf, leaves
-from quorate.hunt.strategies import ModelFacts, Strategy, facts_of
-from quorate.hunt.structures import (
-    LABEL_BYTES,
-    RUNTIME,
-    CCounts,
-    CDigit,
-    CLeaf,
-    CRun,
-    CStrategy,
-    CTask,
-    CView,
-)
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun
 from quorate.language import ir
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.native.build import WALKER, Work
+from quorate.native.build import SOURCES, WALKER, Work
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.state_packing import TooLong
 from quorate.native.engine import QUICK, state_of
 from quorate.native.kernels import TooManyItems, compiling, rooms, with_runtime
 from quorate.native.library import SearchEnd, Stop
+from quorate.native.walks.structures import LABEL_BYTES, CCounts, CRun, CTask
 from quorate.support.budget import Cause
 from quorate.support.frozen import frozen
 
@@ -77,6 +66,10 @@ class LabelledRun:
     def length(self) -> int:
         return len(self.labels) // LABEL_BYTES
 
+    def for_c(self) -> CRun:
+        """A copy of the labels that C can change, as a run from the first start state."""
+        return CRun(ctypes.cast(ctypes.create_string_buffer(self.labels), POINTER(c_uint8)), 0, self.length)
+
 
 @frozen
 class WalkResult:
@@ -107,19 +100,6 @@ def first_room(spec: ir.Spec) -> int:
     return _FIRST_QUEUE_ROOM if has_queues else _FIRST_LIST_ROOM
 
 
-def compiled(problem: Problem, room: int, starts: Sequence[State]) -> Walker:
-    """The walker with the least `room`, doubled as needed, for these states. Raises Unavailable and SpecError."""
-    require(ALLOWED, problem)
-    for each in rooms(room):
-        with compiling(), suppress(TooLong):
-            program = generate(problem, each, symmetric=False, walks=True)
-            for state in starts:
-                _packed(program, state)
-            searches, model = with_runtime(RUNTIME, Work(program.text, (), QUICK, WALKER))
-            return Walker(problem, program, model, searches)
-    raise TooManyItems
-
-
 def _packed(program: Program, state: State) -> bytes:
     packed = program.layout.encode(state if program.has_world else state[:-1])
     return packed.ljust(8 * program.layout.state_words, b"\0")
@@ -128,33 +108,26 @@ def _packed(program: Program, state: State) -> bytes:
 class Walker:
     """A problem in compiled code. Its methods prepare searches, which the caller runs."""
 
+    RUNTIME: ClassVar[Path] = SOURCES / "walks" / "walks.c"
+
+    @classmethod
+    def compiled(cls, problem: Problem, room: int, starts: Sequence[State]) -> Self:
+        """The walker with the least `room`, doubled as needed, for these states. Raises Unavailable and SpecError."""
+        require(ALLOWED, problem)
+        for each in rooms(room):
+            with compiling(), suppress(TooLong):
+                program = generate(problem, each, symmetric=False, walks=True)
+                for state in starts:
+                    _packed(program, state)
+                searches, model = with_runtime(cls.RUNTIME, Work(program.text, (), QUICK, WALKER))
+                return cls(problem, program, model, searches)
+        raise TooManyItems
+
     def __init__(self, problem: Problem, program: Program, model: ctypes.CDLL, searches: ctypes.CDLL) -> None:
         assert program.nodes is not None
         self.problem, self.program, self.nodes = problem, program, program.nodes
         self.model, self.searches = model, searches
         self.subjects = problem.subjects
-
-    def novelty(self, task: WalkTask, strategy: Strategy, best_run: LabelledRun | None = None) -> Walking:
-        """A novelty search. Its runs have fewer costly steps than a `best_run` from the first start state."""
-        views = [
-            CView(sum(1 << field for field in view.fields), view.scope) for view in (*strategy.views, *strategy.finer)
-        ]
-        parts = self._ranked_leaves if strategy.ranks else self._plain_leaves
-        c_strategy = CStrategy(
-            leaves=parts,
-            views=(CView * len(views))(*views),
-            best_run=None if best_run is None else ctypes.pointer(_run_of(best_run)),
-            weights=(c_uint32 * (len(strategy.weights) + 1))(*strategy.weights),
-            leaf_count=len(parts),
-            view_count=len(views),
-            first_views=len(strategy.views),
-            length=strategy.length,
-            step_penalty=strategy.step_penalty,
-            candidates=strategy.candidates,
-            imitation=strategy.imitation,
-            trimming=strategy.trimming,
-        )
-        return Walking(self, task, self.searches.novelty, byref(c_strategy))
 
     def sweep(self, task: WalkTask) -> Walking:
         """A breadth-first search."""
@@ -178,38 +151,6 @@ class Walker:
             return Stop.ALONE
         together = subject in self.problem.enough and self.problem.enough.isdisjoint(self.problem.stop_on)
         return Stop.TOGETHER if together else Stop.NEVER
-
-    @cached_property
-    def facts(self) -> ModelFacts:
-        return facts_of(self.problem, self.program.layout, self._leaves)
-
-    @cached_property
-    def _leaves(self) -> list[StateLeaf]:
-        return leaves(self.problem.interpreter.spec, self.program.layout, self.nodes)
-
-    @cached_property
-    def _plain_leaves(self) -> ctypes.Array[CLeaf]:
-        return _leaf_array(self._leaves)
-
-    @cached_property
-    def _ranked_leaves(self) -> ctypes.Array[CLeaf]:
-        return _leaf_array(leaves(self.problem.interpreter.spec, self.program.layout, self.nodes, ranks=True))
-
-
-def _run_of(labelled: LabelledRun) -> CRun:
-    """A copy of the labels that C can change, as a run from the first start state."""
-    return CRun(ctypes.cast(ctypes.create_string_buffer(labelled.labels), POINTER(c_uint8)), 0, labelled.length)
-
-
-def _leaf_array(parts: Sequence[StateLeaf]) -> ctypes.Array[CLeaf]:
-    found = [
-        CLeaf(
-            (CDigit * len(each.digits))(*(CDigit(digit.skip, digit.weight, digit.base) for digit in each.digits)),
-            *(each.operand, each.salt, len(each.digits), each.at, each.width, each.node, each.field, each.reading),
-        )
-        for each in parts
-    ]
-    return (CLeaf * len(found))(*found)
 
 
 class Walking:
@@ -270,7 +211,7 @@ class Shrinking(Walking):
 
     def __init__(self, walker: Walker, subject: int, labelled: LabelledRun, effort: int, seed: int) -> None:
         start = _packed(walker.program, labelled.start)
-        self._start, self._size, self._run = labelled.start, len(start), _run_of(labelled)
+        self._start, self._size, self._run = labelled.start, len(start), labelled.for_c()
         self._subject = subject
         self._states = ctypes.create_string_buffer(start, self._size * (self._run.length + 1))
         arguments = walker.subjects.index(subject), byref(self._run), self._states

@@ -1,0 +1,69 @@
+"""The novelty search of `runtime/`: walks that start from states with rare features."""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Sequence
+from ctypes import byref, c_uint32
+from functools import cached_property
+from pathlib import Path
+
+from quorate.hunt.features import StateLeaf, leaves
+from quorate.hunt.strategies import ModelFacts, Strategy, facts_of
+from quorate.hunt.structures import CDigit, CLeaf, CStrategy, CView
+from quorate.native.walks.walker import LabelledRun, Walker, Walking, WalkTask
+
+
+class NoveltyWalker(Walker):
+    """A walker that can also follow a strategy."""
+
+    RUNTIME = Path(__file__).parent / "runtime" / "hunt.c"
+
+    def novelty(self, task: WalkTask, strategy: Strategy, best_run: LabelledRun | None = None) -> Walking:
+        """A novelty search. Its runs have fewer costly steps than a `best_run` from the first start state."""
+        views = [
+            CView(sum(1 << field for field in view.fields), view.scope) for view in (*strategy.views, *strategy.finer)
+        ]
+        parts = self._ranked_leaves if strategy.ranks else self._plain_leaves
+        c_strategy = CStrategy(
+            leaves=parts,
+            views=(CView * len(views))(*views),
+            best_run=None if best_run is None else ctypes.pointer(best_run.for_c()),
+            weights=(c_uint32 * (len(strategy.weights) + 1))(*strategy.weights),
+            leaf_count=len(parts),
+            view_count=len(views),
+            first_views=len(strategy.views),
+            length=strategy.length,
+            step_penalty=strategy.step_penalty,
+            candidates=strategy.candidates,
+            imitation=strategy.imitation,
+            trimming=strategy.trimming,
+        )
+        return Walking(self, task, self.searches.novelty, byref(c_strategy))
+
+    @cached_property
+    def facts(self) -> ModelFacts:
+        return facts_of(self.problem, self.program.layout, self._leaves)
+
+    @cached_property
+    def _leaves(self) -> list[StateLeaf]:
+        return leaves(self.problem.interpreter.spec, self.program.layout, self.nodes)
+
+    @cached_property
+    def _plain_leaves(self) -> ctypes.Array[CLeaf]:
+        return _leaf_array(self._leaves)
+
+    @cached_property
+    def _ranked_leaves(self) -> ctypes.Array[CLeaf]:
+        return _leaf_array(leaves(self.problem.interpreter.spec, self.program.layout, self.nodes, ranks=True))
+
+
+def _leaf_array(parts: Sequence[StateLeaf]) -> ctypes.Array[CLeaf]:
+    found = [
+        CLeaf(
+            (CDigit * len(each.digits))(*(CDigit(digit.skip, digit.weight, digit.base) for digit in each.digits)),
+            *(each.operand, each.salt, len(each.digits), each.at, each.width, each.node, each.field, each.reading),
+        )
+        for each in parts
+    ]
+    return (CLeaf * len(found))(*found)

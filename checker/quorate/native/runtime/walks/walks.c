@@ -1,0 +1,29 @@
+/* The functions that walker.py calls. Each search runs in the calling thread, and returns why it ended. */
+#include "sample.h"
+#include "shrink.h"
+#include "sweep.h"
+
+int sweep(const Task *task, Counts *counts)
+{
+    Sweep search = {.depth = 0};
+    return perform(&search.walk, task, counts, sweep_states);
+}
+
+int sample(const Task *task, Counts *counts, uint64_t walks)
+{
+    Sample search = {.walks = walks};
+    return perform(&search.walk, task, counts, sample_walks);
+}
+
+/* Shrink a run in place, and write its states after the first one in `states`. */
+int shrink(const Task *task, Counts *counts, uint32_t finding, Run *run, uint64_t *states)
+{
+    Shrinking search = {.finding = finding, .run = run, .states = states};
+    return perform(&search.walk, task, counts, shrink_run);
+}
+
+/* Free a run that a search has recorded. */
+void forget(Run *run)
+{
+    free(run->labels);
+}
