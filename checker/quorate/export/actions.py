@@ -72,7 +72,7 @@ class Actions:
     def some_step(self, action: ir.ActionDecl, kind: Literal["action", "bound"] = "action") -> Formula:
         """A step of the action for some choice of its parameters, or with `bound`, whether a bound disables one."""
         for binder in action.parameters:
-            if binder.domain is not None and self.expressions.bounds.may_end(binder.domain):
+            if binder.domain is not None and self.expressions.bounds.may_fail(binder.domain):
                 raise unsupported(
                     f"the parameter `{binder.name}`, whose values can pass the end of an order,", binder.span
                 )

@@ -123,7 +123,7 @@ def _without_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     def without(statement: ir.Statement) -> Iterator[ir.Statement]:
         match statement:
             case ir.Within(condition, Constraint(), span):
-                if bounds.may_end(condition):
+                if bounds.may_fail(condition):
                     yield ir.Let(ir.Binder("within", next(uids), condition.type, None, span), condition, span)
             case _:
                 yield statement

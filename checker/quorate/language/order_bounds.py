@@ -6,112 +6,39 @@ has these conditions as guards.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
-from quorate.language.constructs import groups
 from quorate.language.failures import probe
 from quorate.language.ir import build
-from quorate.language.traverse import bottom_up, children, free, freshened, reached, substitute, subterms
+from quorate.language.preconditions import Preconditions, given
+from quorate.language.traverse import bottom_up, free, freshened, reached
 from quorate.source import Span
 
 LAST = "last "
 """`Read(LAST + name)` is the greatest element of the order `name`."""
 
-_STRICT = groups.TOTAL | groups.PARTIAL | groups.SENT | groups.IN_TRANSIT
-"""The operations that evaluate all their operands."""
 
-
-class OrderBounds:
-    """Finds the operations of a spec that can reach the end of an order.
+class OrderBounds(Preconditions):
+    """The conditions under which an expression does not reach the end of an order.
 
     `refusal` makes the error for an expression that has no such conditions, from its description and its position.
     """
 
     def __init__(self, analysis: Analysis, uids: Iterator[int], refusal: Callable[[str, Span], Exception]) -> None:
-        self.analysis, self.uids, self.refusal = analysis, uids, refusal
+        super().__init__(analysis, uids)
+        self.refusal = refusal
 
-    def may_end(self, expr: ir.Expr) -> bool:
-        """Whether the expression contains such an operation, directly or through definitions."""
-        return any(
-            can_pass_the_end(e) or (isinstance(e, ir.Call) and self.may_end(self.analysis.definitions[e.name].body))
-            for e in subterms(expr)
-        )
+    def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
+        return () if (condition := _last(operation)) is None else (condition,)
 
-    def conditions(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
-        """Conditions that are all true if the evaluation of the expression does not reach the end of an order.
-
-        Like the evaluation, they consider only operands that are evaluated.
-        """
-        if not self.may_end(expr):
-            return ()
-        match expr:
-            case ir.And(items=items):
-                return self._in_turn(items, items)
-            case ir.Or(items=items):
-                return self._in_turn(items, [build.not_(item) for item in items])
-            case ir.Binary(operator="=>", left=left, right=right):
-                return (*self.conditions(left), *_if(left, self.conditions(right)))
-            case ir.If(condition=test, then=then, otherwise=other):
-                branches = (*_if(test, self.conditions(then)), *_if(build.not_(test), self.conditions(other)))
-                return (*self.conditions(test), *branches)
-            case ir.Quantified(binders=binders, where=where, body=body):
-                return self._for_each(binders, where, body)
-            case ir.SetOf(binders=binders, where=where, item=item):
-                return self._for_each(binders, where, item)
-            case ir.MapOf(binder=binder, body=body):
-                return self._for_each((binder,), None, body)
-            case ir.Extreme(binder=binder, where=where, key=key):
-                return self._for_each((binder,), where, key)
-            case ir.Fold():
-                return self._folded(expr)
-            case ir.Closure() | ir.Recursive():
-                what = f"`{expr.span.text}`, which repeats an operation that can reach the end of an order,"
-                raise self.refusal(what, expr.span)
-            case ir.Call(arguments=arguments):
-                given = tuple(c for argument in arguments for c in self.conditions(argument))
-                return (*given, *self.conditions(self.analysis.unfolded(expr, self.uids)))
-            case _ if _STRICT.has_root(expr):
-                inner = tuple(c for child in children(expr) for c in self.conditions(child))
-                own = _last(expr)
-                return inner if own is None else (*inner, own)
-            case _:
-                raise self.refusal(f"`{expr.span.text}`, which can reach the end of an order,", expr.span)
-
-    def _in_turn(self, items: Sequence[ir.Expr], passed: Sequence[ir.Expr]) -> tuple[ir.Expr, ...]:
-        """The conditions of items that are evaluated in order, each only if those before it have `passed`."""
-        found: list[ir.Expr] = []
-        for i, item in enumerate(items):
-            conditions = self.conditions(item)
-            found += _if(build.all_of(passed[:i]), conditions) if i else conditions
-        return tuple(found)
-
-    def _folded(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
-        """The conditions for each element. There, the accumulator is the fold over the smaller elements."""
-        element, accumulator = expr.binders
-        conditions = self._for_each((element,), expr.where, expr.body)
-        if any(accumulator.uid in free(condition) for condition in conditions):
-            copy = freshened(expr, self.uids)
-            assert isinstance(copy, ir.Fold)
-            smaller = ir.Binary("<", build.use(copy.binders[0]), build.use(element), type=ty.Bool(), span=expr.span)
-            so_far = replace(copy, where=build.all_of([smaller, *filter(None, [copy.where])]))
-            conditions = tuple(substitute(condition, {accumulator.uid: so_far}) for condition in conditions)
-        return (*self.conditions(expr.initial), *conditions)
-
-    def _for_each(self, binders: tuple[ir.Binder, ...], where: ir.Expr | None, body: ir.Expr) -> tuple[ir.Expr, ...]:
-        first, rest = binders[0], binders[1:]
-        domain = () if first.domain is None else self.conditions(first.domain)
-        if rest:
-            inner = self._for_each(rest, where, body)
-        elif where is None:
-            inner = self.conditions(body)
-        else:
-            inner = (*self.conditions(where), *_if(where, self.conditions(body)))
-        return (*domain, *(build.quantified("forall", (first,), condition) for condition in inner))
+    def unhandled(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+        repeats = "repeats an operation that " if isinstance(expr, ir.Closure | ir.Recursive) else ""
+        raise self.refusal(f"`{expr.span.text}`, which {repeats}can reach the end of an order,", expr.span)
 
 
 class _NoConditions(Exception):
@@ -128,7 +55,7 @@ class _Evaluated(OrderBounds):
             inner = self._for_each(rest, where, body)
         else:
             inner = (*self.conditions(body), probe(self.analysis, body) or build.truth(True, body.span))
-            inner = inner if where is None else (*self.conditions(where), *_if(where, [build.all_of(inner)]))
+            inner = inner if where is None else (*self.conditions(where), *given(where, [build.all_of(inner)]))
         return (*domain, build.quantified("forall", (first,), build.all_of(inner)))
 
     def _folded(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
@@ -220,7 +147,3 @@ def _last(expr: ir.Expr) -> ir.Expr | None:
 def _compare(left: ir.Expr, operator: ir.BinaryOperator, order: str, span: Span) -> ir.Expr:
     last = ir.Read(LAST + order, type=ty.Order(order), span=span)
     return ir.Binary(operator, left, last, type=ty.Bool(), span=span)
-
-
-def _if(premise: ir.Expr, conditions: Iterable[ir.Expr]) -> tuple[ir.Expr, ...]:
-    return tuple(ir.Binary("=>", premise, c, type=ty.Bool(), span=c.span) for c in conditions)

@@ -2,37 +2,28 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.language import ir
 from quorate.language.analysis import Analysis
-from quorate.language.traverse import binders, children
+from quorate.language.ir import build
+from quorate.language.preconditions import Preconditions
 
 
-def definedness(make: ExpressionMaker, expr: ir.Expr) -> ir.Expr:
-    return make.junction(ir.And, _conditions(make, expr))
+class Definedness(Preconditions):
+    """Ignores the operations inside of folds and recursions. That can only lose a candidate."""
 
+    def __init__(self, make: ExpressionMaker) -> None:
+        super().__init__(Analysis(make.spec), make.uids)
+        self._make = make
 
-def _conditions(make: ExpressionMaker, expr: ir.Expr) -> list[ir.Expr]:
-    def given(condition: ir.Expr | None, *parts: ir.Expr) -> list[ir.Expr]:
-        needed = [each for part in parts for each in _conditions(make, part)]
-        return [make.test("=>", condition, make.junction(ir.And, needed))] if needed and condition else needed
+    def of(self, expr: ir.Expr) -> ir.Expr:
+        return build.all_of(self.conditions(expr) or [build.truth(True, expr.span)])
 
-    match expr:
-        case ir.And(items=(first, *rest)):
-            return given(None, first) + given(first, replace(expr, items=tuple(rest)))
-        case ir.Or(items=(first, *rest)):
-            return given(None, first) + given(make.negated(first), replace(expr, items=tuple(rest)))
-        case ir.Binary(operator="=>", left=left, right=right):
-            return given(None, left) + given(left, right)
-        case ir.If(condition=test, then=then, otherwise=otherwise):
-            return given(None, test) + given(test, then) + given(make.negated(test), otherwise)
-        case ir.Call(arguments=arguments):
-            return given(None, *arguments, Analysis(make.spec).unfolded(expr, make.uids))
-        case ir.Quantified(body=body) | ir.MapOf(body=body) | ir.SetOf(item=body):
-            where = None if isinstance(expr, ir.MapOf) else expr.where
-            needed = given(None, *([where] if where else [])) + given(where, body)
-            return [make.forall(binders(expr), make.junction(ir.And, needed))] if needed else []
-        case _:
-            return [] if binders(expr) else [*given(None, *children(expr)), *make.guards(expr)]
+    def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
+        return self._make.guards(operation)
+
+    def unhandled(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+        return ()
+
+    def _folded(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
+        return ()

@@ -14,7 +14,7 @@ from functools import cache, partial
 
 from quorate.infer.clauses.blocks import StateBlock
 from quorate.infer.clauses.core import CConditions, integers
-from quorate.infer.clauses.definedness import definedness
+from quorate.infer.clauses.definedness import Definedness
 from quorate.infer.clauses.gates import FALSE, MOST_REGISTERS, Gate, GateList
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.infer.clauses.tables import Untabulated
@@ -34,7 +34,7 @@ WORK_PER_VARIANT = 6_000_000
 
 class Variation:
     def __init__(self, gates: GateList, chance: random.Random) -> None:
-        self._gates, self._chance, self._make = gates, chance, ExpressionMaker(gates.spec)
+        self._gates, self._chance, self._defined = gates, chance, Definedness(ExpressionMaker(gates.spec))
         self._failures = cache(lambda goal, action: list(self._failing(goal, action)))
 
     def variants(
@@ -86,7 +86,7 @@ class Variation:
     def _failing(self, goal: ir.Expr | None, action: ir.ActionDecl | None) -> Iterator[int]:
         """A gate for each way in which the goal can be false or undefined, or without a goal, the step undefined."""
         gates, start = self._gates, Wiring(self._gates, {})
-        for formula in (goal,) if goal is None else (goal, definedness(self._make, goal)):
+        for formula in (goal,) if goal is None else (goal, self._defined.of(goal)):
             if action is None and formula is not None:
                 with suppress(Untabulated):
                     yield gates.negated(start.of(formula))
@@ -99,7 +99,7 @@ class Variation:
         gates = self._gates
 
         def undefined(*values: ir.Expr) -> int:
-            defined = (wiring.of(definedness(self._make, value)) for value in values)
+            defined = (wiring.of(self._defined.of(value)) for value in values)
             return gates.negated(gates.every(defined)) if goal is None else FALSE
 
         if not items and goal is None:

@@ -22,6 +22,11 @@ def not_(operand: ir.Expr) -> ir.Expr:
     return ir.Not(type=t.Bool(), span=operand.span, operand=operand)
 
 
+def negated(formula: ir.Expr) -> ir.Expr:
+    """The negation, without a double one."""
+    return formula.operand if isinstance(formula, ir.Not) else not_(formula)
+
+
 def any_of(items: Sequence[ir.Expr]) -> ir.Expr:
     """The disjunction of at least one condition."""
     return items[0] if len(items) == 1 else ir.Or(type=t.Bool(), span=items[0].span, items=tuple(items))
@@ -32,7 +37,7 @@ def all_of(items: Sequence[ir.Expr]) -> ir.Expr:
     return items[0] if len(items) == 1 else ir.And(type=t.Bool(), span=items[0].span, items=tuple(items))
 
 
-def compare(left: ir.Expr, operator: Literal["==", "!=", "in"], right: ir.Expr) -> ir.Expr:
+def compare(left: ir.Expr, operator: ir.BinaryOperator, right: ir.Expr) -> ir.Expr:
     return ir.Binary(type=t.Bool(), span=left.span, operator=operator, left=left, right=right)
 
 
@@ -43,6 +48,12 @@ def use(binder: ir.Binder) -> ir.Local:
 
 def quantified(kind: Literal["forall", "exists"], binders: Sequence[ir.Binder], body: ir.Expr) -> ir.Expr:
     return ir.Quantified(type=t.Bool(), span=body.span, kind=kind, binders=tuple(binders), where=None, body=body)
+
+
+def unwrapped(option: ir.Expr) -> ir.Expr:
+    """The value of an option."""
+    assert isinstance(option.type, t.Option)
+    return ir.Unwrap(option, type=option.type.item, span=option.span)
 
 
 def at(operand: ir.Expr, key: ir.Expr) -> ir.Expr:

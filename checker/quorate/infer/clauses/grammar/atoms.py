@@ -14,6 +14,7 @@ from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phr
 from quorate.infer.clauses.grammar.usage import Usage
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.ir import build
 from quorate.support.frozen import frozen_by_identity
 
 ATOM = 6
@@ -150,7 +151,7 @@ class Atoms:
 
     def _unwrapping(self, type_: ty.Type) -> Operator:
         option = self._make.binder(type_)
-        item = self._make.unwrapped(self._make.local(option))
+        item = build.unwrapped(self._make.local(option))
         return Operator((option,), item, _item(type_), GUARD, self._make.guards(item))
 
     def _constant(self, kind: type[ir.NoneValue | ir.SetLiteral], type_: ty.Type) -> Phrase:
@@ -171,7 +172,7 @@ class Atoms:
     def _comparing(self, relation: ir.BinaryOperator, type_: ty.Type) -> Operator:
         left, right = self._make.binder(type_), self._make.binder(type_)
         return Operator(
-            (left, right), self._make.test(relation, self._make.local(left), self._make.local(right)), ty.Bool(), 0
+            (left, right), build.compare(self._make.local(left), relation, self._make.local(right)), ty.Bool(), 0
         )
 
     def _comparisons(self, type_: ty.Type, by_cost: dict[int, list[Phrase]], cost: int) -> Iterator[AtomPattern]:
@@ -238,18 +239,20 @@ class Atoms:
             member = make.binder(quorum.of, make.local(whole))
             literals = [each for atom in simple for each in self._literals(atom, member)]
             for cost, parameters, formula in literals:
-                yield _conclusion(parameters, make.exists(whole, make.forall((member,), formula)), cost + BY_QUORUM)
-                yield _conclusion((whole, *parameters), make.exists(member, formula), cost + IN_QUORUM)
+                yield _conclusion(
+                    parameters, _some(whole, build.quantified("forall", (member,), formula)), cost + BY_QUORUM
+                )
+                yield _conclusion((whole, *parameters), _some(member, formula), cost + IN_QUORUM)
             for (p, first, a), (q, second, b) in itertools.combinations(literals[:MOST_IN_QUORUMS], 2):
                 if len(first) + len(second) < MOST_HOLES and (not first or first != second):
-                    both = make.exists(member, make.junction(ir.And, (a, b)))
+                    both = _some(member, build.all_of((a, b)))
                     yield _conclusion((whole, *first, *second), both, p + q - PAIR_IN_QUORUM_DISCOUNT)
         for sort in self._spec.sorts:
             element = make.binder(ty.Sort(sort.name))
             for atom in simple:
                 if atom.phrase.operator is not None and not isinstance(atom.phrase.operator.expr, ir.SentMatch):
                     for cost, parameters, formula in self._literals(atom, element):
-                        yield _conclusion(parameters, make.exists(element, formula), cost + FOR_SOME)
+                        yield _conclusion(parameters, _some(element, formula), cost + FOR_SOME)
 
     def _literals(self, atom: AtomPattern, bound: ir.Binder) -> Iterator[tuple[int, tuple[ir.Binder, ...], ir.Expr]]:
         """The atom and its negation with a bound name in one hole. Each has its cost and its other parameters."""
@@ -258,9 +261,9 @@ class Atoms:
             binders = [bound if i == place else make.binder(hole) for i, hole in enumerate(atom.phrase.holes)]
             guards: list[ir.Expr] = []
             formula = atom.phrase.filled(map(make.local, binders), guards)
-            formula = make.junction(ir.And, (*guards, formula))
+            formula = build.all_of((*guards, formula))
             others = tuple(each for each in binders if each is not bound)
-            yield from ((atom.costs[0], others, each) for each in (formula, make.negated(formula)))
+            yield from ((atom.costs[0], others, each) for each in (formula, build.negated(formula)))
 
 
 def _applications(choices: _Choices, cost: int) -> Iterator[Phrase]:
@@ -287,6 +290,10 @@ def _shares(places: Sequence[_ByCost], total: int) -> Iterator[tuple[int, ...]]:
     for cost in places[0]:
         if cost <= total:
             yield from ((cost, *rest) for rest in _shares(places[1:], total - cost))
+
+
+def _some(binder: ir.Binder, body: ir.Expr) -> ir.Expr:
+    return build.quantified("exists", (binder,), body)
 
 
 def _conclusion(parameters: tuple[ir.Binder, ...], formula: ir.Expr, cost: int) -> AtomPattern:

@@ -11,6 +11,7 @@ from quorate.infer.clauses.grammar.usage import Usage, is_alias
 from quorate.infer.clauses.tables import Tables, is_scalar
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.ir import build
 from quorate.language.traverse import everything, subterms
 from quorate.support.frozen import frozen
 
@@ -77,7 +78,7 @@ class Operators:
             yield from self._fields(_Path(make.local(message), kind, FIELD, (message,)))
         for quorum in self.spec.quorums:
             item, whole = make.binder(quorum.of), make.binder(ty.Quorum(quorum.name))
-            inside = make.test("in", make.local(item), make.local(whole))
+            inside = build.compare(make.local(item), "in", make.local(whole))
             yield self._operator(_Path(inside, ty.Bool(), 1, (item, whole)))
         for record in self.spec.records:
             if not isinstance(record, ir.UnionDecl) and all(is_scalar(part) for _, part in record.fields):
@@ -127,7 +128,7 @@ class Operators:
     def _inside(self, path: _Path) -> Iterator[Operator]:
         make, type_, span = self._make, path.type, self._make.span
         if isinstance(type_, ty.Option):
-            item = make.unwrapped(path.expr)
+            item = build.unwrapped(path.expr)
             guards = (*path.guards, *make.guards(item))
             yield from self._inside(_Path(item, type_.item, path.cost + GUARD, path.parameters, guards))
         elif isinstance(type_, ty.Record):
@@ -144,11 +145,11 @@ class Operators:
         elif isinstance(type_, ty.Set):
             quorums = [ty.Quorum(each.name) for each in self.spec.quorums if each.of == type_.item]
             for part in map(make.binder, (type_.item, *quorums)):
-                test = make.test("in" if part.type == type_.item else "subset", make.local(part), path.expr)
+                test = build.compare(make.local(part), "in" if part.type == type_.item else "subset", path.expr)
                 yield self._operator(_Path(test, ty.Bool(), path.cost, (*path.parameters, part), path.guards))
         elif isinstance(type_, ty.Quorum):
             member = make.binder(next(each.of for each in self.spec.quorums if each.name == type_.name))
-            test = make.test("in", make.local(member), path.expr)
+            test = build.compare(make.local(member), "in", path.expr)
             yield self._operator(_Path(test, ty.Bool(), path.cost, (*path.parameters, member), path.guards))
 
     def _fields(self, path: _Path) -> Iterator[Operator]:
@@ -160,10 +161,10 @@ class Operators:
                 yield from self._parts(replace(path, expr=parts[name], type=part))
             return
         for number, case in enumerate(union.cases):
-            test = make.test("==", parts[ty.CASE], make.constant(fields[0][1], number))
+            test = build.compare(parts[ty.CASE], "==", make.constant(fields[0][1], number))
             yield self._operator(replace(path, expr=test, type=ty.Bool()))
             for name, part in case:
-                value = parts[name] if isinstance(part, ty.Option) else make.unwrapped(parts[name])
+                value = parts[name] if isinstance(part, ty.Option) else build.unwrapped(parts[name])
                 yield from self._parts(_Path(value, part, path.cost + GUARD, path.parameters, (*path.guards, test)))
 
     def _patterns(self, variable: ir.VariableDecl, kind: ty.Message) -> Iterator[Operator]:

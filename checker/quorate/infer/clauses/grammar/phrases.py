@@ -13,6 +13,7 @@ from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.ir import build
 from quorate.language.traverse import substitute, unused_uids
 from quorate.support.frozen import frozen_by_identity
 
@@ -74,7 +75,7 @@ def with_holes(operator: Operator) -> Phrase:
 
 
 class ExpressionMaker:
-    """Makes expressions for a spec, with new names."""
+    """Makes the names and constants of new expressions for a spec, with types that have no bounds."""
 
     def __init__(self, spec: ir.Spec) -> None:
         self.spec, self.span, self.uids = spec, spec.span, unused_uids(spec)
@@ -91,33 +92,14 @@ class ExpressionMaker:
     def constant(self, type_: ty.Type, value: int) -> ir.Expr:
         return ir.Const(value, type=ty.erased(type_), span=self.span)
 
-    def test(self, operator: ir.BinaryOperator, left: ir.Expr, right: ir.Expr) -> ir.Expr:
-        return ir.Binary(operator, left, right, type=ty.Bool(), span=self.span)
-
-    def negated(self, formula: ir.Expr) -> ir.Expr:
-        return formula.operand if isinstance(formula, ir.Not) else ir.Not(formula, type=ty.Bool(), span=self.span)
-
-    def junction(self, kind: type[ir.And | ir.Or], items: Sequence[ir.Expr]) -> ir.Expr:
-        return items[0] if len(items) == 1 else kind(tuple(items), type=ty.Bool(), span=self.span)
-
-    def forall(self, binders: Sequence[ir.Binder], body: ir.Expr) -> ir.Expr:
-        return ir.Quantified("forall", tuple(binders), None, body, type=ty.Bool(), span=self.span) if binders else body
-
-    def exists(self, binder: ir.Binder, body: ir.Expr) -> ir.Expr:
-        return ir.Quantified("exists", (binder,), None, body, type=ty.Bool(), span=self.span)
-
-    def unwrapped(self, option: ir.Expr) -> ir.Expr:
-        assert isinstance(option.type, ty.Option)
-        return ir.Unwrap(option, type=option.type.item, span=self.span)
-
     def guards(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
         """When the value of an option or an item of a sequence is defined. There are none for other operations."""
         if isinstance(expr, ir.At) and isinstance(expr.operand.type, ty.Seq):
             index = expr.operand.type.index
             length = ir.Length(expr.operand, type=ty.erased(index), span=self.span)
-            return self.test("<", self.constant(index, 0), expr.key), self.test("<=", expr.key, length)
+            return build.compare(self.constant(index, 0), "<", expr.key), build.compare(expr.key, "<=", length)
         if not isinstance(expr, ir.Unwrap):
             return ()
         if isinstance(expr.operand, ir.FieldOf) and ty.union(self.spec, expr.operand.operand.type):
             return ()  # that depends on the case
-        return (self.test("!=", expr.operand, ir.NoneValue(type=expr.operand.type, span=self.span)),)
+        return (build.compare(expr.operand, "!=", ir.NoneValue(type=expr.operand.type, span=self.span)),)

@@ -9,6 +9,7 @@ from quorate.infer.clauses.grammar.operators import Operators
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.ir import build
 from quorate.language.traverse import children, everything, free, substitute, subterms
 
 IN_PROPERTY, IN_STEP = 5, 6
@@ -48,15 +49,15 @@ class Quotations:
                 yield from self._quoted(part, cost)
 
     def _comparisons(self, written: ir.Binary, cost: int) -> Iterator[Operator]:
-        make, left, right = self._make, written.left, written.right
+        left, right = written.left, written.right
         if isinstance(left, ir.Local) and isinstance(right, ir.Local):
             return
-        others = [make.test("==", left, right)]
+        others = [build.compare(left, "==", right)]
         if isinstance(left.type, ty.Order) and any(isinstance(side, ir.Const) for side in (left, right)):
             yield from self._quoted(others[0], cost)
             return
         if ty.is_ordered(left.type) and not isinstance(right, ir.NoneValue):
-            others += (make.test("<", left, right), make.test("<", right, left))
+            others += (build.compare(left, "<", right), build.compare(right, "<", left))
         own = 0 if written.operator not in _ORDERINGS else 1 if written.operator in ("<", ">=") else 2
         for i, each in enumerate(others):
             yield from self._quoted(each, cost + VARIED * (i != own))

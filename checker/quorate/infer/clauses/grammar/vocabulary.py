@@ -18,6 +18,7 @@ from quorate.infer.clauses.wiring import Wiring
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.ir import build
 from quorate.language.traverse import free, freshened, substitute, subterms
 from quorate.support.frozen import frozen_by_identity
 
@@ -109,12 +110,13 @@ class ClauseGrammar:
                 (make.local(binders[v]) for v in fact.variables), guards
             )
             guards = [g for g in guards if not (isinstance(g, ir.Binary) and g.operator == "<=" and g.left == g.right)]
-            literals += (*map(make.negated, guards), make.negated(atom) if fact.is_true else atom)
+            literals += (*map(build.negated, guards), build.negated(atom) if fact.is_true else atom)
         for binder in tuple(binders):
             if (shorter := _without(binder, literals)) is not None:
                 literals = shorter
                 binders.remove(binder)
-        return freshened(make.forall(binders, make.junction(ir.Or, list(dict.fromkeys(literals)))), make.uids)
+        clause = build.any_of(list(dict.fromkeys(literals)) or [build.truth(False, make.span)])
+        return freshened(build.quantified("forall", binders, clause) if binders else clause, make.uids)
 
     # --- atoms as circuits
 
