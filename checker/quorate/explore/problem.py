@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Literal
 
@@ -73,18 +73,32 @@ class Problem:
         """Whether the subject is a waypoint of another search. All searches have the same goals, to compile once."""
         return subject >= 0 and subject != self.target and self.goals[subject].kind == "waypoint"
 
+    def findings(self, run: Sequence[State], goals: Iterable[int]) -> Iterator[int]:
+        """Those of these goals that the last state or step of a run shows, and `FAULT` for each that is undefined."""
+        for subject in goals:
+            goal = self.goals[subject]
+            if goal.kind == "step" and len(run) == 1:
+                continue
+            try:
+                holds = self.interpreter.holds(goal.clauses, run[-1], run[-2] if goal.kind == "step" else None)
+            except Fault:
+                yield FAULT
+            else:
+                if holds is not goal.is_violation:
+                    yield subject
+
+    def cut_findings(self, before: State, after: State) -> Iterator[int]:
+        """The `findings` of a step that a constraint may cut. So they include no `reachable`."""
+        return self.findings((before, after), (i for i, goal in enumerate(self.goals) if goal.is_violation))
+
     def shows(self, subject: int, run: Sequence[State]) -> bool:
-        """Whether the end of a run shows a subject: its last state or step. An undefined goal is not shown."""
-        interpreter, last = self.interpreter, run[-1]
+        """Whether the end of a run shows a subject. An undefined goal is not shown."""
         if subject == FAULT:
             return self.fault_after(run) is not None
+        if subject != DEADLOCK:
+            return subject in self.findings(run, (subject,))
         try:
-            if subject == DEADLOCK:
-                return interpreter.is_stuck(last) and not interpreter.may_stop(last)
-            goal = self.goals[subject]
-            if goal.kind == "step":
-                return len(run) > 1 and not interpreter.holds(goal.clauses, last, run[-2])
-            return interpreter.holds(goal.clauses, last) is not goal.is_violation
+            return self.interpreter.is_stuck(run[-1]) and not self.interpreter.may_stop(run[-1])
         except Fault:
             return False
 
@@ -95,15 +109,9 @@ class Problem:
 
     def step_shows(self, subject: int, before: State, after: State) -> bool:
         """Like `shows`, for a step that a constraint may cut. So it looks at no `reachable`, and at no next step."""
-        if subject != FAULT:
-            return self.goals[subject].is_violation and self.shows(subject, (before, after))
-        try:
-            for goal in self.goals:
-                if goal.is_violation:
-                    self.interpreter.holds(goal.clauses, after, before)
-        except Fault:
-            return True
-        return False
+        if subject == FAULT:
+            return FAULT in self.cut_findings(before, after)
+        return self.goals[subject].is_violation and self.shows(subject, (before, after))
 
     @property
     def needs(self) -> Preserves:

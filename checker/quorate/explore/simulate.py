@@ -19,8 +19,6 @@ from quorate.explore.history_errors import unchecked_history
 from quorate.explore.left_out import with_left_out
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.progress import OnProgress, Progress
-from quorate.explore.reference import watch
-from quorate.explore.search import Watch
 from quorate.explore.unchecked import with_unchecked_liveness
 from quorate.interpret.evaluation_errors import Fault, shallow
 from quorate.interpret.expansion import Expansion
@@ -138,7 +136,6 @@ class _Walker:
 
     def run(self) -> Answer:
         self.clock = Stopwatch()
-        self.watches: list[Watch] = [watch(self.question.interpreter, goal) for goal in self.question.goals]
         actions = len(self.question.interpreter.spec.actions)
         self.counts, self.news = [0] * actions, [0] * actions
         try:
@@ -165,7 +162,8 @@ class _Walker:
             expansion = self.question.interpreter.expand(run[-1])
             self._count_bounds(run, expansion)
             for after in expansion.beyond:
-                self._see_beyond([*run, after])
+                for subject in self.question.cut_findings(run[-1], after):
+                    self._hit(subject, [*run, after])
             if expansion.stuck and self.question.deadlock:
                 self._stuck(run)
             if expansion.faulty:
@@ -192,25 +190,11 @@ class _Walker:
             self.seen.add(run[-1])
             if action is not None:
                 self.news[action] += 1
-        for i, each in enumerate(self.watches):
-            if i in self.found:
-                continue
-            try:
-                if each.on_state is not None and new and each.on_state(run[-1]):
-                    self._hit(i, run)
-                if each.on_step is not None and len(run) > 1 and each.on_step(run[-2], run[-1]):
-                    self._hit(i, run)
-            except Fault:
-                self._hit(FAULT, run)
-
-    def _see_beyond(self, run: list[State]) -> None:
-        """Check the last step of a run, which a constraint cuts."""
-        for i, each in enumerate(self.watches):
-            try:
-                if each.beyond and i not in self.found and each.shows(run[-2], run[-1]):
-                    self._hit(i, run)
-            except Fault:
-                self._hit(FAULT, run)
+        goals = (
+            i for i, goal in enumerate(self.question.goals) if i not in self.found and (new or goal.kind == "step")
+        )
+        for subject in self.question.findings(run, goals):
+            self._hit(subject, run)
 
     def _stuck(self, run: list[State]) -> None:
         try:

@@ -2,6 +2,9 @@
 
 There is one search for each waypoint, which begins in the states in which the one before has ended, and a last one
 for violations. Their runs are joined, so each run of the result begins in an initial state.
+
+All waypoints are goals of one program, so it is compiled once. A search continues from all nearest states of a
+waypoint, up to `MOST_WITNESSES`, so the result does not depend on an engine's choice between them.
 """
 
 from __future__ import annotations
@@ -16,8 +19,6 @@ from quorate.explore.capabilities import Preserves
 from quorate.explore.check import Extent, extent
 from quorate.explore.problem import Goal, Options, Problem
 from quorate.explore.progress import OnProgress, Progress
-from quorate.explore.reference import watch
-from quorate.explore.search import Watch
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.source import Diagnostic, SpecError
@@ -183,22 +184,11 @@ class SteeredSearch:
 def _findings(question: Problem, run: _Run, subjects: Iterable[int]) -> dict[int, _Run]:
     """For each of these goals that a run shows, and for an undefined one, the shortest prefix that shows it."""
     found: dict[int, _Run] = {}
-    watches = {i: watch(question.interpreter, question.goals[i]) for i in subjects}
-    for n in range(len(run)):
-        for i, each in watches.items():
-            try:
-                if i not in found and _shows(each, run[max(0, n - 1) : n + 1]):
-                    found[i] = run[: n + 1]
-            except Fault:
-                found.setdefault(FAULT, run[: n + 1])
+    wanted = tuple(subjects)
+    for end in range(1, len(run) + 1):
+        for subject in question.findings(run[:end], [each for each in wanted if each not in found]):
+            found.setdefault(subject, run[:end])
     return found
-
-
-def _shows(goal: Watch, last: _Run) -> bool:
-    """Whether the last state of a run shows a goal, or its last step if there is one."""
-    if goal.on_state is not None:
-        return goal.on_state(last[-1])
-    return len(last) == 2 and goal.on_step is not None and goal.on_step(*last)
 
 
 def _check_defined(interpreter: Interpreter, waypoint: Goal, state: State) -> None:
