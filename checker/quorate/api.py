@@ -191,11 +191,14 @@ class Spec:
         obligations that match these patterns, and proves no property. `suggest` proposes lemmas and rankings for a
         proof that fails. Raises SpecError if the spec uses constructs that proofs do not support.
         """
+        from quorate.engines import engine
         from quorate.prove.prove import prove
         from quorate.prove.solver.discharge import ProofOptions
 
         patterns = (only,) if isinstance(only, str) else tuple(only)
-        options = ProofOptions(timeout, total=Budget(total), seed=seed, jobs=jobs or cores(), only=patterns)
+        options = ProofOptions(
+            timeout, total=Budget(total), seed=seed, jobs=jobs or cores(), only=patterns, engine=engine("auto")
+        )
         if suggest:
             from quorate.infer.suggest import prove_with_suggestions
 

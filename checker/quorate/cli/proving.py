@@ -35,6 +35,7 @@ def proof_options(
     timeout: float | None, jobs: int | None, smt2: str | None, suggest: bool, profile: bool, **others: Any
 ) -> ProofOptions:
     """The options of the solver, with their defaults."""
+    from quorate.engines import engine
     from quorate.prove.solver.budget import Budget
     from quorate.prove.solver.discharge import ProofOptions
 
@@ -44,6 +45,7 @@ def proof_options(
         smt2=Path(smt2) if smt2 else None,
         budget=Budget(suggest=10.0 if suggest else 0.0),
         failures=VerdictCache.default() if others["cache"] and not profile else None,
+        engine=engine("auto"),
         **others,
     )
 

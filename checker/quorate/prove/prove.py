@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from quorate.explore.engine import Engine
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.endless import endless_orders
@@ -253,7 +254,7 @@ class _False(Exception):
 def _explore(spec: ir.Spec, options: ProofOptions) -> None:
     """Explore the instances. Raises _False if a property is false there."""
     with options.profile.phase("exploration"):
-        false = violated(spec, options.explore)
+        false = violated(spec, options.explore, options.engine)
     if false:
         raise _False(false)
 
@@ -336,17 +337,17 @@ def _exact(spec: ir.Spec) -> bool:
     return spec.network is None or spec.network.kind == "set"
 
 
-def violated(spec: ir.Spec, seconds: float) -> tuple[tuple[str, PropertyResult], ...]:
+def violated(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tuple[str, PropertyResult], ...]:
     """The properties that are false on some instance, with the name of that instance. Stops after some `seconds`."""
     from quorate.explore.check import check  # most proofs do not need it
     from quorate.explore.problem import Options
 
-    budget, provable = Budget(seconds), {p.name for p in spec.provable}
+    options, provable = Options(budget=Budget(seconds), deadlock=False, threads=1), {p.name for p in spec.provable}
     for decl in spec.instances:
-        if budget.is_late:
+        if options.budget.is_late:
             break
         try:
-            answer = check(spec, decl, Options(budget=budget, deadlock=False))
+            answer = check(spec, replace(decl, engine=None), options, engine=engine)
         except SpecError:
             continue  # `check` reports errors of instances; proofs do not depend on them
         if answer.cut == "interrupted":

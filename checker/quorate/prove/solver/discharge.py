@@ -14,6 +14,8 @@ from pathlib import Path
 from queue import LifoQueue
 from typing import assert_never
 
+from quorate.explore.engine import Engine
+from quorate.explore.reference import INTERPRETER
 from quorate.prove.failures.recall import EarlierFailures, Effort, FailureStore
 from quorate.prove.failures.refutation import Refuter
 from quorate.prove.obligations import Obligation, ProofPlan
@@ -43,7 +45,7 @@ _UNFINISHED = {"time": "out of time for the whole proof", "": "no easy query dec
 class ProofOptions:
     """Options of a proof. `timeout`: seconds of work for each obligation (see `budget`), independent of machine load.
 
-    `explore`: seconds for exploring the instances first. `total`: the time for the whole proof. `smt2`: a
+    `explore`: seconds for exploring the instances with the `engine`. `total`: the time for the whole proof. `smt2`: a
     directory for the text of the proved obligations. `recheck`: check the proof with cvc5 too. `profile`: gets the time
     of each phase. `only`: patterns for the obligations to try, instead of all (see `selection`).
 
@@ -66,6 +68,7 @@ class ProofOptions:
     budget: Budget = field(default_factory=Budget)
     profile: Profile = field(default_factory=Profile, repr=False, compare=False)
     endless: bool = field(default=False, repr=False)
+    engine: Engine = field(default=INTERPRETER, repr=False, compare=False)
 
 
 class Discharger:
