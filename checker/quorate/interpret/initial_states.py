@@ -3,6 +3,8 @@
 Variables are split into *cells*: the entries of maps and the fields of records. Formulas are split into conjuncts, also
 through `forall`. An equation or a membership gives its values to a place. Any other conjunct is tested as soon as the
 cells that it reads have values, and only these are enumerated for it.
+
+Native code gets the solutions as a table, and enumerates the variables that no formula reads.
 """
 
 from __future__ import annotations

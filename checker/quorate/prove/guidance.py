@@ -3,6 +3,9 @@
 The guided obligation implies the plain one. A folded definition is an unknown symbol, which the definition itself can
 stand for. An instance follows from its premise. If a clause is false, it is false for a least element of an order,
 because orders are well-founded. So a hint can make a proof fail, but it cannot make a false one succeed.
+
+A counterexample comes only from the plain obligation. A folded definition has one symbol, for the state before the
+step. Where the step changes what it reads, its body is used, so no axiom has to connect two states.
 """
 
 from __future__ import annotations

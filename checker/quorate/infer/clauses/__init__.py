@@ -8,4 +8,8 @@ The entry point is `source.ClauseSource`. The search is one for minimal hitting 
 * The *cost* of a clause grows with its length, and with how unusual it is for the spec (`grammar/`).
 * A *block* has the tables of up to 256 states (`tables`), and a circuit (`gates`) evaluates an atom in all at once.
 * *Work* is counted in operations and not in time, so that a seed gives the same clauses on each machine.
+
+No solver is needed: one C core, compiled once, evaluates the atoms in states from random walks, in instances that are
+chosen by rule. Most values of a counterexample are arbitrary, so it is varied at random first, and a literal costs more
+for each variant that it does not fit. A wrong candidate costs time, never a verdict.
 """

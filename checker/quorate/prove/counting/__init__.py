@@ -7,4 +7,8 @@ This follows Berkovits, Lazić, Losa, Padon and Shoham (2019): the protocol is p
 about the intersections of quorums, and these facts are proved by arithmetic over the regions of a Venn diagram, as for
 BAPA (Kuncak, Nguyen and Rinard, 2006). Here the user declares no thresholds: they are taken from the comparisons of
 sizes in the spec. The candidate facts are a fixed list, about at most three quorums.
+
+A comparison becomes "a quorum of this threshold is inside these sets", which is exact in both polarities. A threshold
+is a normal form, so comparisons that are written differently share their quorums. Each fact is an obligation of its
+own.
 """

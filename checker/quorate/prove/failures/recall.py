@@ -2,6 +2,8 @@
 
 An undecided obligation is recalled as long as its formulas stay the same. A counterexample also quotes lines of the
 spec and depends on its other steps and properties, so it is recalled only while no file changes.
+
+A failure is recalled only for the same seed and no more work, and is not stored if a solver was stopped.
 """
 
 from __future__ import annotations
