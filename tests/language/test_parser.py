@@ -476,7 +476,7 @@ def test_the_position_of_each_node_covers_its_text(path: Path) -> None:
             assert text == node.text
         elif type(node) in EXPRESSIONS and "#" not in text:
             whole = expression(text)
-            assert whole == node or (isinstance(whole, s.Suffix | s.Unary) and whole.operand == node)  # `s[i..j]`
+            assert whole == node or (isinstance(whole, s.Unary) and whole.operand == node)  # `x not in a..b`
             seen += 1
         elif isinstance(node, s.RangeType | s.OptionType | s.GenericType | s.NamedType):
             assert item(f"constant c: {text}").type == node

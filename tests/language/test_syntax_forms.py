@@ -35,7 +35,7 @@ def texts(words: tuple[s.Word, ...]) -> list[str]:
     ("text", "same"),
     [
         ("a + b / 2 % c * d", "a + (((b / 2) % c) * d)"),
-        ("s[i + 1..j]", "s[..j][(i + 1)..]"),
+        ("s[i + 1..j - 1]", "s[(i + 1)..(j - 1)]"),
         ("x in 0..N - 1 and p", "0 <= x <= N - 1 and p"),
         ("x not in 0..2", "not 0 <= x <= 2"),
         ("a.b is not lift or p", "(not ((a.b) is lift)) or p"),

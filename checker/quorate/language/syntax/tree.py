@@ -118,10 +118,11 @@ class Slice(Tree):
 
 @frozen
 class Suffix(Tree):
-    """`operand[start..]`: the items from position `start` on. `s[i..j]` is the suffix of the prefix `s[..j]`."""
+    """`operand[start..]` or `operand[start..end]`: the items from position `start` on."""
 
     operand: ExprTree
     start: ExprTree
+    end: ExprTree | None = None
 
 
 @frozen
@@ -153,11 +154,13 @@ class Connective(Tree):
 class Comparison(Tree):
     """`a < b <= c`: operands (at least two) and the operators between them.
 
-    Operators: `==`, `!=`, `<`, `<=`, `>`, `>=`, `in`, `not in`, `subset`. `x in a..b` becomes `a <= x <= b`.
+    Operators: `==`, `!=`, `<`, `<=`, `>`, `>=`, `in`, `not in`, `subset`. `x in a..b` becomes `a <= x <= b` with
+    `is_range`: there, `x` is written first.
     """
 
     operands: tuple[ExprTree, ...]
     operators: tuple[str, ...]
+    is_range: bool = field(default=False, compare=False, repr=False)
 
 
 @frozen

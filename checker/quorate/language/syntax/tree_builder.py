@@ -466,6 +466,7 @@ class Builder(Transformer[Any, Any]):
     method = s.Method
     subscript = s.Subscript
     slice = s.Slice
+    suffix = s.Suffix
     unary = first_word(s.Unary)
     conditional = s.Conditional
     quantifier = first_word(s.Quantifier)
@@ -479,9 +480,6 @@ class Builder(Transformer[Any, Any]):
     fold = s.Fold
     reach = s.Reach
 
-    def suffix(self, span: Span, operand: s.ExprTree, start: s.ExprTree, end: s.ExprTree | None) -> s.Suffix:
-        return s.Suffix(span, operand if end is None else s.Slice(span, operand, end), start)
-
     def is_not_case(self, span: Span, operand: s.ExprTree, case: s.Word) -> s.Unary:
         return s.Unary(span, "not", s.Is(span, operand, case))
 
@@ -490,7 +488,7 @@ class Builder(Transformer[Any, Any]):
             bounds = low.span.to(high.span)
             hint = f"write the set `{{i for i in {bounds.text}}}`, or test a number with `in`"
             raise SpecError([Diagnostic("Q0101", "a range is not a value", bounds, hint)])
-        between = s.Comparison(span, (low, item, high), ("<=", "<="))
+        between = s.Comparison(span, (low, item, high), ("<=", "<="), is_range=True)
         return between if operator == "in" else s.Unary(span, "not", between)
 
     def group(self, span: Span, inner: s.ExprTree) -> s.ExprTree:

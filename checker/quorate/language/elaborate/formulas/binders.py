@@ -11,6 +11,7 @@ from quorate.language import types as t
 from quorate.language.elaborate.context import RESERVED, Definition, Failed, Role, Scope, TypeName
 from quorate.language.elaborate.formulas import positions
 from quorate.language.elaborate.formulas.coercions import brief, conversion, value_of
+from quorate.language.elaborate.formulas.copies import copied
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.type_trees import BUILTIN_TYPES, is_constant, named_type, type_of
 from quorate.language.ir import build
@@ -84,7 +85,7 @@ class Iteration:
         """An expression of the scope, in terms of the binders."""
         if not self.items:
             return expr
-        return positions.copied(ex, substitute(bottom_up(expr, partial(self._outside_of_old, ex)), self.items))
+        return copied(ex, substitute(bottom_up(expr, partial(self._outside_of_old, ex)), self.items))
 
     def _outside_of_old(self, ex: Expressions, expr: ir.Expr) -> ir.Expr:
         """For `old(…)`, the same value with the items looked up before it. There, they would be those of the old state.

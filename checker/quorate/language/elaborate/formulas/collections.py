@@ -12,6 +12,7 @@ from quorate.language.elaborate.context import NeedsType, Scope
 from quorate.language.elaborate.formulas import operators
 from quorate.language.elaborate.formulas.binders import bind_all, bind_one, local
 from quorate.language.elaborate.formulas.coercions import brief, lifted, plain, value_of
+from quorate.language.elaborate.formulas.copies import after
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
 from quorate.source import Span
@@ -61,10 +62,14 @@ def prefix(ex: Expressions, tree: s.Slice, scope: Scope, wanted: t.Type | None) 
 
 
 def suffix(ex: Expressions, tree: s.Suffix, scope: Scope, wanted: t.Type | None) -> ir.Expr:
-    """`s[i..]`"""
+    """`s[i..]`, and `s[i..j]` as the suffix of `s[..j]`."""
     sequence = _sequence(ex, tree.operand, scope, wanted)
     assert isinstance(sequence.type, t.Seq)
-    return ir.Suffix(sequence, ex.check(tree.start, sequence.type.index, scope), type=sequence.type, span=tree.span)
+    type_, bounds = sequence.type, (tree.start,) if tree.end is None else (tree.start, tree.end)
+    start, *end = ex.checks([(bound, type_.index) for bound in bounds], scope)
+    if end:
+        sequence = ir.Prefix(sequence, after(ex, [start], end[0]), type=type_, span=tree.span)
+    return ir.Suffix(sequence, start, type=type_, span=tree.span)
 
 
 # --- comprehensions and literals

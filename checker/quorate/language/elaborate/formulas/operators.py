@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from dataclasses import replace
 from typing import NoReturn, assert_never
 
 from quorate.language import ir
@@ -12,6 +13,7 @@ from quorate.language.elaborate.formulas.binders import item_type, local
 from quorate.language.elaborate.formulas.coercions import brief, conversion, fits, lifted, plain, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.positions import positions
+from quorate.language.elaborate.totality import total
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
@@ -213,6 +215,10 @@ def comparison(ex: Expressions, tree: s.Comparison, scope: Scope) -> ir.Expr:
             links.append(_compare(ex, left, operator, right, inner))
     if len(links) < len(operators):
         raise Failed
+    if tree.is_range and isinstance(first := links[0], ir.Binary):
+        low, item = first.left, first.right
+        if not total(ex.symbols, low) and not total(ex.symbols, item):  # their order matters
+            links[0] = replace(first, operator=">=", left=item, right=low)
     return links[0] if len(links) == 1 else ir.And(type=t.Bool(), span=tree.span, items=tuple(links))
 
 

@@ -2,24 +2,13 @@
 
 from __future__ import annotations
 
-from itertools import islice
-
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.formulas.coercions import value_of
+from quorate.language.elaborate.formulas.copies import copied
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.totality import total
-from quorate.language.expanded_size import MOST_OPERATIONS
 from quorate.language.ir import build
-from quorate.language.traverse import subterms
-
-
-def copied(ex: Expressions, expr: ir.Expr) -> ir.Expr:
-    """The expression with new uids. Reports one that has grown too large, as copies of copies do."""
-    if any(islice(subterms(expr), MOST_OPERATIONS, None)):
-        message = f"this expression expands to more than {MOST_OPERATIONS:,} operations"
-        ex.report.error("Q0417", message, expr.span, "name the sequences in it with `let`")
-    return ex.symbols.another(expr)
 
 
 def positions(ex: Expressions, sequence: ir.Expr) -> tuple[ir.Binder, ir.Expr]:

@@ -8,7 +8,9 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope
 from quorate.language.elaborate.formulas.coercions import lifted, plain, value_of
+from quorate.language.elaborate.formulas.copies import after
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
@@ -37,11 +39,14 @@ def parameters(ex: Expressions, case: EnumValue, word: s.Word, given: int, span:
 
 
 def construct(ex: Expressions, case: EnumValue, values: Sequence[ir.Expr], span: Span) -> ir.Expr:
-    """The value of a case with these fields."""
+    """The value of a case with these fields. The record can have them in another order, that of an earlier case."""
     union = declared(ex, case.type)
     assert union is not None
     given = {name: value for (name, _), value in zip(union.cases[case.position], values, strict=True)}
-    fields: list[ir.Expr] = [ir.Const(case.position, type=union.fields[0][1], span=span)]
+    partial = [name for name, value in given.items() if not total(ex.symbols, value)]
+    in_order = partial == [name for name, _ in union.fields if name in partial]
+    early = [] if in_order else [given[name] for name in partial[:-1]]
+    fields = [after(ex, early, ir.Const(case.position, type=union.fields[0][1], span=span))]
     for name, option in union.fields[1:]:
         value = lifted(given[name], option) if name in given else None
         fields.append(value or ir.NoneValue(type=value_of(option), span=span))
