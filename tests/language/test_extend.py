@@ -173,3 +173,29 @@ def test_the_language_server_knows_the_step(tmp_path) -> None:
     source = workspace.read(main)
     assert {word.text for word in completions(workspace, source, 5, 12)} == {"action", "on", "procedure", "timeout"}
     assert {"inherited", "seen"} <= {word.text for word in completions(workspace, source, 7, 9)}
+
+
+@pytest.mark.parametrize(
+    ("layers", "lines"),
+    [
+        (["require to > 0", "require to > 1"], "require to > 0; require to > 1; BASE"),
+        (["require to > 0; x := 0", "require to > 1; x := 1"], "require to > 0; require to > 1; BASE; x := 0; x := 1"),
+        (["x := 0", "require to > 1", "require to > 2"], "require to > 1; require to > 2; BASE; x := 0"),
+        (
+            ["require to > 0", "require to > 1", "require to > 2"],
+            "require to > 0; require to > 1; require to > 2; BASE",
+        ),
+    ],
+)
+@pytest.mark.parametrize("rest", ["x := to", "skip", ""])
+def test_the_guards_of_an_earlier_extension_stay_first(layers: list[str], lines: str, rest: str) -> None:
+    def block(text: str) -> str:
+        return "".join(f"    {line}\n" for line in text.split("; ") if line)
+
+    head = "action jump(to in 0..3)\n    require to != x\n"
+    files = {"layer0": f"spec Jumps\nstate x: 0..3 = 0\n{head}{block(rest)}"}
+    for i, layer in enumerate(layers):
+        own = block(layer.replace("to", f"to{i}"))
+        files[f"layer{i + 1}"] = f"spec Layer extends layer{i}\nextend action jump(to{i})\n{own}"
+    copy = f"spec Main extends layer0\nreplace {head}{block(lines.replace('BASE', rest))}"
+    assert same(f"spec Main extends layer{len(layers)}\n", copy, **files)

@@ -22,10 +22,33 @@ def extended(base: Step, item: s.ExtendItem) -> Step:
     """
     lines = item.body if _contains(item.body, s.InheritedStatement) else _with_inherited(item)
     always = any(isinstance(line, s.InheritedStatement) for line in lines)
-    kept = (s.FairStatement, s.RequireStatement) if always else (s.FairStatement,)
-    first = tuple(takewhile(lambda line: isinstance(line, kept), base.body))
-    added = s.ExtensionStatement(item.span, item.kind, item.name, item.names, lines, base.body[len(first) :])
+    first, rest = _first_guards(base.body) if always else _split(base.body, s.FairStatement)
+    added = s.ExtensionStatement(item.span, item.kind, item.name, item.names, lines, rest)
     return replace(base, body=(*first, added))
+
+
+def _first_guards(body: Body) -> tuple[Body, Body]:
+    """The fairness and the guards with which a step begins, and its other lines.
+
+    The lines of an earlier extension are split in two, so that both parts keep its names for the parameters.
+    """
+    first, rest = _split(body, s.FairStatement, s.RequireStatement)
+    if not rest or not isinstance(earlier := rest[0], s.ExtensionStatement):
+        return first, rest
+    lines = tuple(line for line in earlier.body if earlier.inherited or not isinstance(line, s.InheritedStatement))
+    guards, others = _split(lines, s.RequireStatement)
+    if not others:
+        more, rest = _first_guards(rest[1:])
+        return (*first, earlier, *more), rest
+    if not guards:
+        return first, rest
+    return (*first, replace(earlier, body=guards, inherited=())), (replace(earlier, body=others), *rest[1:])
+
+
+def _split(body: Body, *kinds: type[s.Tree]) -> tuple[Body, Body]:
+    """The lines of these kinds with which a body begins, and the others."""
+    first = tuple(takewhile(lambda line: isinstance(line, kinds), body))
+    return first, body[len(first) :]
 
 
 def _with_inherited(item: s.ExtendItem) -> Body:
