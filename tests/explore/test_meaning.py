@@ -436,3 +436,19 @@ def test_a_ghost_that_nothing_reads_is_no_witness_for_its_own_range():
     spec = quorate.loads(text + "after a\n    g := K\ninstance i\n    K = 0\n")
     with pytest.raises(quorate.SpecError, match="outside"):
         spec.check()
+
+
+@pytest.mark.parametrize(
+    ("ghost", "message"),
+    [
+        ("Set[0..8 / K] = {}", "divisor"),
+        ("Map[0..8 / K, Bool] = any", "divisor"),
+        ("Seq[0..K - 1, Bool] = []", "longer"),
+    ],
+)
+def test_the_type_of_a_ghost_that_nothing_reads_is_evaluated(ghost, message):
+    text = f"spec S\nconstant K: Int\nstate x: Bool = false\nghost g: {ghost}\naction a\n    x := not x\n"
+    spec = quorate.loads(text + "instance i\n    K = 1\n")
+    assert not spec.check().violations
+    with pytest.raises(quorate.SpecError, match=message):
+        spec.check(sizes={"K": 0})

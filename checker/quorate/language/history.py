@@ -127,7 +127,7 @@ class _History:
         self._types = {v.name: v.type for v in spec.variables}
         self._copies = _copies(spec)
         for variable in (v for v in spec.variables if v.name in self.names and errors is HistoryErrors.ALL):
-            if variable.initial is not None and not self._is_safe(variable.initial, variable.name):
+            if not self._is_safe(variable):
                 self.read.add(variable.name)
         for property_ in spec.properties:
             for clause in property_.clauses:
@@ -158,10 +158,20 @@ class _History:
     def _uids(self) -> Iterator[int]:
         return unused_uids(self._spec)
 
-    def _is_safe(self, initial: ir.Expr, variable: str) -> bool:
-        """Whether an initial value is certainly defined and in range."""
-        empty = isinstance(initial, ir.SeqLiteral) and not initial.items
-        return (empty or self._analysis.total(initial)) and self._initial_ranges.fits(initial, self._types[variable])
+    def _is_safe(self, variable: ir.VariableDecl) -> bool:
+        """Whether the bounds in the type are certainly defined, and the initial value is defined and in range."""
+        ranges = (part for part in t.types_in(variable.type, self._spec) if isinstance(part, t.Range))
+        if not all(self._analysis.total(bound) for part in ranges for bound in (part.low, part.high)):
+            return False
+        match variable.initial, variable.type:
+            case None, _:
+                return True
+            case ir.SeqLiteral(items=()), t.Seq(t.Range(zero) as positions):  # its length must be a position
+                return self._initial_ranges.fits(zero, positions)
+            case ir.SeqLiteral(items=()), _:
+                return True
+            case initial, type_:
+                return self._analysis.total(initial) and self._initial_ranges.fits(initial, type_)
 
     def needed(self) -> frozenset[str]:
         """The history variables on which other parts of the spec depend, directly or indirectly."""
