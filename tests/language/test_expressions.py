@@ -6,6 +6,7 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
+import quorate
 from catalogue import loaded, one_in
 from pages import BLOCKS
 from quorate.language import ir
@@ -168,3 +169,8 @@ def test_bound_names_are_unique_and_operands_have_matching_types(name: str, netw
                 assert isinstance(expr.type, t.Map | t.Seq)
                 item = expr.type.value if isinstance(expr.type, t.Map) else expr.type.item
                 assert erased(item) == erased(expr.value.type), shown(expr)
+
+
+def test_a_constant_of_an_order_can_bound_a_range():
+    text = "spec S\norder T from zero\nconstant top: T\nstate x: T = zero\naction go(t in zero..top)\n    x := t\n"
+    assert quorate.loads(text + "instance i\n    T = 4\n    top = 2\n").check().census.states == 3

@@ -1,7 +1,11 @@
 """A name means what the text binds it to, also where the elaborator generates or replaces names."""
 
+import re
+
 import pytest
 import quorate
+
+from tests.language.test_compose import loaded
 
 CHANGES = """spec Changes
 sort N
@@ -112,3 +116,89 @@ def test_a_field_of_a_lie_does_not_take_the_place_of_the_node():
         "instance i\n    N = 2\n    allow deadlock\n"
     )
     assert spec.check().assurance is quorate.Assurance.EXHAUSTIVE
+
+
+WATCHED = """spec Base
+sort N
+message M(v: 0..1) from N to N
+network lossy, duplicating, reordering
+role N
+    fault byzantine where self == bad
+    durable w: 0..1 = 1
+    action go
+        send M(1) to self
+    on M
+        skip
+constant bad: N
+record Z(v: 0..1)
+ghost g: Bool = false
+"""
+HANDLED = "after N.on M\n    g := m.v == 1\n"
+LIED = "after N.lie M\n    g := v == 1 and exists i in 0..v: i == w\n"
+
+
+def meaning(text, **bases):
+    """The ghost updates and the fairness of the steps, without the uids of bound names."""
+    actions = loaded(text, **bases).spec.actions
+    return re.sub(r"uid=\d+", "", repr([(a.history, a.fairness) for a in actions]))
+
+
+@pytest.mark.parametrize(
+    ("block", "declaration"),
+    [
+        (HANDLED, "define m = Z(0)"),
+        (HANDLED, "role N\n    ghost m: Z = Z(0)"),
+        ("fair N.on M where m.v == 1\n", "define m = Z(0)"),
+        (LIED, "define v = 0"),
+        (LIED, "enum E = v, other"),
+    ],
+)
+def test_a_later_declaration_takes_no_parameter_from_a_block(block, declaration):
+    base = WATCHED + block
+    alone = meaning(base)
+    assert meaning(f"spec Main extends base\n{declaration}\n", base=base) == alone
+    assert meaning(f"spec Main extends base\nprivate proof\n{declaration}\n", base=base) == alone
+    siblings = {"base": WATCHED, "one": f"spec One extends base\n{declaration}\n"}
+    assert meaning("spec Main extends one, two\n", two=f"spec Two extends base\n{block}", **siblings) == alone
+
+
+def test_a_declaration_that_a_block_sees_hides_the_parameter():
+    assert "Call" not in meaning(f"{WATCHED}{HANDLED}private proof\ndefine m = Z(0)\n")
+    own = meaning(f"{WATCHED}define m = Z(0)\n{HANDLED}")
+    assert "Call" in own
+    assert meaning(f"{WATCHED}private proof\ndefine m = Z(0)\n{HANDLED}") == own
+    assert meaning(f"spec Main extends base\n{HANDLED}", base=f"{WATCHED}define m = Z(0)\n") == own
+    assert "Call" not in meaning(
+        f"spec Main extends base\n{HANDLED}", base=f"{WATCHED}private proof\ndefine m = Z(0)\n"
+    )
+
+
+def test_a_parameter_does_not_take_the_place_of_a_definition_that_is_left_out():
+    with pytest.raises(quorate.SpecError, match="unknown name `m`"):
+        loaded("spec Main extends base without m\n", base=f"{WATCHED}define m = Z(0)\n{HANDLED}")
+
+
+def test_a_new_field_of_a_message_hides_no_field_of_the_node_in_a_base():
+    text = "spec Main extends base\nreplace message M(v: 0..1, w: 0..1) from N to N\n"
+    text += "role N\n    replace action go\n        skip\n"
+    assert meaning(text, base=WATCHED + LIED) == meaning(WATCHED + LIED)
+
+
+@pytest.mark.parametrize(
+    ("text", "count"),
+    [
+        ("enum Mode = any, one\nstate m: Mode = any", 1),
+        ("enum Mode = any, one\nstate m: Bool = any", 0),
+        ("sort N\nconstant any: Bool\nrole N\n    durable m: Bool = any", 1),
+        ("state flag: Bool = any\ninitially flag\n    true", 1),
+        ("state flag: Bool = any\ninitially Start\n    flag", 0),
+    ],
+)
+def test_a_word_that_does_not_mean_its_declaration_gets_a_warning(text, count):
+    assert [each.code for each in quorate.loads(f"spec S\n{text}\n").warnings].count("Q0817") == count
+
+
+def test_an_extension_is_warned_of_a_field_that_the_neighbour_hides():
+    base = "spec Base\norder N\nrole N\n    durable next: N = self\n"
+    found = loaded("spec Main extends base\ninvariant Moved\n    forall n in N: n.next != n\n", base=base).warnings
+    assert [each.span.text for each in found if each.code == "Q0816"] == ["n.next"]

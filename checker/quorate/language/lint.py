@@ -40,9 +40,16 @@ def _hidden_members(spec: ir.Spec) -> Iterator[Diagnostic]:
     orders = {order.name for order in spec.orders}
     for member in (*spec.variables, *spec.definitions):
         role, _, name = member.name.rpartition(".")
-        if role in orders and name in ("next", "prev"):
-            message = f"`n.{name}` is the neighbour of `n` in the order `{role}`, and never this `{name}`"
-            yield _warning("Q0816", message, member.span, "rename it")
+        if role not in orders or name not in ("next", "prev"):
+            continue
+        message = f"`n.{name}` is the neighbour of `n` in the order `{role}`, and never"
+        if member.span.source is spec.source:
+            yield _warning("Q0816", f"{message} this `{name}`", member.span, "rename it")
+            continue
+        uses = (part for part in everything(spec) if isinstance(part, ir.Next if name == "next" else ir.Previous))
+        spans = (use.span for use in uses if use.type == t.Order(role))
+        for place in dict.fromkeys(span if span.source is spec.source else spec.span for span in spans):
+            yield _warning("Q0816", f"{message} the `{name}` that a base declares", place, "rename that declaration")
 
 
 def _shows_a_violation(spec: ir.Spec) -> bool:

@@ -16,6 +16,7 @@ from quorate.language.refinement.abstract_specs import abstract_specs, not_inher
 from quorate.language.syntax.compose import Reader, compose
 from quorate.language.syntax.parser import parse_expression, read_source
 from quorate.language.syntax.tree import File
+from quorate.language.syntax.two_readings import two_readings
 from quorate.language.types import Type
 from quorate.source import Diagnostic, Severity, Source, SpecError
 from quorate.support.frozen import frozen
@@ -70,7 +71,7 @@ def load_composed(
         found = sorted({*syntax_errors, *errors}, key=lambda diagnostic: diagnostic.order)
         assert found or unloaded, "a part of the spec was left out without an error"
         raise SpecError((*unloaded, *(_with_extension(diagnostic, file) for diagnostic in found)))
-    remarks = (*problems, *warnings(spec), *not_inherited(spec, abstracts))
+    remarks = (*problems, *two_readings(file), *warnings(spec), *not_inherited(spec, abstracts))
     return Loaded(spec, tuple(warning for warning in remarks if _is_in(warning, file.source)))
 
 

@@ -234,6 +234,8 @@ class Symbols:
 
     report: Diagnostics
     broken: frozenset[str]
+    # whether a name is declared for a place, and not only by an extension or a private proof
+    sees: Callable[[Span, str], bool]
     names: dict[str, Symbol] = field(default_factory=dict)
     orders: dict[str, ir.OrderDecl] = field(default_factory=dict)
     quorums: dict[str, ir.QuorumDecl] = field(default_factory=dict)

@@ -293,7 +293,7 @@ class LivenessProperties:
             self.steps.unknown(item.target, "fair", known)
         self.symbols.uses.step(item.target)
         self.steps.fairness.may_be_fair(action, span)
-        scope = parameter_scope(self.expressions, action, item.names)
+        scope = parameter_scope(self.expressions, action, item.names, item.span)
         links = len(self.symbols.links)
         fairness = self.steps.fairness.declared(item, scope)
         if len(self.symbols.links) > links:  # the steps that change the state of links are complete

@@ -104,8 +104,9 @@ class _Elaborator:
     ) -> None:
         self.file = file
         self.report = Diagnostics()
+        assert file.sees is not None, "the file is not composed"
         self.symbols = Symbols(
-            self.report, file.broken, varying=_varying(file), not_values=_not_values(file), uses=uses
+            self.report, file.broken, file.sees, varying=_varying(file), not_values=_not_values(file), uses=uses
         )
         self.expressions = Expressions(self.symbols, typed)
         self.bodies = Bodies(self.symbols, self.expressions)

@@ -204,7 +204,7 @@ class Steps:
     def _attach(self, item: s.AfterItem) -> None:
         position = self.position(item.target, "after")
         action = self.actions[position]
-        scope = replace(parameter_scope(self.expressions, action, item.names), old=True)
+        scope = replace(parameter_scope(self.expressions, action, item.names, item.span), old=True)
         body = self.bodies.body(item.body, scope, BodyKind(after=True))
         self.actions[position] = replace(action, history=(*action.history, *body))
 
@@ -244,15 +244,14 @@ def full_name(target: tuple[s.Word, ...]) -> str:
     return f"{first}.{' '.join(rest)}" if rest else first
 
 
-def parameter_scope(ex: Expressions, action: ir.ActionDecl, names: tuple[s.Word, ...]) -> Scope:
-    """The scope of a block or formula about an action: its parameters, under new names if there are any."""
+def parameter_scope(ex: Expressions, action: ir.ActionDecl, names: tuple[s.Word, ...], place: Span) -> Scope:
+    """The scope of a block or formula about an action, at this place: its parameters, under new names if it has any."""
     if not names:
         scope = Scope(role=ex.symbols.roles[action.role] if action.role is not None else None)
-        members = scope.role.members if scope.role is not None and action.kind != "lie" else {}
         for binder in action.parameters:
             if binder.name == "self" and "self" in scope.names:  # a field of a lie cannot take the place of the node
                 continue
-            if binder.name not in ex.symbols.names and binder.name not in members:  # a generated name may be declared
+            if not _is_hidden(ex.symbols, action, binder.name, place):
                 scope = scope.bind(binder.name, local(binder, binder.span), binder.span)
         return scope
     parameters = action.parameters
@@ -270,6 +269,12 @@ def parameter_scope(ex: Expressions, action: ir.ActionDecl, names: tuple[s.Word,
             unshadowed(ex, word, scope)
         scope = ex.symbols.bind(word, local(binder, word.span), scope, binder.type)
     return scope
+
+
+def _is_hidden(symbols: Symbols, action: ir.ActionDecl, name: str, place: Span) -> bool:
+    """Whether a declaration hides this parameter at a place. The fields of a lie hide those of the node instead."""
+    is_field = action.kind == "lie" and symbols.sees(place, f"{action.message}.{name}")
+    return symbols.sees(place, name) or (not is_field and symbols.sees(place, f"{action.role}.{name}"))
 
 
 def _addressed(

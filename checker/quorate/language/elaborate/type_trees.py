@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Container
 from dataclasses import replace
 from typing import assert_never
 
@@ -147,7 +148,7 @@ def constant_integer(ex: Expressions, tree: s.ExprTree, scope: Scope, what: str)
     for part in (each for each in s.walk(tree) if isinstance(each, s.Name)):
         if part.text in ex.symbols.abbreviations:
             ex.symbols.uses.record(part)
-    tree = expanded(ex.symbols, tree)
+    tree = expanded(ex.symbols, tree, scope.names)
     match _variable_part(ex, tree, scope):
         case None:
             return ex.check(tree, t.Int(), Scope())
@@ -160,20 +161,25 @@ def constant_integer(ex: Expressions, tree: s.ExprTree, scope: Scope, what: str)
 
 
 def is_constant(ex: Expressions, tree: s.ExprTree, scope: Scope) -> bool:
-    """Whether the expression can be a bound of a type."""
-    return _variable_part(ex, expanded(ex.symbols, tree), scope) is None
+    """Whether the expression can be a bound of a type. An element of an order cannot."""
+    tree = expanded(ex.symbols, tree, scope.names)
+    constant = ex.symbols.names.get(tree.text) if isinstance(tree, s.Name) else None
+    is_element = isinstance(constant, ir.ConstantDecl) and isinstance(constant.type, t.Order)
+    return not is_element and _variable_part(ex, tree, scope) is None
 
 
-def expanded(symbols: Symbols, tree: s.ExprTree, depth: int = 4) -> s.ExprTree:
+def expanded(symbols: Symbols, tree: s.ExprTree, bound: Container[str] = (), depth: int = 4) -> s.ExprTree:
     """The arithmetic with the expression of each `define` in place of its name. Types are needed before definitions."""
     match tree:
-        case s.Name(span, text) if text in symbols.abbreviations and depth > 0:
-            body = expanded(symbols, symbols.abbreviations[text], depth - 1)
+        case s.Name(span, text) if text in symbols.abbreviations and text not in bound and depth > 0:
+            body = expanded(symbols, symbols.abbreviations[text], (), depth - 1)
             return body if isinstance(body, s.Name) else replace(body, span=span)
         case s.Unary():
-            return replace(tree, operand=expanded(symbols, tree.operand, depth))
+            return replace(tree, operand=expanded(symbols, tree.operand, bound, depth))
         case s.BinaryOperation(left=left, right=right):
-            return replace(tree, left=expanded(symbols, left, depth), right=expanded(symbols, right, depth))
+            return replace(
+                tree, left=expanded(symbols, left, bound, depth), right=expanded(symbols, right, bound, depth)
+            )
         case _:
             return tree
 

@@ -5,10 +5,11 @@ That can change a base, or a protocol from within its private proof, although no
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.inherited_proofs import private_from
+from quorate.language.syntax.visible_names import declared
 from quorate.source import Diagnostic, Severity
 
 _WORDS = frozenset({"any", "copies", "head", "moved", "reaches", "restart", "subsets", "synced", "tail"})
@@ -19,14 +20,14 @@ def captures(files: Sequence[s.File], head: s.Extends | None) -> Iterator[Diagno
 
     `head` is that of the last file. It gets the warnings about its bases, which would not be shown at their own place.
     """
-    if _WORDS.isdisjoint(word.text for file in files for word in _declared(file.items)):
+    if _WORDS.isdisjoint(word.text for file in files for word in declared(file.items)):
         return
     uses: dict[str, s.Word | s.Name] = {}
-    declared: set[str] = set()
+    known: set[str] = set()
     for file in files:
         start = private_from(file)
         for items, is_private in ((file.items[:start], False), (file.items[start:], True)):
-            names = {word.text: word for word in _declared(items) if word.text in _WORDS - declared}
+            names = {word.text: word for word in declared(items) if word.text in _WORDS - known}
             for word in (word for word in names.values() if word.text in uses):
                 notes = (("here it is the built-in one", uses[word.text].span),)
                 message = f"the declaration of `{word.text}` changes the meaning of this built-in word"
@@ -37,24 +38,8 @@ def captures(files: Sequence[s.File], head: s.Extends | None) -> Iterator[Diagno
                     yield Diagnostic(
                         "Q0218", f"{message} in a base", where, "rename it", notes, severity=Severity.WARNING
                     )
-            declared |= names.keys()
-            uses = {word.text: word for word in _used(items) if word.text in _WORDS - declared} | uses
-
-
-def _declared(items: Iterable[s.Tree]) -> Iterator[s.Word]:
-    for item in items:
-        match item:
-            case s.ReplaceItem(_, new):
-                yield from _declared([new])
-            case s.RoleItem():
-                yield from _declared(item.members)
-            case s.EnumItem():
-                yield from (item.name, *item.values)
-            case (
-                s.SortItem() | s.OrderItem() | s.QuorumItem() | s.RecordItem() | s.MessageItem() | s.ConstantItem()
-                | s.VariableItem() | s.DefineItem() | s.ActionItem(_, "procedure")
-            ):  # fmt: skip
-                yield item.name
+            known |= names.keys()
+            uses = {word.text: word for word in _used(items) if word.text in _WORDS - known} | uses
 
 
 def _used(items: tuple[s.Declaration, ...]) -> Iterator[s.Word | s.Name]:

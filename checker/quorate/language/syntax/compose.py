@@ -22,6 +22,7 @@ from quorate.language.syntax.captured_words import captures
 from quorate.language.syntax.extended_steps import extended, misfits
 from quorate.language.syntax.inherited_proofs import as_inherited
 from quorate.language.syntax.parser import parse, parse_head, parse_refinements, read_source
+from quorate.language.syntax.visible_names import VisibleNames
 from quorate.source import SUFFIXES, Diagnostic, Severity, Source, Span, SpecError, has_spec_suffix, most_similar
 from quorate.support.frozen import frozen
 
@@ -122,16 +123,29 @@ def combine(parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]]) -> tuple[s.
     problems = [problem for _, found in parsed for problem in found]
     if any(file.head is None and "extends" in file.broken for file, _ in parsed):
         raise SpecError(problems)
-    files = [file for file, _ in parsed]
-    lines = _lines(files)
-    files = as_inherited(files, lambda base, source: _line_of(base, source, lines), problems)
-    whole, last = s.File(texts[-1], ()), _extends(files[-1])
-    for file in files:
-        whole = _extended(whole, file, _Extension(_extends(file), lines[_path(file.source)], last), problems)
+    written = [file for file, _ in parsed]
+    lines = _lines(written)
+    files, whole = _composed(written, lines, problems)
+
+    def alone(file: s.File) -> s.File:
+        bases = lines[_path(file.source)] - {_path(file.source)}
+        return _composed([*(each for each in written if _path(each.source) in bases), file], lines, [])[1]
+
     problems += _conflicts(files, lines)
     problems += _lost_members(files, lines)
-    problems += captures(files, last)
-    return replace(whole, bases=texts[1:]), tuple(problems)
+    problems += captures(files, _extends(files[-1]))
+    return replace(whole, bases=texts[1:], sees=VisibleNames(written, alone).sees), tuple(problems)
+
+
+def _composed(
+    written: Sequence[s.File], lines: Mapping[str, frozenset[str]], problems: list[Diagnostic]
+) -> tuple[list[s.File], s.File]:
+    """The files as the last one inherits them, and all of them merged into one."""
+    files = as_inherited(written, lambda base, source: _line_of(base, source, lines), problems)
+    whole, last = s.File(files[0].source, ()), _extends(files[-1])
+    for file in files:
+        whole = _extended(whole, file, _Extension(_extends(file), lines[_path(file.source)], last), problems)
+    return files, whole
 
 
 def _extends(file: s.File) -> s.Extends | None:

@@ -5,7 +5,7 @@ Every node has a span. The parser creates the tree and the elaborator reads it.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import field
 from typing import Literal, TypeAlias
 
@@ -952,13 +952,15 @@ Declaration: TypeAlias = (
 class File:
     """A parsed file with its items in order. `broken` has the identifiers in the parts that could not be parsed.
 
-    After composition, `bases` has the files that it extends, the nearest first.
+    After composition, `bases` has the files that it extends, the nearest first, and `sees` tells whether a name is
+    declared for a place in one of them (see `VisibleNames`).
     """
 
     source: Source
     items: tuple[Declaration, ...]
     broken: frozenset[str] = frozenset()
     bases: tuple[Source, ...] = ()
+    sees: Callable[[Span, str], bool] | None = field(default=None, compare=False, repr=False)
 
     @property
     def head(self) -> SpecHead | None:

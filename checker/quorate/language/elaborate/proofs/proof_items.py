@@ -59,7 +59,7 @@ class Proofs:
         goal = self._provable(item.name, steps_too=bool(item.step))
         premises = [(each, self._provable(each.name)) for each in item.premises]
         action, formulas = self._step(item, goal)
-        scope = Scope() if action is None else parameter_scope(self.expressions, action, item.names)
+        scope = Scope() if action is None else parameter_scope(self.expressions, action, item.names, item.span)
         instances = [(each, p) for each, p in premises if each.arguments is not None and p is not None]
         clauses: tuple[ir.ClauseHints, ...] = ()
         if goal is not None and (instances or item.induction) and not self._has_errors(goal):
