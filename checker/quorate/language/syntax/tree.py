@@ -952,8 +952,7 @@ Declaration: TypeAlias = (
 class File:
     """A parsed file with its items in order. `broken` has the identifiers in the parts that could not be parsed.
 
-    After composition, `bases` has the files that it extends, the nearest first, and `sees` tells whether a name is
-    declared for a place in one of them (see `VisibleNames`).
+    After composition, `bases` has the files that it extends, the nearest first, and `sees` is `VisibleNames.sees`.
     """
 
     source: Source
