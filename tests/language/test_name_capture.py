@@ -202,3 +202,23 @@ def test_an_extension_is_warned_of_a_field_that_the_neighbour_hides():
     base = "spec Base\norder N\nrole N\n    durable next: N = self\n"
     found = loaded("spec Main extends base\ninvariant Moved\n    forall n in N: n.next != n\n", base=base).warnings
     assert [each.span.text for each in found if each.code == "Q0816"] == ["n.next"]
+
+
+@pytest.mark.parametrize(
+    ("head", "more", "count"),
+    [
+        ("own, pops", "", 1),
+        ("pops, own", "", 1),
+        ("both without tail", "", 1),
+        ("both without tail", TAIL, 0),
+        ("both", "", 0),
+        ("roles", f"role B\n    {TAIL}", 1),
+        ("roles", f"sort C\nrole C\n    {TAIL}", 0),
+    ],
+)
+def test_a_word_that_changes_its_meaning_in_a_base_gets_a_warning(head, more, count):
+    step = "    durable s: Seq[0..2, Bool] = [true]\n    action pop\n        s := tail(s)\n"
+    roles = f"spec Roles\nsort A\nsort B\nrole A\n    {TAIL}{step}role B\n{step}"
+    bases = {"pops": POPS, "own": f"spec Own\n{TAIL}", "both": POPS + TAIL, "roles": roles}
+    found = loaded(f"spec Main extends {head}\n{more}", **bases).warnings
+    assert [each.code for each in found].count("Q0218") == count

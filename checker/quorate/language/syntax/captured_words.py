@@ -1,53 +1,78 @@
 """Built-in words that a spec may also declare, such as `tail`. The declaration then takes over all their uses.
 
-That can change a base, or a protocol from within its private proof, although nothing says `replace`.
+This can change a base, or a protocol from within its private proof, although nothing says `replace`.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.inherited_proofs import private_from
-from quorate.language.syntax.visible_names import declared
-from quorate.source import Diagnostic, Severity
+from quorate.language.syntax.visible_names import VisibleNames, declared
+from quorate.source import Diagnostic, Severity, Span
 
 _WORDS = frozenset({"any", "copies", "head", "moved", "reaches", "restart", "subsets", "synced", "tail"})
 
 
-def captures(files: Sequence[s.File], head: s.Extends | None) -> Iterator[Diagnostic]:
-    """Reports the declarations that take over a word from an earlier file, or from above `private proof`.
+def captures(files: Sequence[s.File], visible: VisibleNames) -> Iterator[Diagnostic]:
+    """Reports the words that have another meaning in the whole spec than at their own place.
 
-    `head` is that of the last file. It gets the warnings about its bases, which would not be shown at their own place.
+    `files` are those that the last one inherits. Its head gets the warnings about its bases, which would not be shown
+    at their own place.
     """
-    if _WORDS.isdisjoint(word.text for file in files for word in declared(file.items)):
+    if _WORDS.isdisjoint(name.rpartition(".")[2] for name in visible.anywhere):
         return
-    uses: dict[str, s.Word | s.Name] = {}
-    known: set[str] = set()
-    for file in files:
-        start = private_from(file)
-        for items, is_private in ((file.items[:start], False), (file.items[start:], True)):
-            names = {word.text: word for word in declared(items) if word.text in _WORDS - known}
-            for word in (word for word in names.values() if word.text in uses):
-                notes = (("here it is the built-in one", uses[word.text].span),)
-                message = f"the declaration of `{word.text}` changes the meaning of this built-in word"
-                if is_private:
-                    yield Diagnostic("Q0221", f"{message} above `private proof`", word.span, "rename it", notes)
-                else:
-                    where = word.span if file is files[-1] or head is None else head.span
-                    yield Diagnostic(
-                        "Q0218", f"{message} in a base", where, "rename it", notes, severity=Severity.WARNING
-                    )
-            known |= names.keys()
-            uses = {word.text: word for word in _used(items) if word.text in _WORDS - known} | uses
+    last, items = files[-1], [item for file in files for item in file.items]
+    head = last.head.span if last.head is not None else None
+    words = dict(declared(items))
+    private = {name for file in files for name, _ in declared(file.items[private_from(file) :])}
+    reported: set[str] = set()
+    for use, names in _uses(items, [item.name.text for item in items if isinstance(item, s.RoleItem)]):
+        before = [name for name in names if visible.sees(use.span, name)]
+        now = [name for name in names if name in words]
+        if bool(before) == bool(now) or (name := (now or before)[0]) in reported:
+            continue
+        reported.add(name)
+        notes = ((f"here it is the {'built-in' if now else 'declared'} one", use.span),)
+        message = f"the declaration of `{use.text}` changes the meaning of this built-in word"
+        if not now:
+            message = f"`{use.text}` is not inherited, so a base gets the built-in word"
+            yield _warning(message, head or use.span, "inherit it, or declare it again", notes)
+        elif name in private:
+            yield Diagnostic("Q0221", f"{message} above `private proof`", words[name].span, "rename it", notes)
+        else:
+            place = words[name].span if words[name].span.source is last.source else head
+            yield _warning(f"{message} in a base", place or use.span, "rename it", notes)
 
 
-def _used(items: tuple[s.Declaration, ...]) -> Iterator[s.Word | s.Name]:
-    for tree in s.walk(items):
-        match tree:
-            case s.Name(_, "any"):
-                yield tree
-            case s.Apply(_, word) | s.HandlerItem(_, word) | s.Method(_, _, word):
-                yield word
-            case s.Dot(_, _, word) if word.text == "moved":
-                yield word
+def _warning(message: str, span: Span, hint: str, notes: tuple[tuple[str, Span], ...]) -> Diagnostic:
+    return Diagnostic("Q0218", message, span, hint, notes, severity=Severity.WARNING)
+
+
+def _uses(items: Iterable[s.Tree], roles: Sequence[str]) -> Iterator[tuple[s.Word | s.Name, list[str]]]:
+    """The uses of the words, each with the qualified names of the declarations that it can mean."""
+    for item in items:
+        for tree in s.walk(item):
+            match tree:
+                case s.Name(_, "any"):
+                    yield tree, ["any", *(f"{role}.any" for role in _role_of(item))]
+                case s.Apply(_, word) if word.text in _WORDS:
+                    yield word, [word.text, *(f"{role}.{word.text}" for role in _role_of(item))]
+                case s.HandlerItem(_, word) if word.text in _WORDS:
+                    yield word, [word.text]
+                case s.Method(_, _, s.Word(text="reaches") as word) | s.Dot(_, _, s.Word(text="moved") as word):
+                    yield from ((word, [f"{role}.{word.text}"]) for role in roles)
+
+
+def _role_of(item: s.Tree) -> list[str]:
+    """The role whose members the declaration can name without a node, if there is one."""
+    match item:
+        case s.ReplaceItem(_, new):
+            return _role_of(new)
+        case s.RoleItem(_, name):
+            return [name.text]
+        case s.AfterItem(target=(role, _, *_)) | s.FairItem(target=(role, _, *_)) | s.ProofItem(step=(role, _, *_)):
+            return [role.text]
+        case _:
+            return []

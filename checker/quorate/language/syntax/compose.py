@@ -133,8 +133,9 @@ def combine(parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]]) -> tuple[s.
 
     problems += _conflicts(files, lines)
     problems += _lost_members(files, lines)
-    problems += captures(files, _extends(files[-1]))
-    return replace(whole, bases=texts[1:], sees=VisibleNames(written, alone).sees), tuple(problems)
+    visible = VisibleNames(written, alone)
+    problems += captures(files, visible)
+    return replace(whole, bases=texts[1:], sees=visible.sees), tuple(problems)
 
 
 def _composed(

@@ -30,7 +30,7 @@ def _may_be_named_any(file: s.File, type_: s.TypeTree) -> bool:
     """Whether a value named `any` is declared that may have this type."""
     names = {part.name for part in s.walk(type_) if isinstance(part, s.NamedType)}
     fitting = (item for item in file.items if not isinstance(item, s.EnumItem) or item.name.text in names)
-    return any(word.text == "any" for word in declared(fitting))
+    return any(name == "any" for name, _ in declared(fitting))
 
 
 def _warning(message: str, span: Span, hint: str) -> Diagnostic:

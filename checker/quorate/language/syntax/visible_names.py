@@ -24,50 +24,41 @@ class VisibleNames:
 
     def sees(self, place: Span, name: str) -> bool:
         """Whether the name is declared for this place. A line above `private proof` does not see what is below it."""
-        if name not in self._anywhere:
+        if name not in self.anywhere:
             return False
         file = next(file for file in self.files if file.source.name == place.source.name)
         start = private_from(file)
         is_private = any(item.span.line < place.line for item in file.items[start:])
         end = len(file.items) if is_private else start
         if (key := (file.source.name, end)) not in self._seen:
-            self._seen[key] = frozenset(_qualified(self.merged(replace(file, items=file.items[:end])).items))
+            self._seen[key] = frozenset(dict(declared(self.merged(replace(file, items=file.items[:end])).items)))
         return name in self._seen[key]
 
     @cached_property
-    def _anywhere(self) -> frozenset[str]:
-        return frozenset(name for file in self.files for name in _qualified(file.items))
+    def anywhere(self) -> frozenset[str]:
+        """The names that any of the files declares."""
+        return frozenset(name for file in self.files for name, _ in declared(file.items))
 
 
-def _qualified(items: Iterable[s.Tree]) -> Iterator[str]:
-    """The declared names. Members of roles are `Role.name`, and fields of messages `Message.name`."""
-    for item in items:
-        match item:
-            case s.ReplaceItem(_, new):
-                yield from _qualified([new])
-            case s.RoleItem(_, role, members):
-                yield from (f"{role.text}.{name}" for name in _qualified(members))
-            case s.FaultItem(_, kind) if kind.text == "stop":
-                yield "stopped"
-            case s.MessageItem(_, message, fields, _, receiver):
-                names = [*(each.name.text for each in fields), *(["to"] if receiver is not None else [])]
-                yield from (message.text, *(f"{message.text}.{name}" for name in names))
-            case _:
-                yield from (word.text for word in declared([item]))
-
-
-def declared(items: Iterable[s.Tree]) -> Iterator[s.Word]:
-    """The names of the types, values and procedures that these declarations introduce, also inside of roles."""
+def declared(items: Iterable[s.Tree]) -> Iterator[tuple[str, s.Word]]:
+    """The names of types, values and procedures. A member of a role is `Role.name`, a field of a message `M.name`."""
     for item in items:
         match item:
             case s.ReplaceItem(_, new):
                 yield from declared([new])
-            case s.RoleItem():
-                yield from declared(item.members)
+            case s.RoleItem(_, role, members):
+                yield from ((f"{role.text}.{name}", word) for name, word in declared(members))
+            case s.FaultItem(_, kind) if kind.text == "stop":
+                yield "stopped", kind
+            case s.MessageItem(_, message, fields, _, receiver):
+                yield message.text, message
+                yield from ((f"{message.text}.{each.name.text}", each.name) for each in fields)
+                if receiver is not None:
+                    yield f"{message.text}.to", receiver
             case s.EnumItem():
-                yield from (item.name, *item.values)
+                yield from ((word.text, word) for word in (item.name, *item.values))
             case (
-                s.SortItem() | s.OrderItem() | s.QuorumItem() | s.RecordItem() | s.MessageItem() | s.ConstantItem()
-                | s.VariableItem() | s.DefineItem() | s.ActionItem(_, "procedure")
+                s.SortItem() | s.OrderItem() | s.QuorumItem() | s.RecordItem() | s.ConstantItem() | s.VariableItem()
+                | s.DefineItem() | s.ActionItem(_, "procedure")
             ):  # fmt: skip
-                yield item.name
+                yield item.name.text, item.name
