@@ -78,7 +78,8 @@ def _why_not(reasons: _Reasons, refinement: ir.Refinement, attempt: AbstractAtte
         with suppress(Fault):
             reasons.explain(guard, dict(names), False, found)
         witnesses = (*chosen, *found.witnesses.items())
-        return Clause(f"`{step.name}` requires {text(guard.span)}", witnesses, place(guard.span), found.because)
+        what = f"{text(guard.span)} to be within its range" if guard in step.ranges else text(guard.span)
+        return Clause(f"`{step.name}` requires {what}", witnesses, place(guard.span), found.because)
     effect = attempt.missed[0]
     variable, image = refinement.images[step.effects.index(effect)]
     if result(effect) == ir.Old(image, type=image.type, span=image.span):

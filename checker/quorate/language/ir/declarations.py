@@ -531,11 +531,12 @@ class AbstractStep(Declared):
     """A path through the abstract action `name`, about the images before a step (`Old`) and after it.
 
     A `Let` is a choice that the image after the step determines. `effects` has a formula for each of the `images`: it
-    has the value that the path gives it.
+    has the value that the path gives it. `ranges` has the conditions of the body that keep a value within its type.
     """
 
     body: tuple[Let | Pick | Require, ...]
     effects: tuple[Expr, ...]
+    ranges: tuple[Expr, ...] = ()
 
 
 @frozen

@@ -15,6 +15,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis, has_range
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Path, paths
+from quorate.language.failures import probe
 from quorate.language.ir import build
 from quorate.language.order_bounds import LAST, OrderBounds, has_elements_after
 from quorate.language.ranges import is_some, within
@@ -70,6 +71,7 @@ class _Relation:
         self.named: dict[int, ir.Expr] = {}
         self.picked: dict[int, ir.Binder] = {}
         self.body: list[_Line] = []
+        self.ranges: list[ir.Expr] = []
         for item in path.items:
             if isinstance(item, Define):
                 self.named[item.binder.uid] = substitute(item.value, self.named)
@@ -82,8 +84,10 @@ class _Relation:
             match item:
                 case Guard(condition) | Bound(condition):
                     self._require(self._evaluated(condition))
-                case Define(_, value) | Check(_, value):
-                    self._evaluated(value)
+                case Define(_, value):
+                    self._defined(value)
+                case Check(variable, value):
+                    self._assigned(variable, value)
                 case Choose(binder, where):
                     self._choose(binder)
                     if where is not None:
@@ -91,7 +95,7 @@ class _Relation:
                 case _:
                     assert_never(item)
         effects = tuple(map(self._effect, self.abstract.spec.variables))
-        return ir.AbstractStep(self.path.action, self.path.span, tuple(self.body), effects)
+        return ir.AbstractStep(self.path.action, self.path.span, tuple(self.body), effects, tuple(self.ranges))
 
     def _effect(self, variable: ir.VariableDecl) -> ir.Expr:
         update, after = self.updates.get(variable.name), _after(variable)
@@ -108,6 +112,25 @@ class _Relation:
         expr = substitute(expr, self.named)
         self._require(*(bottom_up(condition, self._without_last) for condition in self.orders.conditions(expr)))
         return expr
+
+    def _defined(self, expr: ir.Expr) -> ir.Expr:
+        """Like `_evaluated`, and the formula evaluates what can be undefined, even if nothing uses the value."""
+        expr = self._evaluated(expr)
+        self._require(*filter(None, [probe(self.abstract, expr)]))
+        return expr
+
+    def _assigned(self, name: str, value: ir.Expr) -> None:
+        """Require that a value is defined and in range. The last one of a variable is the image, which is tested."""
+        if name in self.updates and self.updates[name].value == substitute(value, self.named):
+            self._evaluated(value)
+            return
+        variable = next(each for each in self.abstract.spec.variables if each.name == name)
+        self._require_range(self._defined(value), variable.type)
+
+    def _require_range(self, value: ir.Expr, type_: t.Type) -> None:
+        conditions = within(value, type_, self.abstract.spec, self.uids)
+        self.ranges += [each for each in conditions if ir.Require(each, each.span) not in self.body]
+        self._require(*conditions)
 
     def _without_last(self, expr: ir.Expr) -> ir.Expr:
         """A comparison with the last element of an order, which has no name in a spec, in other words."""
@@ -130,7 +153,10 @@ class _Relation:
         if (solution := next((s for s in self._solutions() if s[0] == binder.uid), None)) is not None:
             self._require(*solution[2])
             self.body.append(ir.Let(bare, solution[1], binder.span))
-            self._require(*(member or within(chosen, binder.type, self.abstract.spec, self.uids)))
+            if member:
+                self._require(*member)
+            else:
+                self._require_range(chosen, binder.type)
         elif isinstance(binder.type, t.Sort | t.Order | t.Enum):  # a report can then name the domain as the obstacle
             self.body.append(ir.Pick(bare, None, binder.span))
             self._require(*member)
