@@ -13,7 +13,7 @@ from quorate.prove.liveness.orders import needing_an_end
 from quorate.prove.prove import planned, prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.solver.smtlib import Style, Writer
-from quorate.verdict import Assurance, Status, Verdict
+from quorate.verdict import Assurance, Status, Verdict, show
 
 from tests.prove.proving import SPECS, spec, verdict
 
@@ -345,3 +345,34 @@ def test_ghost_code_does_not_make_an_order_end():
 def test_the_last_node_disables_a_step_whose_parameter_needs_the_next_one(domain):
     text = RING.format("self").replace("action go", f"action go(other in {domain})")
     assert [each.status for each in verdict(text).properties] == [Status.UNKNOWN]
+
+
+def test_a_counterexample_shows_no_step_that_only_reaches_the_end_of_an_order() -> None:
+    found = verdict("""
+spec S
+order Time from zero
+state now: Time = zero
+state done: Bool = false
+state blocked: Bool = false
+action finish
+    fair
+    require not blocked
+    now := now.next
+    done := true
+action rescue
+    fair
+    require blocked
+    done := true
+action disturb(block in Bool)
+    require now == zero
+    if block
+        blocked := true
+    else
+        now := now.next
+liveness Done
+    eventually done
+proof Done
+    decreases {b in Bool | b and not done}
+""")
+    (failure,) = (o.failure for o in found.obligations if o.failure is not None)
+    assert [show(value) for _, value in failure.trace.steps[0].arguments] == ["true"]

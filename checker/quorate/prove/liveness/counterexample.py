@@ -8,16 +8,17 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import cached_property
 
+from quorate.bounds import EndOf
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluation_errors import CutOff
-from quorate.interpret.interpreter import Interpreter, State, Taken
+from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import place, text
 from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.control_paths import paths
+from quorate.language.endless import node_orders
 from quorate.prove.known_start import is_start_known
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.obligations import Obligation
@@ -126,22 +127,31 @@ class RankingInState:
         """The fair steps that are enabled, and that make progress with every outcome.
 
         As in the obligations, a step that writes what the ranking reads must make the ranking smaller. Others may also
-        reach the goal.
+        reach the goal. An outcome past the end of an order counts as progress, but the last node acts like a guard.
         """
         helps: dict[_Group, bool] = {}
         for taken in self.fair_steps.steps(state):
-            if isinstance(taken, CutOff):  # it is unknown which fair step was cut off, and it counts as helpful
-                raise ValueError("a step ends at the bound of an order")
-            if not isinstance(taken, Taken) or not self.is_fair(taken, state):
+            if isinstance(taken, FailedStep) or (isinstance(taken, CutStep) and taken.bound in self.last_nodes):
                 continue
             action = self.fair_steps.spec.actions[taken.action]
+            if len(taken.choices) < len(action.parameters):
+                raise ValueError("the domain of a parameter ends at the bound of an order")
+            if not self.is_fair(taken, state):
+                continue
             group = taken.action, tuple(value for _, value in taken.choices[: len(action.parameters)])
-            better = self.shrinks(state, taken.state) or (
-                self.ranked.isdisjoint(writes(self.fair_steps.spec, action))
-                and self.true(self.claim.clause.goal, taken.state)
-            )
+            better = isinstance(taken, CutStep) or self.makes_progress(action, state, taken.state)
             helps[group] = helps.get(group, True) and better
         return {group for group, always in helps.items() if always}
+
+    def makes_progress(self, action: ir.ActionDecl, before: State, after: State) -> bool:
+        return self.shrinks(before, after) or (
+            self.ranked.isdisjoint(writes(self.fair_steps.spec, action)) and self.true(self.claim.clause.goal, after)
+        )
+
+    @cached_property
+    def last_nodes(self) -> frozenset[EndOf]:
+        """The ends of the orders of nodes."""
+        return frozenset(map(EndOf, node_orders(self.interpreter.spec)))
 
     @cached_property
     def ranked(self) -> frozenset[str]:
@@ -157,7 +167,7 @@ class RankingInState:
         fair = tuple(a for a in instance.spec.actions if a.is_fair_alone and a.qualified not in excluded)
         return Interpreter(replace(instance, spec=replace(instance.spec, actions=fair)))
 
-    def is_fair(self, taken: Taken, state: State) -> bool:
+    def is_fair(self, taken: Taken | CutStep, state: State) -> bool:
         """Whether the condition of the step's fairness is true."""
         fairness = self.fair_steps.spec.actions[taken.action].fairness
         where = None if fairness is None else fairness.where
