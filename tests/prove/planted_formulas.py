@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from quorate.language.analysis import Analysis
 from quorate.language.control_paths import _Lowering
-from quorate.prove import guidance, obligations, transitions
+from quorate.prove import guidance, obligations, quorums, transitions
 from quorate.prove.counting import facts, thresholds
 from quorate.prove.logic import choices, definedness, evaluate, normal_forms, values
 from quorate.prove.solver import smtlib
@@ -258,7 +258,7 @@ FORMULAS = {
     "fact_about_sizes": fault(
         VOTES, facts.CountingFact.formula.fget, "t.implies(passing, self.conclusion)", "self.conclusion"
     ),
-    "all_quorums_meet": fault(QUORUMS, Planner.quorum_axioms, "ty.Quorum(other)", "ty.Quorum(family.name)"),
+    "all_quorums_meet": fault(QUORUMS, quorums.intersections, "ty.Quorum(other)", "ty.Quorum(family.name)"),
     "min_is_max": fault(NEWEST, choices._is_extreme, 'limit.kind == "max"', 'limit.kind == "min"'),
     "induction_assumes_the_goal": fault(HINTED, guidance.Guide._below, "found = t.FALSE", "found = t.TRUE"),
     "instance_lacks_its_premise": fault(

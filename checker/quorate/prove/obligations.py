@@ -25,6 +25,7 @@ from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 from quorate.prove.logic.symbols import Stored, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import SymbolicValue, has_range
+from quorate.prove.quorums import compared_quorums, extensionality, intersections
 from quorate.prove.refusals import Part, Refusal, explained, translating, unprovable
 from quorate.prove.transitions import (
     DEFINEDNESS,
@@ -193,15 +194,18 @@ class _Planner:
             self.e.signature.sort(kind)
         self.here = Environment({}, self.state.__getitem__)
         self.found: list[Obligation] = []
+        self.own_axioms: dict[str, tuple[Assumption, ...]] = {}
+        """The axioms that only the obligations of one property get."""
         self.partial: dict[tuple[str, int], Assumption] = {}
         """For each clause that some state leaves undefined: the fact that it is defined."""
         self.reads = {id(clause): self.e.analysis.reads(clause) for p in spec.properties for clause in p.clauses}
 
     def plan(self) -> ProofPlan:
         objects = tuple(Assumption(f"equal {name}", formula) for name, formula in self.e.signature.extensionality())
-        self.axioms = (*self.quorum_axioms(), *self.sizes(), *self.constant_ranges())
+        self.axioms = (*intersections(self.spec, self.e.signature), *self.sizes(), *self.constant_ranges())
         self.assumptions()
         self.axioms += objects
+        self.equal_quorums()
         self.bounds()
         self.ranges = tuple(self.range_facts())
         self.invariants = tuple(self.clauses(self.stated, self.here))
@@ -243,13 +247,16 @@ class _Planner:
 
     # --- facts
 
-    def quorum_axioms(self) -> Iterable[Assumption]:
-        for family in self.spec.quorums:
-            for other in family.meets:
-                p, q = self.e.signature.fresh(ty.Quorum(family.name)), self.e.signature.fresh(ty.Quorum(other))
-                a = self.e.signature.fresh(self.e.signature.sort(family.of))
-                both = t.and_(t.in_quorum(a, p), t.in_quorum(a, q))
-                yield Assumption(f"{family.name} meets {other}", t.forall((p, q), t.exists((a,), both)))
+    def equal_quorums(self) -> None:
+        """Add extensionality where quorums are compared. A property that is never a premise needs it only itself."""
+        spec, signature = self.spec, self.e.signature
+        alone = {p.name: p for p in spec.properties if p.kind == "step" or p.name in self.starts}
+        rest = replace(spec, properties=tuple(p for p in spec.properties if p.name not in alone), refinements=())
+        shared = compared_quorums(spec, rest)
+        self.axioms += tuple(extensionality(q, signature) for q in shared)
+        for name, p in alone.items():
+            own = (q for q in compared_quorums(spec, p) if q not in shared)
+            self.own_axioms[name] = tuple(extensionality(q, signature) for q in own)
 
     def sizes(self) -> Iterable[Assumption]:
         """Every type whose size the spec mentions has an element. The size of an enum is known."""
@@ -313,7 +320,8 @@ class _Planner:
 
     def add(self, o: Obligation) -> None:
         """Add an obligation, with the axioms."""
-        givens = (*self.axioms, *(fact for fact in o.givens if fact.formula.op != "true"))
+        axioms = (*self.axioms, *self.own_axioms.get(o.about, ()))
+        givens = (*axioms, *(fact for fact in o.givens if fact.formula.op != "true"))
         decided = o.decided or ("form" if o.goal.op == "true" else "")
         self.found.append(replace(o, givens=givens, decided=decided))
 
