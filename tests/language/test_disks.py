@@ -323,23 +323,3 @@ def test_errors(members: str, body: str, expected: str) -> None:
 def test_only_nodes_have_a_disk(statement: str, code: str) -> None:
     text = steps("skip", members="buffered a") + f"action outside(n in Node)\n    {statement}\n"
     assert [d.code for d in diagnostics(text)] == [code]
-
-
-@pytest.mark.parametrize(
-    ("network", "lines", "noted"),
-    [
-        ("fifo, breaking", ("send Ack to c", "sync"), True),
-        ("fifo, breaking", ("sync", "send Ack to c"), False),
-        ("fifo, breaking", ("send Ack to c after sync", "sync"), False),
-        ("fifo", ("send Ack to c", "sync"), False),
-    ],
-)
-def test_a_verdict_says_if_a_crash_at_a_sync_loses_what_was_just_sent(network, lines, noted):
-    of = spec(
-        "spec S1\nsort S\nmessage Ack from S to S\n"
-        f"network {network}\nrole S\n    durable a: Bool = false\n    buffered a\n"
-        f"    action w(c in S)\n        require not a\n        a := true\n        {lines[0]}\n        {lines[1]}\n"
-        "    on Ack\n        skip\n    on restart\n        send Ack to self\n"
-        "instance i\n    S = 1\n    crashes <= 1\n    allow deadlock\n"
-    )
-    assert any("is assumed to be lost" in note for note in check(of, of.instances[0]).notes) is noted

@@ -25,7 +25,7 @@ from quorate.interpret.replay import NotARun, place, text, trace_from_states
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
 from quorate.language.liveness import without_liveness
-from quorate.language.senders import always_lost, never_lost
+from quorate.language.senders import never_lost
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict
 
@@ -61,8 +61,7 @@ def check(
     if wanted.deadlock and not question.deadlock and decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
     remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"
-    assumed = (*never_lost(spec), *always_lost(spec))
-    return replace(verdict, notes=(*notes(spec, decl), *assumed, *answer.notes, *remarks, *found.notes))
+    return replace(verdict, notes=(*notes(spec, decl), *never_lost(spec), *answer.notes, *remarks, *found.notes))
 
 
 # --- liveness ---------------------------------------------------------------------------------------

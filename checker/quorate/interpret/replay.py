@@ -16,6 +16,7 @@ from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.operations.bags_and_queues import without
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.elaborate.system.old_connections import BREAK_CONNECTIONS, KEEPS_CONNECTIONS
 from quorate.language.fair_loss import DUPLICATED
 from quorate.language.traverse import reached
 from quorate.source import Span
@@ -168,7 +169,9 @@ class TraceWriter:
     def sent_by(self, before: State, taken: Taken) -> Iterator[tuple[str, Value]]:
         """The messages that a step sent, with their kinds."""
         action = self.spec.actions[taken.action]
-        if action.kind == "crash" and self.spec.network is not None and self.spec.network.breaking:
+        keeps = any(binder.name == KEEPS_CONNECTIONS and value for binder, value in taken.choices)
+        breaks = (action.kind == "crash" and not keeps) or action.name == BREAK_CONNECTIONS
+        if breaks and self.spec.network is not None and self.spec.network.breaking:
             # The queues of the node were emptied, so they contain only what it has sent on restart.
             binder, node = taken.choices[0]
             for variable, queues in zip(self.spec.variables, taken.state, strict=False):

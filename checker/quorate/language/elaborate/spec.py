@@ -43,6 +43,7 @@ from quorate.language.elaborate.system.initial_states import InitialStates, has_
 from quorate.language.elaborate.system.messages import only_in_properties
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.node_faults import is_sound
+from quorate.language.elaborate.system.old_connections import OldConnections
 from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.partitions import Partitions
 from quorate.language.elaborate.system.rounds import Rounds
@@ -189,6 +190,7 @@ class _Elaborator:
                 *rounds.variables(),
                 *(variable for pair in symbols.links.values() for variable in pair),
                 *(variable for role in symbols.roles.values() for variable in Outbox(symbols, role).variables()),
+                *(v for role in symbols.roles.values() for v in OldConnections(symbols, role).variables(self.actions)),
             ),
             actions=self.actions,
             procedures=(

@@ -64,8 +64,8 @@ class Steps:
                 with self.symbols.report.recovering():
                     self._attach(item)
         for role in self.symbols.roles.values():
-            for step in list(Interruptions(self.symbols, role).steps(self.actions)):
-                self._add(step)
+            self.actions[:] = Interruptions(self.symbols, role).added_to(self.actions)
+        self.positions.update((action.qualified, position) for position, action in enumerate(self.actions))
 
     def _trees(self) -> Iterator[tuple[Role | None, s.ActionItem | s.HandlerItem | s.RoleItem]]:
         """Actions and handlers in order. After those of a role comes the role itself, for its fault actions."""

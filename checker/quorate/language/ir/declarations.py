@@ -121,10 +121,11 @@ class VariableDecl(Declared):
     * `channels`: for each sender and receiver, the queue between them
     * `cut`: for each sender, the receivers that it does not reach because of one kind of fault
     * `moved`: for each node of a role, whether it has taken its action in this round
-    * `fault`: for each node of a role, whether it has stopped
+    * `fault`: for each node of a role, whether it has stopped, or whether it has connections from before its crash
     * `limit`: the number of steps so far of a kind that the instance limits
     * `synced`: for each node of a role, the value on its disk of the buffered field `copy_of`
-    * `queued`: for each node of a role, its messages that wait for a sync
+    * `queued`: for each node of a role, its messages that wait for a sync; without a role, the queues of those that
+      wait for new connections
     * `observer`: a name that a liveness clause binds, or what it remembers about steps (`language.observers`)
     """
 

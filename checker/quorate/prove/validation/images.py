@@ -2,6 +2,7 @@
 
 In an image of a declared state, the variables have the same values, but bags have become sets. The messages of a bag or
 queue that the proof lacks are among those that were sent, or for an outbox among those that wait in the node.
+Any node may have old connections, which the proof lacks too.
 """
 
 from __future__ import annotations
@@ -66,6 +67,8 @@ class Images:
                     queues[message[-2:]].append((kind, message))
                 senders, receivers = (self.domains.values(end, v.span) for end in (sender, receiver))
                 return tuple(tuple(tuple(queues[a, b]) for b in receivers) for a in senders)
+            case ty.Map(nodes, ty.Bool()) if v.kind == "fault" and v.name not in self.places:
+                return tuple(self.chance.random() < 0.25 for _ in range(self.domains.size(nodes)))
             case _:
                 return image[self.places[v.name]]
 
@@ -90,5 +93,7 @@ def _messages(type_: ty.Type, value: Value) -> _Messages:
     match type_:
         case ty.Bag(ty.Message(kind)):
             return [(kind, message) for message, _ in value]
+        case ty.Map(_, ty.Bool()):
+            return []
         case _:
             return [each for row in value for queue in row for each in queue]

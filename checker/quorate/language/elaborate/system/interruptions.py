@@ -13,6 +13,7 @@ from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language.elaborate.context import Role, Symbols
+from quorate.language.elaborate.system.old_connections import OldConnections
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.ir import build
 from quorate.language.traverse import renamed_body, statements
@@ -31,7 +32,19 @@ class Interruptions:
     symbols: Symbols
     role: Role
 
-    def steps(self, actions: Sequence[ir.ActionDecl]) -> Iterator[ir.ActionDecl]:
+    def added_to(self, actions: Sequence[ir.ActionDecl]) -> list[ir.ActionDecl]:
+        """The actions, followed by the crashes within those of the role."""
+        connections, found, some_keep = OldConnections(self.symbols, self.role), list(actions), False
+        for step, start, fault, where, span in self._places(actions):
+            keeps = connections.are_used(self.reached(start))
+            found.append(self._interrupted(step, start, connections.kept_in(fault) if keeps else fault, where, span))
+            some_keep |= keeps
+        return [*map(connections.after_break, found), connections.step()] if some_keep else found
+
+    def _places(
+        self, actions: Sequence[ir.ActionDecl]
+    ) -> Iterator[tuple[ir.ActionDecl, Body, ir.ActionDecl, str, Span]]:
+        """Each step with its statements before a `sync`, a fault, and the name and position of that `sync`."""
         own = [action for action in actions if action.role == self.role.name and self.role.syncs]
         faults = [action for action in own if action.kind in ("crash", "stop")]
         for step in (action for action in own if action.kind in ("action", "timeout", "on")):
@@ -42,7 +55,7 @@ class Interruptions:
                 continue
             for number, (start, span) in enumerate(starts, start=1):
                 where = f"in {step.message or step.name}" + (f" at sync {number}" if len(starts) > 1 else "")
-                yield from (self._interrupted(step, start, fault, where, span) for fault in faults)
+                yield from ((step, start, fault, where, span) for fault in faults)
 
     def reached(self, body: Iterable[ir.Statement]) -> Iterator[ir.Statement]:
         """The statements of a body, and of the procedures that it calls."""

@@ -332,6 +332,10 @@ class Networking:
         whole = build.map_of(ends[0], build.map_of(ends[1], body))
         return [ir.Assign(channels.name, whole, span)]
 
+    def breakable_from(self, sender: t.Type, span: Span) -> dict[t.Type, ir.Read]:
+        """The channels from nodes of this type that can break, by the type of their receivers."""
+        return {to: self._channels(decl, span) for (of, to), decl in self._breakable().items() if of == sender}
+
     def _breakable(self) -> dict[tuple[t.Type, t.Type], ir.MessageDecl]:
         """The sender and receiver types of all channels that can break, each with one kind of their messages."""
         kinds = [d for d in self.symbols.messages.values() if self.network.breaking and self._transports(d)]

@@ -1,0 +1,167 @@
+"""In a `breaking` network, what a node sends before a `sync` can arrive before it crashes there."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+import pytest
+from quorate.engines import engine
+from quorate.explore.check import check
+from quorate.language.load import reload
+from quorate.prove.validation.simulation import validate_network
+from quorate.report.text.trace import event
+from quorate.verdict import Status
+from typed import spec
+
+EARLY = """
+spec Early
+sort Store
+sort Client
+message Ack from Store to Client
+network fifo, breaking
+role Store
+    {fault}
+    durable saved: Bool = false
+    buffered saved
+    procedure answer(c in Client)
+        send Ack to c
+    action write(c in Client)
+        require not saved
+        saved := true
+        {first}
+        {second}
+role Client
+    durable got: Bool = false
+    on Ack
+        got := true
+invariant Saved
+    forall s in Store, c in Client: c.got => s.saved
+instance one
+    Store = 1
+    Client = 1
+    crashes <= 1
+    allow deadlock
+"""
+
+
+def explored(text, name="interpreter"):
+    of = spec(text)
+    return check(of, of.instances[0], engine=engine(name))
+
+
+@pytest.mark.parametrize("send", ["send Ack to c", "send Ack to each d in Client", "answer(c)"])
+@pytest.mark.parametrize("fault", ["fault crash", "fault stop"])
+def test_an_answer_before_the_sync_is_found(fault, send):
+    (violation,) = explored(EARLY.format(fault=fault, first=send, second="sync")).violations
+    crash, receipt = violation.trace.steps
+    assert event(crash).endswith("keeps_connections = true") and len(crash.sent) == 1
+    assert event(receipt) == "c0 on Ack from s0"
+
+
+@pytest.mark.parametrize("lines", [("sync", "send Ack to c"), ("send Ack to c after sync", "sync")])
+def test_an_answer_after_the_sync_is_safe_and_adds_no_step(lines):
+    text = EARLY.format(fault="", first=lines[0], second=lines[1])
+    assert not explored(text).violations
+    assert "Store.break connections" not in {action.qualified for action in spec(text).actions}
+
+
+# --- a model in which the node really waits in the sync ---------------------------------------------
+
+TALK = """
+spec Talk
+sort Store
+sort Client
+message Say(n: 1..4) from Store to Client
+message Echo(n: 1..4) from Client to Store
+network fifo, breaking
+role Store
+    durable done: 0..2 = 0
+    durable echoes: Set[1..4] = {}
+    action greet(c in Client)
+        require done == 0
+        done := 1
+        send Say(1) to c
+    action write(c in Client)
+        require done == 1
+        done := 2
+        send Say(2) to c
+        send Say(3) to c
+        sync
+    on Echo(m)
+        echoes := echoes union {m.n}
+    on restart
+        send Say(4) to each c in Client
+role Client
+    durable heard: Set[1..4] = {}
+    on Say(m)
+        heard := heard union {m.n}
+        send Echo(m.n) to m.from
+instance one
+    Store = 1
+    Client = 1
+    crashes <= 1
+    allow deadlock
+"""
+
+
+class Talk(NamedTuple):
+    done: int = 0
+    waits: bool = False
+    crashed: bool = False
+    said: tuple[int, ...] = ()
+    echoed: tuple[int, ...] = ()
+    heard: frozenset[int] = frozenset()
+    echoes: frozenset[int] = frozenset()
+
+
+def successors(s):
+    if not s.crashed:
+        yield s._replace(crashed=True, waits=False, said=(4,), echoed=())
+    if s.said:
+        yield s._replace(said=s.said[1:], heard=s.heard | {s.said[0]}, echoed=(*s.echoed, s.said[0]))
+    if s.waits:
+        yield s._replace(waits=False)
+        return
+    if s.done < 2:
+        yield s._replace(done=s.done + 1, said=s.said + ((1,), (2, 3))[s.done], waits=s.done == 1)
+    if s.echoed:
+        yield s._replace(echoed=s.echoed[1:], echoes=s.echoes | {s.echoed[0]})
+
+
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+def test_the_nodes_receive_the_same_as_if_one_waited_in_the_sync(name):
+    seen, todo = {Talk()}, [Talk()]
+    while todo:
+        new = set(successors(todo.pop())) - seen
+        seen |= new
+        todo += new
+    views = {(s.done, s.heard, s.echoes) for s in seen}
+    assert (2, frozenset({1, 2, 4}), frozenset({4})) in views  # the break loses `Say(3)` and `Echo(2)`
+    cases = [
+        f"(s.done == {done} and c.heard == {set(heard) or '{}'} and s.echoes == {set(echoes) or '{}'})"
+        for done, heard, echoes in views
+    ]
+    claims = f"invariant Only\n    forall s in Store, c in Client: {' or '.join(cases)}\n"
+    claims += "".join(f"reachable R{i}\n    exists s in Store, c in Client: {case}\n" for i, case in enumerate(cases))
+    verdict = explored(TALK + claims, name)
+    assert not verdict.violations
+    assert sum(p.status is Status.REACHED for p in verdict.properties) == len(views)
+
+
+def test_a_run_shows_the_messages_of_the_restart_at_the_break():
+    text = TALK.replace("        sync\n", "        sync\n        done := 0\n    fault crash where done == 2\n")
+    claim = "invariant Gap\n    forall c in Client: c.heard != {1, 2, 4}\n"
+    (violation,) = explored(text + "    messages <= 4\n" + claim).violations
+    sent = {step.action: len(step.sent) for step in violation.trace.steps if step.node == "s0"}
+    assert sent == {"Store.greet": 1, "Store.crash in write": 2, "Store.break connections": 1}
+
+
+def test_the_node_does_not_stay_down():
+    text = TALK.replace("on Say(m)\n", "on Say(m)\n        fair\n")
+    claim = "liveness Back\n    forall c in Client: sent Say(4) to c leads to 4 in c.heard\n"
+    assert [p.status for p in explored(text + claim).properties if p.name == "Back"] == [Status.HOLDS]
+
+
+def test_the_network_of_proofs_has_these_runs():
+    declared = spec(TALK)
+    assert validate_network(declared, reload(declared, "set")) > 0
