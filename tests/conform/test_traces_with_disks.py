@@ -127,3 +127,43 @@ def test_a_long_trace_is_checked_in_pieces(
     events += [checking.write(31), checking.write(32), CRASH, back]
     answer = check(tmp_path, load_source(Source("journal.spec", text)).spec, [checking.HEAD, *events], window=10)
     assert answer.answer is expected, answer.cut
+
+
+EARLY = """
+spec Early
+sort Node
+message Ack(n: 1..3) from Node to Node
+network fifo, breaking
+role Node
+    durable heard: 0..3 = 0
+    action write(n in Node)
+        send Ack(1) to n
+        send Ack(2) to n
+        sync
+    action greet(n in Node)
+        send Ack(3) to n
+    on Ack(m)
+        heard := m.n
+"""
+
+
+@pytest.mark.parametrize("ordered", [True, False])
+@pytest.mark.parametrize(("heard", "answer"), [("13", Conforms.YES), ("123", Conforms.YES), ("132", Conforms.NO)])
+def test_a_message_before_a_sync_can_arrive_before_the_crash(heard, answer, ordered, tmp_path):
+    def acks(*numbers):
+        return [{"id": f"m{n}", "type": "Ack", "to": "b", "fields": {"n": n}} for n in numbers]
+
+    early, late = heard.split("3")
+    events = [
+        {"trace": 1, "nodes": {"Node": ["a", "b"]}, "ordered": ordered, "messages": True},
+        {"node": "a", "action": "crash in write", "sent": acks(1, 2)},
+        {"node": "a", "action": "restart"},
+        *({"node": "b", "action": "on Ack", "received": f"m{n}"} for n in early),
+        {"node": "a", "action": "break connections"},
+        {"node": "a", "action": "greet", "sent": acks(3)},
+        *({"node": "b", "action": "on Ack", "received": f"m{n}"} for n in "3" + late),
+    ]
+    if not ordered:
+        events[1:] = sorted(events[1:], key=lambda event: event["node"])
+    of = load_source(Source("early.spec", EARLY)).spec
+    assert check(tmp_path, of, events).answer is answer

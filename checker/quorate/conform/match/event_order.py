@@ -332,6 +332,13 @@ class Breaks:
             if message.get("id") is not None:
                 self._sent.append(_Sent(message["id"], message["type"], here, len(restarts), message.get("to")))
 
+    def postpone(self, event: Event, nth: int) -> None:
+        """Move the last break of a node to this event: its crash has kept the connections until now."""
+        if restarts := self._restarts.get(event.lane):
+            crash, restarts[-1] = restarts[-1], (event.lane, nth)
+            for message in self._sent:
+                message.start -= message.by == crash
+
     def knows_receivers(self, kinds: Collection[str]) -> bool:
         """Whether the receiver of each message of these kinds is known."""
         return all(m.to is not None or m.id in self._received for m in self._sent if m.kind in kinds)

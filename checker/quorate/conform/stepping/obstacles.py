@@ -14,6 +14,7 @@ from quorate.interpret.witness import why_blocked
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.elaborate.system.old_connections import BREAK_CONNECTIONS, OLD_CONNECTIONS
 from quorate.language.traverse import subterms
 from quorate.verdict import Obstacle, ShownValue
 
@@ -70,6 +71,8 @@ def _built_in(spec: ir.Spec, action: ir.ActionDecl, condition: ir.Expr) -> str |
         if action.kind in ("action", "timeout") and action.role is not None:
             return "the node has already taken its step in this round"
         return "not all nodes have taken their step in this round"
+    if f"{action.role}.{OLD_CONNECTIONS}" in names:
+        return "the node has no old connections" if action.name == BREAK_CONNECTIONS else "its old connections are open"
     if "fault" in kinds and "stopped" not in text:
         return "the node has stopped"
     if "synced" in kinds and "synced" not in text:
