@@ -177,3 +177,46 @@ instance two
     allow deadlock
 """
     assert result(verdict_of(text), "L").status is Status.HOLDS
+
+
+@pytest.mark.parametrize("network", ["synchronous", "reordering"])
+@pytest.mark.parametrize("fault", ["stop", "byzantine where true"])
+def test_it_is_a_deadlock_if_all_nodes_have_failed(fault, network) -> None:
+    text = STOPPING.replace("synchronous", network).replace("fault stop\n    fault crash", f"fault {fault}")
+    text = text.replace("    allow deadlock\nliveness L\n", "    messages <= 1\n")
+    assert len(result(verdict_of(text), "Deadlock").trace.steps) == (fault == "stop")
+
+
+@pytest.mark.parametrize(
+    ("network", "fairness", "guard", "status"),
+    [
+        ("reordering", "fair", "true", Status.HOLDS),
+        ("reordering", "fair", "ready", Status.VIOLATED),
+        ("reordering", "strongly fair", "ready", Status.HOLDS),
+        ("synchronous", "fair", "true", Status.VIOLATED),
+    ],
+)
+def test_crashes_at_a_sync_are_fair_if_they_disable_a_weakly_fair_step(network, fairness, guard, status) -> None:
+    text = f"""
+sort Node
+network {network}
+message Note from Node to Node
+role Node
+    volatile ready: Bool = false
+    durable done: Bool = false
+    action finish
+        {fairness}
+        require {guard}
+        sync
+        done := true
+    on Note
+        skip
+action prepare(n in Node)
+    fair
+    n.ready := true
+liveness L
+    forall n in Node: eventually n.done
+instance one
+    Node = 1
+"""
+    assert result(verdict_of(text), "L").status is status

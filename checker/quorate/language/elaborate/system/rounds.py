@@ -80,16 +80,16 @@ class Rounds:
     def steps(self) -> list[ir.ActionDecl]:
         """The action `next round`, enabled when all nodes have moved and no message to a correct node is in transit.
 
-        If no role has actions, a round ends only to lose messages: a step without effect would hide deadlocks.
+        A round ends only if a node has moved or a message is in transit: a step without effect would hide deadlocks.
         """
         handled = [decl for decl in self.symbols.messages.values() if decl.name in self.symbols.handled]
         if not self._movers() and not (self.exist and handled):
             return []
         span = self._span
         guards = [*self.arrival(), *(ir.Require(self._arrived(decl), span) for decl in handled)]
-        if not self._movers():
+        if all(role.faults.keys() & {"stop", "byzantine"} for role in self._movers()):  # otherwise a node has moved
             some = (build.quantified("exists", [self._under_way(decl)], build.truth(True, span)) for decl in handled)
-            guards.append(ir.Require(build.any_of([*some]), span))
+            guards.append(ir.Require(build.any_of([*map(self._some_moved, self._movers()), *some]), span))
         emptied = [Networking(self.symbols).flying(decl, span) for decl in handled]
         emptied += [self._moved(role) for role in self._movers()]
         effects = [ir.Assign(read.name, generated.blank(self.symbols, read.type, span), span) for read in emptied]
@@ -119,6 +119,10 @@ class Rounds:
         here = build.use(node)
         tests = [build.at(self._moved(role), here), *self.symbols.has_failed(here)]
         return build.quantified("forall", [node], build.any_of(tests))
+
+    def _some_moved(self, role: Role) -> ir.Expr:
+        node = self.symbols.fresh("n", role.type, self._span)
+        return build.quantified("exists", [node], build.at(self._moved(role), build.use(node)))
 
     # --- helpers -----------------------------------------------------------------------------------
 
