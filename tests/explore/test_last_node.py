@@ -1,8 +1,9 @@
-"""An order of nodes really ends: a step that passes the last node does not count as enabled for fairness."""
+"""An order of nodes really ends: a step that passes the last node does not count as enabled."""
 
 from __future__ import annotations
 
 import pytest
+from quorate.cli import run
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.explore.problem import Options
@@ -52,3 +53,30 @@ def test_the_exported_step_is_disabled_there() -> None:
     loaded = spec(CHAIN)
     fairness = export(loaded, loaded.instances)[0].text.partition("Fairness ==")[2]
     assert "WF_" in fairness and "PastBound" not in fairness
+
+
+STUCK = CHAIN.partition("action keep")[0] + "instance three\n    Node = 3\n"
+COUNTING = "order Count from zero\nstate count: Count = zero\naction tick\n    count := count.next\n"
+
+
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+def test_a_deadlock_at_the_last_node_is_found(name) -> None:
+    def violations(text):
+        loaded = spec(text)
+        return check(loaded, loaded.instances[0], Options(threads=1), engine=engine(name)).violations
+
+    assert [(p.name, len(p.trace.steps)) for p in violations(STUCK)] == [("Deadlock", 2)]
+    assert not violations(f"{STUCK}    Count = 2\n{COUNTING}")  # the end of another order is only a bound
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["simulate", "hunt"])
+def test_walks_find_the_deadlock(command, tmp_path, capsys) -> None:
+    (path := tmp_path / "chain.spec").write_text(STUCK)
+    assert run([command, str(path)]) == 1
+    assert "eadlock" in capsys.readouterr().out
+
+
+def test_the_export_has_the_deadlock() -> None:
+    loaded = spec(STUCK)
+    assert "AtBound ==" not in export(loaded, loaded.instances)[0].text

@@ -63,7 +63,7 @@ static inline void undefined(Worker *w, uint32_t finding, uint32_t action UNUSED
 
 HOT void emit_still(Worker *w, uint32_t action) { emit(w, action, STILL, w->state); }
 static inline void emit_initial(Worker *w, const State *state) { visit(w, ALL_TOUCHED, *state); }
-static inline void cut(Worker *w, uint32_t bound UNUSED) { w->stuck = false; }
+static inline void cut(Worker *w, uint32_t bound) { w->stuck = w->stuck && ((uint64_t)LAST_NODES >> bound & 1); }
 static inline bool wanted(const Worker *w, uint32_t finding) { return !w->findings[finding]; }
 static inline void overflow(Worker *w UNUSED) { exit(1); }
 

@@ -14,7 +14,9 @@ from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, Update, paths
+from quorate.language.endless import node_types
 from quorate.language.ir import build
+from quorate.language.order_bounds import passed_orders
 from quorate.language.traverse import bottom_up, statements
 from quorate.support.frozen import frozen
 
@@ -68,6 +70,13 @@ class Actions:
         found = self.paths[action.qualified]
         cases = self._cut(PathPosition(found, 0, scope)) if found else []
         return disjunction(cases) if cases else None
+
+    def ends_with_nodes(self, action: ir.ActionDecl) -> bool:
+        """Whether only the last node of an order can stop the action. It is then disabled in each larger system too."""
+        orders = passed_orders(self.spec, action.body)
+        found, nodes = self.paths[action.qualified], node_types(self.spec)
+        is_limited = any(path.limits or any(isinstance(item, Bound) for item in path.items) for path in found)
+        return bool(orders) and orders <= nodes and not is_limited
 
     def some_step(self, action: ir.ActionDecl, kind: Literal["action", "bound"] = "action") -> Formula:
         """A step of the action for some choice of its parameters, or with `bound`, whether a bound disables one."""

@@ -229,7 +229,8 @@ class Module:
             comment = [line for each in terminal for line in self.comments.of(each)]
             cases = [conjunction(self.clauses(each)) for each in terminal]
             yield "Terminated", ["", *comment, *defined("Terminated", disjunction(cases))]
-        if cut := [self.actions.some_step(action, "bound") for action in self.bounded if action.prevents_deadlock]:
+        own = (a for a in self.bounded if a.prevents_deadlock and not self.actions.ends_with_nodes(a))
+        if cut := [self.actions.some_step(action, "bound") for action in own]:
             about = "\\* A state in which only a bound of the instance disables a step is not a deadlock."
             yield "AtBound", ["", about, *defined("AtBound", disjunction(cut))]
 

@@ -35,11 +35,8 @@ from quorate.export.terms import (
 )
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
-from quorate.language.control_paths import Bound
-from quorate.language.endless import node_types
 from quorate.language.ir import build
 from quorate.language.liveness import fair_leaders
-from quorate.language.order_bounds import passed_orders
 
 Avoided: TypeAlias = Mapping[str, ir.Expr | None]
 """Some steps: for the qualified name of an action, a condition on its parameters, or None for all of its steps."""
@@ -103,19 +100,12 @@ class Temporal:
         head, scope = self._quantifiers("\\E", others, replace(outer, names={**outer.names, **fixed}))
         name, arguments = action.qualified, [Tla(scope.names[b.uid]) for b in action.parameters]
         step = call(self.expressions.names["action", name], *arguments)
-        if self.actions.at_bound(action, scope) is not None and not self._ends_with_nodes(action):
+        if self.actions.at_bound(action, scope) is not None and not self.actions.ends_with_nodes(action):
             bound = call(self.expressions.names["bound", name], *arguments)
             step = junction(OR, [step, junction(AND, [is_true(bound), Tla("PastBound")])])
         where = [] if action.fairness.where is None else [self.actions.guard(action.fairness.where, scope)]
         fair = junction(AND, [*(self.actions.guard(condition, scope) for condition in conditions), step, *where])
         return _quantified(head, fair)
-
-    def _ends_with_nodes(self, action: ir.ActionDecl) -> bool:
-        """Whether only the last node of an order can stop the action. It is then disabled in each larger system too."""
-        orders = passed_orders(self.spec, action.body)
-        paths, nodes = self.actions.paths[action.qualified], node_types(self.spec)
-        is_limited = any(path.limits or any(isinstance(item, Bound) for item in path.items) for path in paths)
-        return bool(orders) and orders <= nodes and not is_limited
 
     # --- steps that a run avoids --------------------------------------------------------------------
 

@@ -13,7 +13,7 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any, TypeAlias
 
-from quorate.bounds import Bound, Constraint
+from quorate.bounds import Bound, Constraint, EndOf
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import OLD, PICKS, Evaluator
@@ -25,6 +25,7 @@ from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.constraints import beyond
+from quorate.language.endless import node_orders
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
@@ -134,7 +135,10 @@ class Interpreter:
         return replace(found, faulty=found.faulty or cut.faulty, beyond=[after for _, after in cut.steps])
 
     def is_stuck(self, state: State) -> bool:
-        """Whether no step but faults is enabled, cut or undefined. This is a deadlock unless the state `may_stop`."""
+        """Whether no step but faults is enabled, cut or undefined. This is a deadlock unless the state `may_stop`.
+
+        A step past the last node of an order does not count: that order really ends.
+        """
         return self.machine(state).expand(state).stuck
 
     def may_stop(self, state: State) -> bool:
@@ -231,6 +235,7 @@ class Machine:
         self._patterns: dict[int, list[State]] = {}
         self._free = free_variables(spec)
         self._own = frozenset(i for i, decl in enumerate(spec.actions) if decl.prevents_deadlock)
+        self._last_nodes = frozenset(map(EndOf, node_orders(spec)))
 
     def clause(self, expr: ir.Expr) -> Eval:
         """The closure for a clause of a property, compiled on first use."""
@@ -309,7 +314,8 @@ class Machine:
 
         for enter in self._actions:
             enter(state, {OLD: state}, emit)
-        only_faults = self._own.isdisjoint(action for action, _ in itertools.chain(steps, stops))
+        possible = (each for each in stops if not (isinstance(each[1], CutOff) and each[1].bound in self._last_nodes))
+        only_faults = self._own.isdisjoint(action for action, _ in itertools.chain(steps, possible))
         if not stops:
             return Expansion(steps, only_faults=only_faults)
         cut = frozenset(stop.bound for _, stop in stops if isinstance(stop, CutOff))

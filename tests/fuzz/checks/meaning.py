@@ -7,14 +7,16 @@ from collections.abc import Iterator
 from dataclasses import replace
 from random import Random
 
+from quorate.bounds import EndOf
 from quorate.engines import engine, has_compiler
 from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import FailedStep, Interpreter, Taken
+from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, Taken
 from quorate.language import ir
 from quorate.language.analysis import Analysis
+from quorate.language.endless import node_orders
 from quorate.language.liveness import without_liveness
 from quorate.language.specialise import with_limits
 from quorate.verdict import Status
@@ -86,7 +88,8 @@ def _violations(model: Interpreter, decl: ir.InstanceDecl) -> Iterator[tuple[str
         if not model.holds(decl.constraints, state):
             continue
         steps = list(model.steps(state))
-        if all(_FAULT.match(model.spec.actions[step.action].label) for step in steps) and not model.may_stop(state):
+        real = (s for s in steps if not (isinstance(s, CutStep) and s.bound in map(EndOf, node_orders(model.spec))))
+        if all(_FAULT.match(model.spec.actions[step.action].label) for step in real) and not model.may_stop(state):
             yield "Deadlock", depth
         if any(isinstance(step, FailedStep) for step in steps):
             yield ERROR, depth

@@ -22,11 +22,14 @@ def program_text(
     sorts: Sequence[Permuted],
     footprints: Sequence[GoalFootprint] = (),
     parts: Sequence[int] = (),
+    last_nodes: Sequence[Bound] = (),
 ) -> tuple[str, tuple[Bound, ...]]:
     """The text of a program, and the bounds that its steps can reach."""
     printer = _Printer()
     lines = [line for function in functions for line in printer.function(function)]
     macros = {**macros, "BOUNDS": len(printer.bounds), **({"SORTS": len(sorts)} if sorts else {})}
+    if bits := sum(1 << i for i, bound in enumerate(printer.bounds) if bound in last_nodes):
+        macros["LAST_NODES"] = bits
     head = [
         *(f"// {comment}" for comment in comments),
         *(f"#define {name} {_constant(value, c.WORD)}" for name, value in macros.items()),

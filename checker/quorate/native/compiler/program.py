@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from quorate.bounds import Bound
+from quorate.bounds import Bound, EndOf
 from quorate.explore.answer import FAULT
 from quorate.explore.problem import Problem
+from quorate.language.endless import node_orders
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import footprints
 from quorate.native.compiler.affected_properties import NODE_AT, SHARED_BIT, Touch
@@ -103,7 +104,8 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
         footprints.footprints(encoding, touch, () if unknown else lasting),
         symmetry.memoised_parts(encoding, sorts),
     )
-    text, bounds = program_text([title, *fields], macros, functions, sorts, prints, parts)
+    last_nodes = [*map(EndOf, node_orders(spec))]
+    text, bounds = program_text([title, *fields], macros, functions, sorts, prints, parts, last_nodes)
     if len(bounds) > MOST_BOUNDS:
         raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
     unreduced = tuple(why_unreduced(encoding, problem.goals, sorts)) if symmetric and not fairness else ()

@@ -21,9 +21,10 @@ FORMAT = 1
 """The version of the checkpoint and of the files of states. It covers the rows, their hashes and links, the codes of
 values, and canonical forms. CONTRIBUTING.md says when it changes."""
 
-MEANING = 2
+MEANING = 3
 """The version of what counts as a finding. Version 1 had no deadlock where a fault was enabled, did not check what a
-constraint cuts off, and did not evaluate a message that nothing reads."""
+constraint cuts off, and did not evaluate a message that nothing reads. Version 2 had no deadlock at the
+last node of an order, or in rounds when all nodes had failed."""
 
 
 class OtherFormat(Exception):

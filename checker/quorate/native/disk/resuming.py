@@ -11,6 +11,7 @@ from functools import partial
 from itertools import islice
 
 from quorate.explore.problem import Options, Problem
+from quorate.language.endless import node_orders, stepped_orders
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.program import Program
 from quorate.native.disk.checkpoint import (
@@ -111,7 +112,12 @@ def is_corrected(was: SearchIdentity, now: SearchIdentity, problem: Problem) -> 
     instance = problem.interpreter.instance
     faults = problem.deadlock and not all(action.prevents_deadlock for action in instance.spec.actions)
     retyped = was.source == now.source and was.program != now.program
-    return was.meaning < now.meaning and (faults or bool(instance.decl.constraints) or retyped)
+    last_node = node_orders(instance.spec) & stepped_orders(instance.spec)
+    corrections = {
+        2: faults or bool(instance.decl.constraints) or retyped,
+        3: problem.deadlock and (bool(last_node) or retyped),
+    }
+    return any(applies for meaning, applies in corrections.items() if was.meaning < meaning <= now.meaning)
 
 
 class Recomputation:

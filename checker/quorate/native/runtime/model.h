@@ -13,6 +13,7 @@
  *     #define ACTIONS 4        // number of actions, from 1 to MAX_ACTIONS
  *     #define FINDINGS 5       // number of things to find: a deadlock, an undefined operation, and the goals
  *     #define BOUNDS 2         // number of bounds of the instance that can disable a step, at most 64
+ *     #define LAST_NODES 2     // only if some are ends of orders of nodes: their bits. These do not prevent a deadlock
  *     #define STILL 0          // bits of the step properties that a step without any change can violate
  *     #define SORTS 2          // only with symmetry: number of permuted sorts, at most MAX_SORTS
  *     #define FAIRNESS 1       // only if it calls `fair`
@@ -81,6 +82,10 @@ static inline uint64_t mix(uint64_t a, uint64_t b)
 #ifdef STATE_BYTES /* the parts of a search that are compiled once for all models cannot use the rest */
 
 _Static_assert(STATE_BYTES >= 1 && ACTIONS >= 1 && ACTIONS <= MAX_ACTIONS && BOUNDS <= 64, "limits of a model");
+
+#ifndef LAST_NODES
+#define LAST_NODES UINT64_C(0)
+#endif
 
 #define STATE_WORDS ((STATE_BYTES + 7) / 8)
 #define ALL_TOUCHED ((UINT64_C(1) << GOAL_BITS) - 1)

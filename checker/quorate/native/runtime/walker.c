@@ -68,7 +68,10 @@ static inline void undefined(Worker *w, uint32_t finding UNUSED, uint32_t action
 
 static inline void cut(Worker *w, uint32_t bound)
 {
-    if (finish(w)) w->cuts |= UINT64_C(1) << bound;
+    bool alive = w->alive;
+    if (!finish(w)) return;
+    w->cuts |= UINT64_C(1) << bound;
+    if ((uint64_t)LAST_NODES >> bound & 1) w->alive = alive;
 }
 
 static inline void found(Worker *w, uint32_t finding, const State *s UNUSED)
