@@ -22,6 +22,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import consumed
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.elaborate.system.rounds import NEXT_ROUND
 from quorate.support.budget import Budget
 
 MOST_TRIED = 1000
@@ -168,20 +169,26 @@ class Successors:
 
     def after_round(self, run: Hypothesis, number: int) -> Iterator[Hypothesis]:
         """The runs after the end of the round, in which the messages that can be lost are lost."""
-        while lost := next(self._losses(run), None):
-            run, _ = lost
+        run = self._after_all_losses(run)
         for step in self._attempt(run.state, Candidate(number, {}), {}):
             if isinstance(step, Done):
                 yield from self.messages.unseen(run, step, count=False)
+
+    def _after_all_losses(self, run: Hypothesis) -> Hypothesis:
+        while lost := next(self._losses(run), None):
+            run, _ = lost
+        return run
 
     def _after_losses(
         self, run: Hypothesis, node: tuple[str, int] | None, actions: Sequence[int]
     ) -> Iterator[Hypothesis]:
         """The run, and the runs after losses at the head of one queue to the node (None: to any node).
 
-        Only receipts depend on losses, so it is enough to try them before a receipt.
+        Only receipts depend on losses, so it is enough to try them before a receipt. The end of a round depends on them
+        too, and follows all that are possible.
         """
-        yield run
+        ends_round = [self.driver.spec.actions[number].qualified for number in actions] == [NEXT_ROUND]
+        yield self._after_all_losses(run) if ends_round else run
         if not self._loses_heads or not any(self.driver.spec.actions[number].handles for number in actions):
             return
         receiver = None if node is None else (self.matcher.resolver.roles[node[0]], node[1])
