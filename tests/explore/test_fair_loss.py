@@ -21,10 +21,11 @@ from quorate.language.fair_loss import for_fair_runs
 from quorate.language.load import load_source
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.report.text.trace import event
 from quorate.source import Source, SpecError
 from quorate.steering.saved_runs import run_of
 from quorate.support.budget import UNLIMITED
-from quorate.verdict import Status
+from quorate.verdict import Status, show
 
 from tests.fuzz.case import Case
 from tests.fuzz.checks.export import export_agrees
@@ -149,7 +150,9 @@ def test_a_node_does_not_crash_in_the_handler_of_a_lost_message(name) -> None:
 
 def test_the_replay_refuses_a_step_that_takes_a_lost_message(monkeypatch) -> None:
     rewritten = fair_loss._InTransit._action
-    monkeypatch.setattr(fair_loss._InTransit, "_action", lambda self, a: a if a.interrupts else rewritten(self, a))
+    monkeypatch.setattr(
+        fair_loss._InTransit, "_action", lambda self, a, **how: a if a.interrupts else rewritten(self, a, **how)
+    )
     with pytest.raises(NotARun, match="not in transit"):
         verdict(IN_A_HANDLER)
 
@@ -178,7 +181,7 @@ def test_many_fair_states_are_compiled_although_the_search_is_small(monkeypatch)
 
 def test_the_verdict_names_the_assumption() -> None:
     (note,) = (note for note in verdict(RETRY).notes if "lost" in note)
-    assert note.startswith("links are fair-lossy: any Ask or Answer can be lost, but one that is sent again and again")
+    assert note.startswith("links are fair-lossy: any Ask or Answer can be lost, but one that is in transit again and")
 
 
 def test_losses_can_be_assumed_to_end() -> None:
@@ -303,7 +306,7 @@ def test_a_message_that_is_never_lost_need_not_arrive_twice() -> None:
 
 ALARM = """spec Alarm
 sort S
-message Ring from S{to}
+message Ring from S
 network fair lossy, duplicating, reordering
 constant source: S
 role S
@@ -315,7 +318,7 @@ role S
         fair
         ringing := false
 initially
-    send Ring from source{each}
+    send Ring from source
 liveness Quiet
     forall s in S: eventually always not s.ringing
 instance i
@@ -324,18 +327,114 @@ instance i
 """
 
 
-def test_a_verdict_says_that_an_ignored_message_without_a_receiver_is_not_duplicated_forever():
-    shared, own = (
-        load_source(Source("alarm.spec", ALARM.format(to=to, each=each))).spec
-        for to, each in [("", ""), (" to S", " to each s in S")]
+ENGINES = ["interpreter", pytest.param("native", marks=pytest.mark.slow)]
+
+
+@pytest.mark.parametrize("name", ENGINES)
+def test_a_message_that_one_node_ignores_can_be_duplicated_forever(name) -> None:
+    found = result(verdict(ALARM, name))
+    assert found.status is Status.VIOLATED
+    assert [(name, show(value)) for name, value in found.clauses[0].witnesses] == [("s", "s1")]
+
+
+def test_a_duplicate_need_not_arrive_where_its_handler_is_fair() -> None:
+    text = ALARM.replace("m.from != self", "m.from != self and not ringing and not deaf").replace(
+        "    on Ring(m)\n",
+        "    durable deaf: Bool = false\n    on Ring(m)\n        fair where ringing\n        deaf := deaf or ringing\n",
     )
-    notes = check(shared, shared.instances[0], Options(deadlock=False)).notes
-    assert any("assumed not to be duplicated forever" in note for note in notes)
-    assert [each.name for each in check(own, own.instances[0], Options(deadlock=False)).violations] == ["Quiet"]
+    assert result(verdict(text)).status is Status.VIOLATED
+    repeated = text.replace("        ringing := false\n", "        ringing := false\n        send Ring\n")
+    repeated = repeated.replace("ringing := true\n", "ringing := true\n            send Ring\n")
+    assert result(verdict(repeated)).status is Status.HOLDS
 
 
-def test_a_verdict_says_the_same_of_a_handler_that_is_fair_only_where_it_ignores():
-    text = ALARM.format(to=" to S", each=" to source").replace("on Ring(m)\n", "on Ring(m)\n        fair where true\n")
-    spec = load_source(Source("alarm.spec", text)).spec
-    notes = check(spec, spec.instances[0], Options(deadlock=False)).notes
-    assert any("whenever its `fair where` is true" in note for note in notes)
+TWO_ROLES = f"""spec News
+sort Writer
+sort Reader
+message Item
+network {FAIR}
+role Writer
+    durable told: Bool = false
+    action tell
+        fair
+        require not told
+        told := true
+        send Item
+    on Item
+        skip
+role Reader
+    durable informed: Bool = false
+    on Item
+        informed := true
+liveness Informed
+    forall r in Reader: eventually r.informed
+instance i
+    Writer = 1
+    Reader = 2
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize("name", ENGINES)
+def test_a_message_without_a_receiver_is_lost_for_one_node_at_a_time(name) -> None:
+    trace = result(verdict(TWO_ROLES, name)).trace
+    assert "Item to r0 is lost" in map(event, trace.steps)
+    assert [message.name for step in trace.steps for message in step.sent] == ["Item"]
+    loaded = spec(TWO_ROLES)
+    run = run_of(trace).for_spec(loaded)
+    assert Session(loaded, loaded.instances[0]).repeat(run) == len(run.steps)
+
+
+def test_one_receipt_is_no_loss_for_the_others() -> None:
+    text = TWO_ROLES.replace("Reader = 2", "Reader = 1").replace("        send Item\n", "")
+    text = text.replace("    on Item\n        informed", "    on Item\n        require awake\n        informed")
+    text = text.replace("role Reader\n", "role Reader\n    durable awake: Bool = false\n")
+    text += "action turn(r in Reader)\n    fair\n    r.awake := not r.awake\n    if not r.awake\n        send Item\n"
+    assert result(verdict(text)).status is Status.VIOLATED
+    found = verdict(text.replace("liveness Informed\n", "liveness Informed\n    assuming no lose Item\n"))
+    assert result(found).status is Status.HOLDS
+    assert "Informed assumes, from some point on: no lose Item" in found.notes
+
+
+def test_the_export_has_a_copy_for_each_node() -> None:
+    assert export_agrees(Case(TWO_ROLES)) is None
+
+
+@pytest.mark.parametrize("network", ["fair lossy, reordering", "fair lossy, fifo"])
+def test_a_message_that_its_handler_sends_again_has_arrived(network) -> None:
+    text = LATE.replace(FAIR, network).replace("        send Reply to self\n", "")
+    text = text.replace("answered := true\n", "answered := true\n        else\n            send Reply to self\n")
+    text = text.replace("eventually n.answered", "always eventually n.answered or not flying Reply")
+    assert result(verdict(text + "initially\n    forall n in Node: send Reply from n to n\n")).status is Status.VIOLATED
+
+
+BREAKING = """spec Breaking
+sort S
+message Filler from S to S
+message Last from S to S
+network fair lossy, fifo, breaking
+role S
+    fault crash
+    durable got: Bool = false
+    action tell
+        fair
+        send Filler to self
+        send Last to self
+    on Filler
+        skip
+    on Last
+        got := true
+liveness Got
+    forall s in S: eventually s.got
+instance i
+    S = 1
+    messages <= 3
+    allow deadlock
+"""
+
+
+def test_only_the_first_message_of_a_queue_must_arrive() -> None:
+    found = result(verdict(BREAKING.replace("send Filler to self", "send Filler to self\n        send Filler to self")))
+    assert found.status is Status.VIOLATED
+    assert found.message.startswith("a Last need not arrive, because its connection always breaks before it is first")
+    assert any("one that is first in its queue again and again" in note for note in verdict(BREAKING).notes)

@@ -188,8 +188,14 @@ class TraceWriter:
         """The messages that a step sent, with their kinds. `consumed` is the message that it received or lost."""
         growing = self.spec.network is not None and self.spec.network.kind == "set"
         flying = {variable.message for variable in self.spec.variables if variable.kind == "flying"}
+        to_any: set[tuple[str, Value]] = set()
         for i, variable in enumerate(self.spec.variables):
             match variable.type if variable.of_network else None:
+                case ty.Map(_, ty.Set(ty.Message() as item)):  # fair-lossy links, with a copy for each node
+                    copies = {m for old, now in zip(before[i], after[i], strict=True) for m in now - old}
+                    first = [(item.name, m) for m in sorted(copies, key=self.domains.key(item))]
+                    yield from (each for each in first if each not in to_any)
+                    to_any.update(first)
                 case ty.Set(ty.Message() as item) if variable.kind == "flying" or (growing and item.name not in flying):
                     new = sorted(after[i] - before[i], key=self.domains.key(item))
                     yield from ((item.name, m) for m in new)

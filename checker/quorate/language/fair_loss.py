@@ -4,14 +4,15 @@ All handlers of such a network are strongly fair, and a step `lose M` removes a 
 network has no such step, because its set of all sent messages already allows that one is never received. Only fairness
 depends on the difference. So the step and the messages in transit are added here, for the fair runs alone.
 
-A handler takes its message out of transit, or leaves a duplicate. So a message that it ignores has arrived too, and
-fairness does not force it to arrive at a better time.
+A handler takes its message out of transit, or leaves a duplicate. Each receiver has its own copy, so what one node
+receives says nothing about the others. Each arrival counts for fairness, also one that changes nothing else. So
+fairness does not force a message to arrive at a better time, or its duplicates to end.
 """
 
 from __future__ import annotations
 
 import itertools
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from quorate.language import ir
@@ -21,8 +22,9 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.history import HistoryErrors
 from quorate.language.ir import build
 from quorate.language.round_ends import needs_round_ends, with_round_ends
-from quorate.language.specialise import for_instance
-from quorate.language.traverse import everything, freshened
+from quorate.language.specialise import for_instance, if_changed
+from quorate.language.traverse import everything, freshened, reached, unused_uids
+from quorate.source import Span
 from quorate.support.frozen import frozen
 
 ALLOWED = Allowlist(
@@ -33,15 +35,33 @@ ALLOWED = Allowlist(
 DUPLICATED = "is duplicated"
 """The name of the choice whether a received message stays in transit. Traces do not show it."""
 
+ARRIVALS = "idle arrivals"
+"""The name of the observer that a handler negates if it changes nothing else."""
+
 
 def has_more_steps(spec: ir.Spec) -> bool:
     """Whether the fair runs of the spec have steps that the spec itself does not have."""
-    return needs_losses(spec) or needs_round_ends(spec)
+    return needs_losses(spec) or needs_round_ends(spec) or any(_may_be_idle(spec, action) for action in spec.actions)
 
 
 def needs_losses(spec: ir.Spec) -> bool:
     """Whether only the fair runs of the spec have steps that lose messages."""
     return spec.network is not None and spec.network.fair and spec.network.kind == "set" and bool(spec.liveness)
+
+
+def flying_name(kind: str, role: str | None = None) -> str:
+    """The variable with the messages of a kind in transit. If they have no receiver, each role has one."""
+    return f"flying {kind}" if role is None else f"flying {kind} to {role}"
+
+
+def is_fair_at_times(spec: ir.Spec, handler: ir.ActionDecl) -> bool:
+    """Whether the `fair where` of a handler depends on the state.
+
+    A duplicate in transit would have to arrive at such a time. So this handler can receive each message that was ever
+    sent, and is fair only to those in transit.
+    """
+    where = None if handler.fairness is None else handler.fairness.where
+    return where is not None and any(isinstance(part, ir.Read) for part in reached(spec, where))
 
 
 def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
@@ -50,83 +70,184 @@ def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     unlimited = for_instance(relevant, replace(decl, limits=()), errors=HistoryErrors.OF_SENDS, fair_runs=True)
     if needs_round_ends(unlimited):
         return with_round_ends(unlimited)
-    return _with_losses(unlimited, counted="messages" in dict(decl.limits)) if needs_losses(unlimited) else unlimited
+    if needs_losses(unlimited):
+        unlimited = _with_losses(unlimited, counted="messages" in dict(decl.limits))
+    return _with_arrivals(unlimited)
+
+
+def _may_be_idle(spec: ir.Spec, action: ir.ActionDecl) -> bool:
+    """Whether the action is a handler of fair-lossy links that can leave its message in transit, or send it again."""
+    if spec.network is None or not spec.network.fair or not spec.liveness or action.kind != "on":
+        return False
+    built = (part.type for part in reached(spec, action.body) if isinstance(part, ir.Construct))
+    return spec.network.kind == "set" or t.Message(str(action.message)) in built
+
+
+def _with_arrivals(spec: ir.Spec) -> ir.Spec:
+    """The spec in which each step of a handler changes the state, so that it counts as taken."""
+    if not any(_may_be_idle(spec, action) for action in spec.actions):
+        return spec
+    observer = ir.VariableDecl(ARRIVALS, spec.span, t.Bool(), build.truth(False, spec.span), "observer")
+
+    def observed(action: ir.ActionDecl) -> ir.ActionDecl:
+        negate = ir.Assign(ARRIVALS, build.not_(_read(observer)), action.span)
+        return replace(action, body=(*if_changed(spec, action, (negate,)), negate))  # twice after another change
+
+    actions = tuple(observed(action) if _may_be_idle(spec, action) else action for action in spec.actions)
+    return replace(spec, variables=(*spec.variables, observer), actions=actions)
 
 
 def _with_losses(spec: ir.Spec, *, counted: bool) -> ir.Spec:
-    """The spec with a set of the messages in transit. All sent ones are kept only if they are read or `counted`."""
-    handled = {action.message for action in spec.actions if action.handles}
-    sets = (v for v in spec.variables if v.kind == "sent" and v.message in handled)
-    flying = {v.name: replace(v, name=f"flying {v.message}", kind="flying") for v in sets}
-    uids = itertools.count(1 + max((part.uid for part in everything(spec) if isinstance(part, ir.Binder)), default=0))
-    bare = _InTransit(flying, (), uids).spec(spec)
+    """The spec with sets of the messages in transit. All sent ones are kept only if they are read or `counted`."""
+    uids = unused_uids(spec)
+    sets = {v.name: tuple(_links(spec, v, uids)) for v in spec.variables if v.kind == "sent"}
+    links = {name: found for name, found in sets.items() if found}
+    bare = _InTransit(links, (), uids).spec(spec)
     read = {part.name for part in everything(bare) if isinstance(part, ir.Read)}
-    return _InTransit(flying, {name for name in flying if counted or name in read}, uids).spec(spec)
+    return _InTransit(links, {name for name in links if counted or name in read}, uids).spec(spec)
+
+
+def _links(spec: ir.Spec, sent: ir.VariableDecl, uids: Iterator[int]) -> Iterator[_Links]:
+    """The links of a kind of messages to each role that handles it."""
+    kind = str(sent.message)
+    has_receiver = any(decl.name == kind and decl.receiver is not None for decl in spec.messages)
+    handlers = {action.role: action for action in spec.actions if action.handles and action.message == kind}
+    for role, handler in handlers.items():
+        variable = replace(sent, name=flying_name(kind), kind="flying")
+        if has_receiver:
+            yield _Links(variable)
+        else:
+            node = handler.parameters[0]
+            variable = replace(variable, name=flying_name(kind, role), type=t.Map(node.type, sent.type))
+            links = _Links(variable, role, node)
+            initial = None if sent.initial is None else links.holding(sent.initial, uids)
+            yield replace(links, variable=replace(variable, initial=initial))
+
+
+@frozen
+class _Links:
+    """The messages of one kind in transit to the nodes of one role.
+
+    If they name their receiver, `variable` is one set. Otherwise it has a set for each node of the `role`, and `node`
+    is the parameter of a handler for such a node.
+    """
+
+    variable: ir.VariableDecl
+    role: str | None = None
+    node: ir.Binder | None = None
+
+    def to(self, node: ir.Binder) -> ir.Expr:
+        """The set from which a node receives."""
+        return _read(self.variable) if self.node is None else build.at(_read(self.variable), build.use(node))
+
+    def holding(self, messages: ir.Expr, uids: Iterator[int]) -> ir.Expr:
+        """The value of the variable if just these messages are in transit."""
+        messages = freshened(messages, uids)
+        return messages if self.node is None else build.map_of(replace(self.node, uid=next(uids)), messages)
+
+    def send(self, messages: ir.Expr, span: Span, uids: Iterator[int]) -> ir.Assign:
+        messages = freshened(messages, uids)
+        if self.node is None:
+            return ir.Assign(self.variable.name, build.set_operation("union", _read(self.variable), messages), span)
+        node = replace(self.node, uid=next(uids))
+        more = build.set_operation("union", self.to(node), messages)
+        return ir.Assign(self.variable.name, build.map_of(node, more), span)
+
+    def take(self, node: ir.Binder, message: ir.Binder) -> ir.Statement:
+        rest = _without(self.to(node), message)
+        if self.node is None:
+            return ir.Assign(self.variable.name, rest, self.variable.span)
+        return build.assign_at(_read(self.variable), build.use(node), rest)
+
+    def loss(self, uids: Iterator[int]) -> ir.ActionDecl:
+        """The step that loses a message. One without a receiver is lost for one node, so this is a step of its role."""
+        span, kind = self.variable.span, str(self.variable.message)
+        if self.node is None:
+            lost = ir.Binder("m", next(uids), t.Message(kind), _read(self.variable), span)
+            body = (ir.Assign(self.variable.name, _without(_read(self.variable), lost), span),)
+            return ir.ActionDecl("lose", span, "lose", None, (lost,), body, kind)
+        node = replace(self.node, uid=next(uids))
+        lost = ir.Binder("m", next(uids), t.Message(kind), self.to(node), span)
+        return ir.ActionDecl("lose", span, "lose", self.role, (node, lost), (self.take(node, lost),), kind)
 
 
 @frozen
 class _InTransit:
     """Makes handlers, and the crashes within them, receive from sets of messages in transit.
 
-    `flying` has such a set for the name of each set of sent messages. `kept` names the latter sets that remain.
+    `links` has these for the name of each set of sent messages. `kept` names the latter sets that remain.
     """
 
-    flying: Mapping[str, ir.VariableDecl]
+    links: Mapping[str, tuple[_Links, ...]]
     kept: Collection[str]
     uids: Iterator[int]
 
     def spec(self, spec: ir.Spec) -> ir.Spec:
-        others = (v for v in spec.variables if v.name in self.kept or v.name not in self.flying)
+        others = (v for v in spec.variables if v.name in self.kept or v.name not in self.links)
+        links = [each for found in self.links.values() for each in found]
+        losses = [each.loss(self.uids) for each in links]
         return replace(
             spec,
-            variables=(*others, *self.flying.values()),
-            actions=(*map(self._action, spec.actions), *map(self._loss, self.flying.values())),
+            variables=(*others, *(each.variable for each in links)),
+            actions=(
+                *(self._action(action, at_times=is_fair_at_times(spec, action)) for action in spec.actions),
+                *losses,
+            ),
             procedures=tuple(replace(p, body=self._body(p.body)) for p in spec.procedures),
             initially=tuple(new for formula in spec.initially for new in self._initially(formula)),
+            liveness=tuple(_excluding(property_, losses) for property_ in spec.liveness),
         )
 
     def _initially(self, formula: ir.Expr) -> Iterator[ir.Expr]:
         """An equation that gives the initial messages also puts them in transit."""
         match formula:
-            case ir.Binary("==", ir.Read(name), value) if name in self.flying and self.flying[name].initial is None:
-                yield replace(formula, left=_read(self.flying[name]), right=freshened(value, self.uids))
+            case ir.Binary("==", ir.Read(name), value) if name in self.links and self._starts_open(name):
+                for each in self.links[name]:
+                    yield replace(formula, left=_read(each.variable), right=each.holding(value, self.uids))
                 if name in self.kept:
                     yield formula
             case _:
                 yield formula
 
-    def _action(self, action: ir.ActionDecl) -> ir.ActionDecl:
-        body = self._body(tuple(map(self._repeatable, action.body)) if action.kind == "lie" else action.body)
+    def _starts_open(self, name: str) -> bool:
+        return self.links[name][0].variable.initial is None
+
+    def _action(self, action: ir.ActionDecl, *, at_times: bool) -> ir.ActionDecl:
+        if action.kind == "lie":  # one that is lost can be sent again
+            return replace(action, body=self._body(tuple(itertools.filterfalse(self._asks_if_new, action.body))))
+        body = self._body(action.body)
         if not action.handles:
             return replace(action, body=body)
-        *node, message = action.parameters
+        node, message = action.parameters
         assert isinstance(message.domain, ir.Read)
-        variable, span = self.flying[message.domain.name], action.span
+        (links,) = (each for each in self.links[message.domain.name] if each.role in (None, action.role))
+        span = action.span
         guards = tuple(itertools.takewhile(lambda statement: isinstance(statement, ir.Require), body))
         stays = ir.Binder(DUPLICATED, next(self.uids), t.Bool(), None, span)
-        taken = ir.Choice(((build.not_(build.use(stays)), (_without(variable, message),)),), (), span)
+        taken = ir.Choice(((build.not_(build.use(stays)), (links.take(node, message),)),), (), span)
         body = (*guards, ir.Pick(stays, None, span), taken, *body[len(guards) :])
-        return replace(action, parameters=(*node, replace(message, domain=_read(variable))), body=body)
+        if not at_times:
+            return replace(action, parameters=(node, replace(message, domain=links.to(node))), body=body)
+        assert action.fairness is not None and action.fairness.where is not None
+        where = build.all_of([action.fairness.where, build.compare(build.use(message), "in", links.to(node))])
+        return replace(action, body=body, fairness=replace(action.fairness, where=where))
 
-    def _repeatable(self, statement: ir.Statement) -> ir.Statement:
-        """The guard that a lie is new asks only that it is not in transit. So one that is lost can be sent again."""
+    def _asks_if_new(self, statement: ir.Statement) -> bool:
+        """Whether this is the guard that a message was never sent."""
         match statement:
-            case ir.Require(ir.Not(ir.Binary("in", _, ir.Read(name)) as known) as new) if name in self.flying:
-                return replace(
-                    statement, condition=replace(new, operand=replace(known, right=_read(self.flying[name])))
-                )
+            case ir.Require(ir.Not(ir.Binary("in", _, ir.Read(name)))):
+                return name in self.links
             case _:
-                return statement
+                return False
 
     def _body(self, body: tuple[ir.Statement, ...]) -> tuple[ir.Statement, ...]:
         return tuple(new for statement in body for new in self._statement(statement))
 
     def _statement(self, statement: ir.Statement) -> Iterator[ir.Statement]:
         match statement:
-            case ir.Assign(name, sent, span) if name in self.flying:
+            case ir.Assign(name, sent, span) if name in self.links:
                 assert isinstance(sent, ir.Binary) and sent.operator == "union"
-                more = replace(sent, left=_read(self.flying[name]), right=freshened(sent.right, self.uids))
-                yield ir.Assign(self.flying[name].name, more, span)
+                yield from (each.send(sent.right, span, self.uids) for each in self.links[name])
                 if name in self.kept:  # last, because the new messages may depend on those sent before
                     yield statement
             case ir.Choice(branches, otherwise, span):
@@ -134,17 +255,16 @@ class _InTransit:
             case _:
                 yield statement
 
-    def _loss(self, variable: ir.VariableDecl) -> ir.ActionDecl:
-        span, type_ = variable.span, variable.type
-        assert isinstance(type_, t.Set)
-        lost = ir.Binder("m", next(self.uids), type_.item, _read(variable), span)
-        return ir.ActionDecl("lose", span, "lose", None, (lost,), (_without(variable, lost),), variable.message)
+
+def _excluding(property_: ir.Liveness, losses: Iterable[ir.ActionDecl]) -> ir.Liveness:
+    """`assuming no lose M` also excludes the losses for the nodes of each role."""
+    more = (loss.qualified for loss in losses if loss.role is not None and loss.label in property_.excluded)
+    return replace(property_, excluded=(*property_.excluded, *more))
 
 
-def _without(variable: ir.VariableDecl, message: ir.Binder) -> ir.Assign:
-    span, type_ = variable.span, variable.type
-    one = ir.SetLiteral((build.use(message),), type=type_, span=span)
-    return ir.Assign(variable.name, ir.Binary("minus", _read(variable), one, type=type_, span=span), span)
+def _without(messages: ir.Expr, message: ir.Binder) -> ir.Expr:
+    one = build.set_of(t.Set(message.type), (build.use(message),), messages.span)
+    return build.set_operation("minus", messages, one)
 
 
 def _read(variable: ir.VariableDecl) -> ir.Read:

@@ -7,6 +7,7 @@ from quorate.interpret.display import to_value
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.language import ir
 from quorate.language.elaborate.system.rounds import NEXT_ROUND
+from quorate.language.fair_loss import ARRIVALS
 from quorate.language.round_ends import FAULTS_END
 from quorate.verdict import show
 
@@ -22,6 +23,9 @@ def advice(interpreter: Interpreter, loop: Loop) -> str:
     steps = [each for each in steps if interpreter.spec.actions[each[0].action].qualified != FAULTS_END]
     if not stops and _prolongs_round(interpreter.spec, loop):
         return "the round never ends, because handlers or actions outside of roles always send another message"
+    if not stops and (kind := _never_first(interpreter.spec, loop)):
+        hint = "if the faults must end, write `assuming no`"
+        return f"a {kind} need not arrive, because its connection always breaks before it is first in its queue; {hint}"
     if weak := [step for step, group in steps if group is not None and group not in taken]:
         names, verb, it = _names(interpreter, loop, weak)
         hint = f"if {it} must happen, write `strongly fair` instead of `fair`"
@@ -44,11 +48,26 @@ def advice(interpreter: Interpreter, loop: Loop) -> str:
     return ""
 
 
+def _never_first(spec: ir.Spec, loop: Loop) -> str:
+    """The kind of a message that the loop sends over fair-lossy links and drops with its queue, or an empty text."""
+    if spec.network is None or not spec.network.fair:
+        return ""
+    channels = [number for number, variable in enumerate(spec.variables) if variable.kind == "channels"]
+    queues = [[queue for number in channels for row in state[number] for queue in row] for state in loop.states]
+    waiting = [{message for queue in each for message in queue} for each in queues]
+    first = {queue[0] for each in queues for queue in each if queue}
+    return min((kind for kind, _ in set.union(*waiting) - set.intersection(*waiting) - first), default="")
+
+
 def _only_repeats_messages(spec: ir.Spec, loop: Loop) -> bool:
     """Whether a loop over fair-lossy links changes only the messages in transit."""
-    others = [number for number, variable in enumerate(spec.variables) if not variable.holds_messages]
+    others = [number for number, variable in enumerate(spec.variables) if not _is_of_links(variable)]
     is_fair = spec.network is not None and spec.network.fair
     return is_fair and all(state[number] == loop.states[0][number] for state in loop.states for number in others)
+
+
+def _is_of_links(variable: ir.VariableDecl) -> bool:
+    return variable.holds_messages or variable.name == ARRIVALS
 
 
 def _prolongs_round(spec: ir.Spec, loop: Loop) -> bool:

@@ -29,20 +29,7 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
     handlers = [action for _, actions in holding for action in actions if action.kind == "on" and action.is_fair_alone]
     kinds = listed(dict.fromkeys(str(action.message) for action in handlers), "or") if handlers else ""
     if handlers and spec.network is not None and spec.network.fair:
-        yield f"links are fair-lossy: any {kinds} can be lost, but one that is sent again and again is received"
-        handled = {action.message for action in handlers}
-        shared = [decl.name for decl in spec.messages if decl.receiver is None and decl.name in handled]
-        if shared and spec.network.kind == "set":
-            yield (
-                f"a {listed(shared, 'or')} has no receiver, so it is assumed not to be duplicated forever if some node "
-                "ignores it; to cover such runs, declare it with `to` and send it `to each` node"
-            )
-        exempt = [str(action.message) for action in handlers if action.fairness and action.fairness.where]
-        if exempt and spec.network.kind == "set":
-            yield (
-                f"a {listed(dict.fromkeys(exempt), 'or')} is assumed not to be duplicated forever if its handler "
-                "ignores it whenever its `fair where` is true"
-            )
+        yield from _of_fair_links(spec.network, handlers, kinds)
     elif handlers and spec.network is not None and spec.network.kind == "set":
         yield (
             f"fair handlers assume more than the network promises: no {kinds} is lost, and each arrives again and "
@@ -50,10 +37,22 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
         )
     if any(action.qualified == FAULTS_END for _, actions in holding for action in actions):
         yield "only finitely many faults happen while the messages of one round are delivered"
+    for_one_node = {action.qualified for action in spec.actions if action.kind == "lose" and action.role is not None}
     for property_, _ in holding:
         parts = [f"`{' '.join(text(formula.span).split())}`" for formula in property_.assumed]
-        if parts := [*parts, *(f"no {name}" for name in property_.excluded)]:
+        if parts := [*parts, *(f"no {name}" for name in property_.excluded if name not in for_one_node)]:
             yield f"{property_.name} assumes, from some point on: {listed(parts)}"
+
+
+def _of_fair_links(network: ir.Network, handlers: Sequence[ir.ActionDecl], kinds: str) -> Iterator[str]:
+    """What the strong fairness of the handlers assumes."""
+    there = "first in its queue" if network.kind == "fifo" else "in transit"
+    yield (
+        f"links are fair-lossy: any {kinds} can be lost, but one that is {there} again and again while its handler "
+        "is enabled is received again and again"
+    )
+    if limited := [str(action.message) for action in handlers if action.fairness and action.fairness.where]:
+        yield f"for {listed(dict.fromkeys(limited))}, only states in which the `fair where` is true count for this"
 
 
 def _group(action: ir.ActionDecl) -> str:

@@ -14,7 +14,7 @@ from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun, consumed
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.language.fair_loss import needs_losses
+from quorate.language.fair_loss import flying_name, is_fair_at_times, needs_losses
 from quorate.support.frozen import frozen
 
 
@@ -73,12 +73,14 @@ def check_steps(interpreter: Interpreter, run: Run) -> None:
 
 def _takes_lost_message(spec: ir.Spec, before: State, step: Taken) -> bool:
     """The steps of fair-lossy links are generated, so this reads the state, and not what the step requires."""
-    taken = consumed(spec.actions[step.action], step)
-    if taken is None or not needs_losses(spec):
+    action = spec.actions[step.action]
+    if (taken := consumed(action, step)) is None or not needs_losses(spec) or is_fair_at_times(spec, action):
         return False
     kind, message = taken
-    values = zip(spec.variables, before, strict=False)
-    return not any(message in value for v, value in values if (v.kind, v.message) == ("flying", kind))
+    values = {v.name: value for v, value in zip(spec.variables, before, strict=False)}
+    if flying_name(kind) in values:
+        return message not in values[flying_name(kind)]
+    return message not in values[flying_name(kind, action.role)][step.choices[0][1]]
 
 
 def loop_of(

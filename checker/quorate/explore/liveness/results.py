@@ -14,6 +14,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states, trace_of_steps
 from quorate.interpret.runs import Run
 from quorate.language import ir
+from quorate.language.fair_loss import ARRIVALS
 from quorate.language.observers import CHOSEN
 from quorate.language.specialise import LIMITED
 from quorate.verdict import Clause, PropertyResult, Repetition, Status
@@ -45,9 +46,8 @@ def violated(
         raise NotARun("the loop does not return to its first state")
     trace = trace_of_steps(interpreter, run.start, run.steps, (clause.goal,), loop_from)
     domains = interpreter.domains(run.start)
-    observers = [
-        (v, value) for v, value in zip(interpreter.spec.variables, run.start, strict=False) if v.kind == "observer"
-    ]
+    values = zip(interpreter.spec.variables, run.start, strict=False)
+    observers = [(v, value) for v, value in values if v.kind == "observer" and v.name != ARRIVALS]
     chosen = [(v.name.removeprefix(CHOSEN), v.type, value) for v, value in observers if v.initial is None]
     chosen += [] if observers else [(b.name, b.type, names[b.uid]) for b in clause.binders]
     witnesses = tuple((name, to_value(domains, type_, value)) for name, type_, value in chosen)

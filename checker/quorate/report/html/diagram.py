@@ -280,8 +280,8 @@ def _arrival(received: RecordValue, step: Step, owner: str, row: int, sent: list
         fresh = alike
     origin = fresh[0] if fresh else alike[-1]
     if step.kind == "lose":
-        origin.lost = not origin.receivers
-        return Journey(received, origin.row, origin.source, row, end(received, "to"), "lost")
+        origin.lost = not origin.receivers and step.node is None  # other nodes can still receive their copies
+        return Journey(received, origin.row, origin.source, row, step.node or end(received, "to"), "lost")
     origin.receivers.append(owner)
     return Journey(received, origin.row, origin.source, row, owner, "received" if fresh else "again")
 

@@ -104,7 +104,8 @@ def event(step: Step) -> str:
             what = message(step.received, receiver=step.node) if step.received else name.removeprefix("on ")
             return printable(f"{who}on {what}{_choices(step)}")
         case "lose":
-            return printable(f"{message(step.received) if step.received else name.removeprefix('lose ')} is lost")
+            what = message(step.received) if step.received else name.removeprefix("lose ")
+            return printable(f"{what}{'' if step.node is None else f' to {step.node}'} is lost")
         case "crash":
             return printable(f"{who}crashes{_within(step)} and restarts{_choices(step, with_false=False)}")
         case "stop":

@@ -55,10 +55,18 @@ class Facts:
 
     def _of_variable(self, variable: ir.VariableDecl) -> Reader:
         """A set of messages in transit is read like a bag: an old message can still leave it."""
-        if variable.kind != "flying" or not isinstance(variable.type, ty.Set):
-            return self.reader(variable.type)
-        bag, ordered = self.reader(ty.Bag(variable.type.item)), self.domains.ordered(variable.type.item)
-        return lambda value: bag([(message, 1) for message in ordered(value)])
+        match variable.type if variable.kind == "flying" else None:
+            case ty.Set(item):
+                bag = self.reader(ty.Bag(item))
+                return lambda value: bag(self._as_bag(item, value))
+            case ty.Map(node, ty.Set(item)):
+                bags = self.reader(ty.Map(node, ty.Bag(item)))
+                return lambda value: bags(tuple(self._as_bag(item, each) for each in value))
+            case _:
+                return self.reader(variable.type)
+
+    def _as_bag(self, item: ty.Type, messages: Value) -> Value:
+        return tuple((message, 1) for message in self.domains.ordered(item)(messages))
 
     def of_state(self, state: State) -> list[StatePart]:
         return [fact for read, value in zip(self._variables, state, strict=False) for fact in read(value)]
