@@ -13,10 +13,12 @@ import pytest
 from quorate.verdict import Status
 
 from tests.catalogue import THOROUGH
-from tests.explore.test_fair_loss import result, verdict
+from tests.explore.test_fair_loss import verdict
 
 NODES, VALUES, MOST = (0, 1), (0, 1, 2), 2
 NETWORKS = {"set": "duplicating, reordering", "bag": "reordering", "fifo": "fifo", "breaking": "fifo, breaking"}
+SOME = [(0,), (1,), (2,), (0, 1), (0, 2), (1, 2)]
+CLAIMS = [("taken", ()), *product(["always eventually", "eventually always"], SOME)]
 
 
 @dataclass(frozen=True)
@@ -37,8 +39,6 @@ class Protocol:
     starts_with_message: bool
     fault: str
     lossless: bool
-    claim: str
-    good: tuple
 
     @property
     def has_sender(self):
@@ -53,19 +53,15 @@ def protocol(seed):
     network = r.choice(["set", "set", "set", "bag", "fifo", "breaking"])
     addressed = network != "set" or r.random() < 0.5
 
-    def rule(sending):
-        after = tuple(r.choice([None, x, (x + 1) % 3, (x + 1) % 3, r.choice(VALUES)]) for x in VALUES)
-        return Rule(after, tuple(r.choice(["self", "other"]) if r.random() < sending else None for _ in VALUES))
+    def rule(moves, sending):
+        after = tuple(None if (move := r.choice(moves)) is None else (x + move) % 3 for x in VALUES)
+        return Rule(after, tuple(r.choice(["self", "self", "other"]) if r.random() < sending else None for _ in VALUES))
 
-    def some():
-        return tuple(sorted(r.sample(VALUES, r.choice([1, 2]))))
-
-    fault = "crash" if network == "breaking" else r.choice(["", "", "", "crash", "stop", "partition"])
-    claim = r.choice(["always eventually", "eventually always", "taken"])
-    fair_at = some() if r.random() < 0.35 else VALUES
-    return Protocol(
-        network, addressed, rule(0.4), rule(0.25), fair_at, r.random() < 0.7, fault, r.random() < 0.3, claim, some()
-    )
+    tick = rule([None, 0, 1, 1, 2, 2], r.choice([0, 0.5]))
+    handler = rule([None, 0, 0, 0, 1, 2], r.choice([0, 0, 0.4] if network == "set" else [0.4, 0.9]))
+    fault = "crash" if network == "breaking" else r.choice([""] * 6 + ["crash", "stop", "partition"])
+    fair_at = r.choice(SOME) if r.random() < 0.4 else VALUES
+    return Protocol(network, addressed, tick, handler, fair_at, r.random() < 0.8, fault, r.random() < 0.4)
 
 
 def among(name, values):
@@ -85,19 +81,22 @@ def text_of(p):
     def step(head, body):
         return [f"    {head}", *(f"        {line}" for line in body)]
 
+    def liveness(number, claim, good):
+        formula = f"({among('b.x', good)}){' and not b.stopped' * (p.fault == 'stop')}"
+        goal = "always eventually taken S.on M(b, _)" if claim == "taken" else f"{claim} {formula}"
+        return [f"liveness L{number}", f"    {goal}", *["    assuming no lose M"] * p.lossless]
+
     where = [f"fair where {among('x', p.fair_at)}"] * (p.fair_at != VALUES)
-    good = f"({among('b.x', p.good)}){' and not b.stopped' * (p.fault == 'stop')}"
-    goal = "always eventually taken S.on M(b, _)" if p.claim == "taken" else f"{p.claim} {good}"
     return "\n".join([
         "spec Random", "sort S", "constant a: S", "constant b: S",
         f"message M{' from S' * p.has_sender}{' to S' * p.addressed}",
         f"network fair lossy, {NETWORKS[p.network]}",
         "role S", *[f"    fault {p.fault}"] * bool(p.fault),
         f"    {'volatile' if p.fault == 'crash' else 'durable'} x: 0..2 = 0",
-        *step("action tick", ["fair", "require self == b or x == 0", *lines(p.tick)]),
+        *step("action tick", ["fair", "require self == b", *lines(p.tick)]),
         *step("on M", [*where, *lines(p.handler)]),
         *["initially", f"    send M{' from a' * p.has_sender}{' to b' * p.addressed}"] * p.starts_with_message,
-        "liveness L", f"    {goal}", *["    assuming no lose M"] * p.lossless,
+        *(line for number, claim in enumerate(CLAIMS) for line in liveness(number, *claim)),
         "instance i", "    S = 2", "    a = s0", "    b = s1", "    allow deadlock",
         *[f"    messages <= {MOST}"] * (p.network != "set"), "",
     ])  # fmt: skip
@@ -125,7 +124,7 @@ def edges(p, state):
 
     for node in NODES:
         x = xs[node]
-        if x is not None and p.tick.after[x] is not None and (node == 1 or x == 0):
+        if x is not None and p.tick.after[x] is not None and node == 1:
             is_step = p.tick.after[x] != x or p.tick.sends[x]
             yield apply(p.tick, node, [("tick", node)] if is_step else [], net, owed)
         if x is not None and p.fault in ("crash", "stop"):
@@ -151,19 +150,22 @@ def is_due(p, state, m):
     return can_take(p, state, m) and state[0][m[1]] in p.fair_at
 
 
-def is_violated(p):
+def graph_of(p):
     net = p.copies(0, 1) if p.starts_with_message else ()
     graph, todo = {}, [((0, 0), False, net, frozenset(net if p.lossless and p.network == "set" else ()))]
     while todo:
         if (state := todo.pop()) is not None and state not in graph:
             graph[state] = list(edges(p, state))
             todo += [after for _, after in graph[state]]
+    return graph
 
+
+def is_violated(p, graph, claim, good):
     def is_good(state):
-        return state[0][1] in p.good
+        return state[0][1] in good
 
     def allowed(state, labels):
-        meets = ("on", 1) in labels if p.claim == "taken" else p.claim == "always eventually" and is_good(state)
+        meets = ("on", 1) in labels if claim == "taken" else claim == "always eventually" and is_good(state)
         return not meets and not (p.lossless and "lose" in labels)
 
     def with_waiting(state, labels):
@@ -181,7 +183,7 @@ def is_violated(p):
                     return True
                 continue
             always = [n for n in NODES if all(any(("tick", n) in each for each, _ in graph[s]) for s in states)]
-            fails = p.claim != "eventually always" or not all(map(is_good, states))
+            fails = claim != "eventually always" or not all(map(is_good, states))
             if fails and all(("tick", n) in labels for n in always):
                 return True
         return False
@@ -206,15 +208,18 @@ def components(steps):
     return parts.values()
 
 
-def difference(p, name="interpreter"):
-    found = result(verdict(text_of(p), name))
-    if is_violated(p):
-        return None if found.status is Status.VIOLATED else f"a fair run violates it, but it is {found.status}"
-    beyond = p.network != "set" and (found.status is Status.UNKNOWN or (found.trace and found.trace.repeats))
-    return None if found.status is Status.HOLDS or beyond else f"no fair run violates it, but it is {found.status}"
+def differences(p, name="interpreter"):
+    """The claims with another verdict. Without duplicates, the tool also looks for runs beyond the bound."""
+    results, graph = {each.name: each for each in verdict(text_of(p), name).properties}, graph_of(p)
+    for number, claim in enumerate(CLAIMS):
+        found = results[f"L{number}"]
+        expected = Status.VIOLATED if is_violated(p, graph, *claim) else Status.HOLDS
+        beyond = p.network != "set" and (found.status is Status.UNKNOWN or (found.trace and found.trace.repeats))
+        if found.status is not expected and not (beyond and expected is Status.HOLDS):
+            yield claim, found.status
 
 
 @pytest.mark.slow
 def test_verdicts_agree_with_the_definition() -> None:
-    for p in map(protocol, range(1000 if THOROUGH else 100)):
-        assert difference(p) is None, text_of(p)
+    for p in map(protocol, range(1000 if THOROUGH else 60)):
+        assert list(differences(p)) == [], text_of(p)

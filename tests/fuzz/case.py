@@ -17,6 +17,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
+from quorate.language.fair_loss import needs_losses
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import read_source
 from quorate.prove.prove import ProofProgress, prove
@@ -222,7 +223,8 @@ class Case:
         written = {name: str(size) for name, size in self.decl.sizes}
         nodes = "Node" if "Node" in written else next(iter(written), "Node")
         others = [name for name in written if name != nodes]
-        for n in (1, 2, 3, 4):
+        copied = needs_losses(self.spec) and any(decl.receiver is None for decl in self.spec.messages)
+        for n in (1, 2) if copied else (1, 2, 3, 4):  # fair runs have a state for each set of lost copies
             change = {nodes: str(n), **{other: str(1 + (n + i) % 3) for i, other in enumerate(others)}}
             if change != written:
                 try:

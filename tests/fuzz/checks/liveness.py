@@ -43,11 +43,7 @@ def losses_agree(case: Case) -> Finding | None:
     steps = re.sub(r"^    ", "", re.sub(r"\b[xy]\b", r"n.\g<0>", steps), flags=re.MULTILINE)
     for pattern, text in _WRITTEN_OUT.items():
         steps = re.sub(pattern, text, steps)
-    sets = "".join(
-        f"state {name}: Set[Node] = {{}}\naction lose_{name}(m in {name})\n    {name} := {name} minus {{m}}\n"
-        for name in ("Ask", "Answer")
-    )
-    plain = Case(f"spec Random\nsort Node\n{sets}{fields}{steps}{claims}")
+    plain = Case(f"spec Random\nsort Node\n{_SETS}{fields}{steps}{claims}")
     verdicts = [check(each.spec, each.decl, ALL_FINDINGS, engine=up_to(MANY_STATES)) for each in (plain, case)]
     expected, found = ({name: p.status.value for name, p in _liveness(verdict).items()} for verdict in verdicts)
     if expected != found:
@@ -55,16 +51,30 @@ def losses_agree(case: Case) -> Finding | None:
     return case.decided(Engine.INTERPRETER, verdicts[1])
 
 
+_SETS = """state Ask: Map[Node, Set[Node]] = [n in Node -> {}]
+state Answer: Map[Node, Set[Node]] = [n in Node -> {}]
+state allAsk: Map[Node, Set[Node]] = [n in Node -> {}]
+state allAnswer: Map[Node, Set[Node]] = [n in Node -> {}]
+state arrivals: Bool = false
+action lose_Ask(n in Node, m in Ask[n])
+    Ask[n] := Ask[n] minus {m}
+action lose_Answer(n in Node, m in Answer[n])
+    Answer[n] := Answer[n] minus {m}
+"""
+
 _WRITTEN_OUT = {
     r"action (\w)": r"action \1(n in Node)",
-    r"on (\w+)\(m\)\n(?:    fair(.*)\n)?": r"action on_\1(n in Node, m in \1)\n    strongly fair\2\n",
-    r"m in Answer\)\n.*\n": r"\g<0>    require m == n\n",
-    r"m in (Ask|Answer)\)\n.*\n(?:    require.*\n)*": (
-        r"\g<0>    pick again in Bool\n    if not again\n        \1 := \1 minus {m}\n"
+    r"on (\w+)\(m\)\n    fair (where .*)\n": (
+        r"action on_\1(n in Node, m in all\1[n])\n    strongly fair \2 and m in \1[n]\n"
     ),
-    r"send Ask": "Ask := Ask union {n}",
-    r"send Answer to self": "Answer := Answer union {n}",
-    r"send Answer to m.from": "Answer := Answer union {m}",
+    r"on (\w+)\(m\)\n(?:    fair\n)?": r"action on_\1(n in Node, m in \1[n])\n    strongly fair\n",
+    r"action on_(Ask|Answer).*\n.*\n(?:    require.*\n)*": (
+        r"\g<0>    pick again in Bool\n    if again\n        arrivals := not arrivals\n"
+        r"    else\n        \1[n] := \1[n] minus {m}\n"
+    ),
+    r"send Ask": "Ask := [r in Node -> Ask[r] union {n}]\n    allAsk := [r in Node -> allAsk[r] union {n}]",
+    r"send Answer to self": "Answer[n] := {n}\n    allAnswer[n] := {n}",
+    r"send Answer to m.from": "Answer[m] := {m}\n    allAnswer[m] := {m}",
 }
 
 
