@@ -436,5 +436,5 @@ instance i
 def test_only_the_first_message_of_a_queue_must_arrive() -> None:
     found = result(verdict(BREAKING.replace("send Filler to self", "send Filler to self\n        send Filler to self")))
     assert found.status is Status.VIOLATED
-    assert found.message.startswith("a Last need not arrive, because its connection always breaks before it is first")
+    assert found.message.startswith("`Last` need not arrive, because its connection always breaks before it is first")
     assert any("one that is first in its queue again and again" in note for note in verdict(BREAKING).notes)

@@ -25,7 +25,7 @@ def advice(interpreter: Interpreter, loop: Loop) -> str:
         return "the round never ends, because handlers or actions outside of roles always send another message"
     if not stops and (kind := _never_first(interpreter.spec, loop)):
         hint = "if the faults must end, write `assuming no`"
-        return f"a {kind} need not arrive, because its connection always breaks before it is first in its queue; {hint}"
+        return f"`{kind}` need not arrive, because its connection always breaks before it is first in its queue; {hint}"
     if weak := [step for step, group in steps if group is not None and group not in taken]:
         names, verb, it = _names(interpreter, loop, weak)
         hint = f"if {it} must happen, write `strongly fair` instead of `fair`"
