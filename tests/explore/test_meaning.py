@@ -13,10 +13,10 @@ from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.explore.simulate import Walks, interpreted, simulate
 from quorate.explore.state_graph import state_graph
-from quorate.hunt import sampling
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.language.load import load_source
+from quorate.native.walks import sampling
 from quorate.prove.instance import bounded_check
 from quorate.prove.instance.induction import prove_instance
 from quorate.source import Source, SpecError

@@ -10,7 +10,6 @@ from quorate import engines
 from quorate.explore.check import check
 from quorate.explore.engine import Unavailable
 from quorate.explore.problem import Options
-from quorate.hunt import walker
 from quorate.language import history, ir, specialise
 from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
@@ -22,6 +21,7 @@ from quorate.native.compiler import affected_properties, footprints, interchange
 from quorate.native.compiler.program import generate
 from quorate.native.disk import engine as disk
 from quorate.native.disk.storage import Storage
+from quorate.native.walks import walker
 from quorate.reduction import engine as reduced
 from quorate.reduction import ghost_fields, locality, polarity, widening
 from quorate.reduction.native import engine as kernel
