@@ -156,3 +156,37 @@ def test_a_free_variable_is_an_internal_error():
         answer([t.le(X, Y)], t.FALSE)
     with pytest.raises(AssertionError, match="free variables"):
         Grounder(FiniteScope({ty.Sort("Node"): 2}, range(2))).literal(t.le(X, Y))
+
+
+VOTES = """spec Votes
+sort Node
+constant N: Int
+assume N == 1
+state s: Set[{type}] = any
+state b: Bool = false
+action go
+    require forall q in 2..3: {value} in s
+    b := true
+invariant I
+    b => size(Node) < 5
+"""
+
+
+@pytest.mark.parametrize(
+    ("type_", "value"),
+    [
+        ("Map[1..N, Bool]", "[k in 1..N -> k == q]"),
+        ("Map[1..N * 2 - 1, Bool]", "[k in 1..N * 2 - 1 -> k == q]"),
+        ("Map[N..1, Bool]", "[k in N..1 -> k + q == 2]"),
+        ("Map[0..size(Node) - size(Node), Bool]", "[k in 0..size(Node) - size(Node) -> k == q]"),
+        ("Map[Bool, Map[1..N, Bool]]", "[c in Bool -> [k in 1..N -> k == q]]"),
+    ],
+)
+def test_the_element_that_represents_a_map_keeps_the_bounds_of_its_keys(type_, value):
+    """For a greater bound, its axiom would contradict extensionality."""
+    assert verdict(VOTES.format(type=type_, value=value), timeout=1.0).assurance is not Assurance.PROVED
+
+
+def test_a_map_without_keys_is_validated():
+    text = VOTES.format(type="Map[2..N, 0..1]", value="[k in 2..N -> q - 2]")
+    assert verdict(text.replace("size(Node) < 5", "s != {}")).assurance is Assurance.PROVED

@@ -111,7 +111,7 @@ class Domains:
                 error = too_many(f"`{ty.show(type_)}` has {shown_size(size)} values", span)
                 subsets = "to choose from the subsets of one set, write `in subsets(…)`; or choose smaller sizes"
                 raise SpecError([replace(error, hint=subsets) if isinstance(type_, ty.Set) else error])
-            found = self._listed[type_] = tuple(self._list(type_, span))
+            found = self._listed[type_] = tuple(self._list(type_, span)) if size else ()
         return found
 
     def _list(self, type_: ty.Type, span: Span) -> Iterator[Value] | Sequence[Value]:
@@ -133,12 +133,13 @@ class Domains:
             case ty.Option(item):
                 return (None, *self.values(item, span))
             case ty.Map(key, value):
-                return itertools.product(self.values(value, span), repeat=len(self.values(key, span)))
+                keys = self.values(key, span)
+                return itertools.product(self.values(value, span) if keys else (), repeat=len(keys))
             case ty.Set(item):
                 return all_subsets(self.values(item, span))
             case ty.Seq(_, item):
-                items = self.values(item, span)
                 lengths = range(self.longest(type_) + 1)
+                items = self.values(item, span) if len(lengths) > 1 else ()
                 return itertools.chain.from_iterable(itertools.product(items, repeat=n) for n in lengths)
             case ty.Int() | ty.Bag() | ty.Queue():
                 raise ValueError(f"{ty.show(type_)} is not listed")

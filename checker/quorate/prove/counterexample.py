@@ -259,7 +259,10 @@ def classify(plan: ProofPlan, o: Obligation, found: Counterexample, seconds: flo
         return True, trace_from_states(found.interpreter, [found.before])
     if not _clauses(plan, o) or o.kind == "defined":
         return None, None
-    return _violation(plan, o, found.interpreter, seconds)
+    try:
+        return _violation(plan, o, found.interpreter, seconds)
+    except SpecError:  # there are too many values to search
+        return None, None
 
 
 def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: float) -> tuple[Trace | None, Sizes]:

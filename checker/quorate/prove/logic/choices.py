@@ -7,10 +7,10 @@ some function satisfies it.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
-from functools import lru_cache
+from functools import lru_cache, partial
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
@@ -49,14 +49,19 @@ def choice(
     The `constants` stay in the definition of a `max` by an order, and do not become arguments. If the order has no end,
     `m[t] != c` has finitely many solutions only because `c` is the initial value, so the axiom is false for other ones.
     """
-    found = Selection((), tuple(variables), member, rank)
     needs_an_end = rank is not None and rank.kind == "max" and isinstance(rank.key.sort, ty.Order)
-    counts = any(x.op == "count" for part in _parts(found) for x in t.subterms(part))
-    lifting = _Lifting(counts, constants if needs_an_end else None)
-    inner = frozenset(v.name for v in variables)
-    lifted = _with_parts(found, found.variables, [lifting.lifted(part, inner) for part in _parts(found)])
-    selection = replace(_renamed(lifted, 0), parameters=tuple(lifting.parameters.values()))
-    return Chosen(_shared(selection), tuple(lifting.parameters))
+    is_kept = partial(_is_constant, constants) if needs_an_end else lambda _: False
+    return _lifted(Selection((), tuple(variables), member, rank), is_kept)
+
+
+def representative(variable: Term, equal: Term, bounds: Iterable[Term]) -> Term:
+    """The element that represents a value, as the formula `equal` says. `bounds`: those of the keys of its maps.
+
+    The bounds do not become arguments. Elements are equal if they agree on the keys within the bounds, so for a greater
+    bound, the axiom would ask one element to have two values.
+    """
+    fixed = {name for bound in bounds for name in _symbols(bound)}
+    return _lifted(Selection((), (variable,), equal, None), lambda x: not x.free and _symbols(x) <= fixed).values[0]
 
 
 def is_representative(x: Term) -> bool:
@@ -73,11 +78,20 @@ def may_be_unbounded(s: Selection) -> bool:
 # --- lambda lifting ---------------------------------------------------------------------------------
 
 
+def _lifted(found: Selection, is_kept: Callable[[Term], bool]) -> Chosen:
+    """The selection as a function of its terms, except those that are kept."""
+    lifting = _Lifting(any(x.op == "count" for part in _parts(found) for x in t.subterms(part)), is_kept)
+    inner = frozenset(v.name for v in found.variables)
+    lifted = _with_parts(found, found.variables, [lifting.lifted(part, inner) for part in _parts(found)])
+    selection = replace(_renamed(lifted, 0), parameters=tuple(lifting.parameters.values()))
+    return Chosen(_shared(selection), tuple(lifting.parameters))
+
+
 class _Lifting:
     """Replaces the greatest scalars that do not depend on bound variables by parameters."""
 
-    def __init__(self, counts: bool, kept: AbstractSet[str] | None) -> None:
-        self.counts, self.kept = counts, kept
+    def __init__(self, counts: bool, is_kept: Callable[[Term], bool]) -> None:
+        self.counts, self.is_kept = counts, is_kept
         self.parameters: dict[Term, Term] = {}
         self.known: dict[Term, Term] = {}
 
@@ -100,14 +114,18 @@ class _Lifting:
         is_literal = x.op == "int" or (isinstance(x.name, BuiltIn | Element) and not x.args)
         return x.sort != t.BOOL and not x.quantified and not is_literal and not self.is_kept(x)
 
-    def is_kept(self, x: Term) -> bool:
-        """Whether the term is made of constants that are to be kept, or has a folded definition, which may be one."""
-        if self.kept is None:
-            return False
-        owners = [y.name.owner for y in t.subterms(x) if isinstance(y.name, Uninterpreted)]
-        if any(isinstance(owner, Folded) for owner in owners):
-            return True
-        return not x.free and all(isinstance(owner, Stored) and owner.name in self.kept for owner in owners)
+
+def _is_constant(constants: AbstractSet[str], x: Term) -> bool:
+    """Whether the term is made of these constants, or has a folded definition, which may be one."""
+    owners = [y.name.owner for y in t.subterms(x) if isinstance(y.name, Uninterpreted)]
+    if any(isinstance(owner, Folded) for owner in owners):
+        return True
+    return not x.free and all(isinstance(owner, Stored) and owner.name in constants for owner in owners)
+
+
+def _symbols(x: Term) -> set[Name]:
+    """The symbols in a term that have no fixed meaning."""
+    return {y.name for y in t.subterms(x) if isinstance(y.name, Uninterpreted | Choice)}
 
 
 @lru_cache(maxsize=1024)

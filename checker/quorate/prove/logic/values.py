@@ -15,7 +15,7 @@ from typing import TypeAlias, assert_never
 from quorate.language import types as ty
 from quorate.language.ir import Expr, Spec, UnionDecl
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.choices import choice, is_representative
+from quorate.prove.logic.choices import is_representative, representative
 from quorate.prove.logic.symbols import (
     Arbitrary,
     Element,
@@ -220,7 +220,10 @@ class Signature:
         if value.object is not None:
             return value.object
         variable = self.fresh(self.sort(type_))
-        return choice((variable,), self.equal(type_, self.symbol_of(type_, variable), value)).values[0]
+        keys = (part.key for part in ty.types_in(type_, self.spec) if isinstance(part, ty.Map))
+        ranges = (part for key in keys for part in ty.types_in(key, self.spec) if isinstance(part, ty.Range))
+        bounds = (self.bound(limit) for each in ranges for limit in (each.low, each.high))
+        return representative(variable, self.equal(type_, self.symbol_of(type_, variable), value), bounds)
 
     def symbol_of(self, type_: ty.Type, object_: Term) -> SymbolicValue:
         """The set, map or sequence that an element represents."""
