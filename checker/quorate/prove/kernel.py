@@ -146,8 +146,9 @@ class _PlanCheck:
             self.about[o.about, o.clause].append(o)
 
     def run(self) -> None:
-        for name, count in Counter(p.name for p in self.spec.provable).items():
-            _require(count == 1, "two properties have this name", name)
+        names = Counter(p.name for p in (*self.spec.properties, *self.spec.liveness))
+        for p in self.spec.provable:
+            _require(names[p.name] == 1, "two properties have this name", p.name)
         self.steps_are_covered()
         for (name, i), clause in self.clauses.items():
             self.clause_is_covered(self.safety[name], i, clause)

@@ -60,8 +60,14 @@ class Properties:
         elif item.kind in ("terminal", "reachable") and ghost is not None:
             hint = "ghost state can be used only in invariants, lemmas and `step` properties"
             report.add("Q0404", f"`{item.kind}` cannot depend on ghost state", ghost.at, hint, *ghost.notes)
-        name, span = (item.kind, item.span) if item.name is None else (item.name.text, item.name.span)
+        name, span = (self._unnamed(item.kind), item.span) if item.name is None else (item.name.text, item.name.span)
         self.declared.append(ir.Property(name, span, item.kind, tuple(clauses), item.explicit))
+
+    def _unnamed(self, kind: str) -> str:
+        """The name of a declaration without one: its keyword, unless a property has that name."""
+        named = [item.name for item in self.items if isinstance(item, s.PropertyItem | s.LivenessItem)]
+        named += [tree.name for item in self.items for tree in assertions.within(item)]
+        return f"unnamed {kind}" if any(name is not None and name.text == kind for name in named) else kind
 
 
 def liveness_names(items: tuple[s.Declaration, ...]) -> frozenset[str]:

@@ -155,7 +155,8 @@ class Unrolling:
                 return t.not_(self.faulty(number))
             case Says.CLAUSE:
                 name, i = statement.clause
-                return self.holds([next(p.clauses[i] for p in self.spec.properties if p.name == name)], number)
+                (named,) = (p for p in self.spec.properties if p.name == name)
+                return self.holds([named.clauses[i]], number)
             case _:
                 assert_never(statement.says)
 
