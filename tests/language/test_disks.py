@@ -323,3 +323,16 @@ def test_errors(members: str, body: str, expected: str) -> None:
 def test_only_nodes_have_a_disk(statement: str, code: str) -> None:
     text = steps("skip", members="buffered a") + f"action outside(n in Node)\n    {statement}\n"
     assert [d.code for d in diagnostics(text)] == [code]
+
+
+@pytest.mark.parametrize(("last", "codes"), [("a", ["Q0430"]), ("false", []), ("synced(a)", [])])
+def test_synced_around_a_recursive_call_must_not_change_it(last: str, codes: list[str]) -> None:
+    text = f"""spec S
+sort Node
+role Node
+    durable a: Bool = false
+    buffered a
+    define f(k in Int): Bool = if k == 0 then {last} else synced(f(k - 1) or a)
+        decreases k
+"""
+    assert [d.code for d in diagnostics(text)] == codes

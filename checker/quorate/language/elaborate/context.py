@@ -421,6 +421,8 @@ class OpenDefinition:
 
     definition: Definition
     head: ir.DefinitionDecl
+    synced: list[Span] = field(default_factory=list)
+    """The uses of `synced` that contain a call of it."""
 
 
 @frozen

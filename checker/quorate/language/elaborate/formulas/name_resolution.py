@@ -34,6 +34,7 @@ from quorate.language.elaborate.type_trees import type_of
 from quorate.language.element_names import is_element
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import subterms
 from quorate.source import Span
 
 # --- bare names -------------------------------------------------------------------------------------
@@ -330,7 +331,10 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
         case None if word.text == "synced":
             if len(arguments) != 1:
                 ex.arity("synced", ["expression"], len(arguments), span)
-            return Disks(ex.symbols).synced(ex.infer(arguments[0], scope, wanted), span)
+            operand = ex.infer(arguments[0], scope, wanted)
+            if scope.recursive is not None and any(isinstance(part, ir.Recur) for part in subterms(operand)):
+                scope.recursive.synced.append(span)
+            return Disks(ex.symbols).synced(operand, span)
         case None:
             unknown(ex, word, "definition", scope)
         case _:
@@ -485,7 +489,10 @@ def _recursive(
     if not isinstance(measure.type, t.Int | t.Order):
         ex.mismatch(measure, "Int", conversion(measure.type, t.Int(), brief(measure.span)))
     head = ir.DefinitionDecl(definition.qualified, definition.span, inner, value_of(result), measure)
-    body = ex.check(item.body, result, replace(scope, recursive=OpenDefinition(definition, head)))
+    body = ex.check(item.body, result, replace(scope, recursive=(opened := OpenDefinition(definition, head))))
+    if opened.synced and Disks(ex.symbols).on_disk(body) != body:
+        message = f"`synced` cannot contain a call of `{item.name.text}` within this definition"
+        ex.report.error("Q0430", message, opened.synced[0], "write a second definition for the values on the disk")
     outer = tuple(ex.symbols.fresh(binder.name, binder.type, binder.span) for binder in inner)
     arguments = tuple(local(binder, binder.span) for binder in outer)
     return outer, ir.Recursive(arguments, inner, measure, body, type=head.type, span=item.body.span)

@@ -72,11 +72,11 @@ class Disks:
     def variables(self, declared: Iterable[ir.VariableDecl]) -> Iterator[ir.VariableDecl]:
         """For each buffered field among the variables, its value on the disk. Both are equal initially."""
         for decl in declared:
-            if decl.name in self._on_disk() and decl.initial is not None:
+            if decl.name in self._disk_names() and decl.initial is not None:
                 initial = self.symbols.another(decl.initial)
                 yield replace(decl, name=_disk_name(decl), initial=initial, kind="synced", copy_of=decl.name)
 
-    def _on_disk(self) -> dict[str, str]:
+    def _disk_names(self) -> dict[str, str]:
         """For each buffered field, the name of the variable with its value on the disk."""
         files = (file for role in self.symbols.roles.values() for file in role.files)
         return {decl.name: _disk_name(decl) for file in files for decl in file.fields}
@@ -133,13 +133,16 @@ class Disks:
 
     # --- formulas -----------------------------------------------------------------------------------
 
-    def synced(self, expr: ir.Expr, span: Span) -> ir.Expr:
+    def on_disk(self, expr: ir.Expr) -> ir.Expr:
         """The expression with the values that buffered fields have on the disk."""
-        names = self._on_disk()
-        found = self._rewritten(
+        names = self._disk_names()
+        return self._rewritten(
             expr, "synced", lambda e: replace(e, name=names.get(e.name, e.name)) if isinstance(e, ir.Read) else e
         )
-        if found == expr:
+
+    def synced(self, expr: ir.Expr, span: Span) -> ir.Expr:
+        """`synced(expr)`. Reports an expression that is the same on the disk."""
+        if (found := self.on_disk(expr)) == expr:
             hint = "remove `synced`, or list a field of this expression in a `buffered` line of its role"
             self.symbols.report.error("Q0430", f"`{span.text}` does not read a buffered field", span, hint)
         return replace(found, span=span)
