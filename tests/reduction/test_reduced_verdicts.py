@@ -241,3 +241,37 @@ def test_the_command_is_suggested_if_only_the_deadlock_check_is_in_the_way(line:
     )
     command = "run: quorate check voting.spec -i three --set Term=2 --engine reduced"
     assert reports[0].warning.endswith(command) is advised
+
+
+ONCE = """spec Once
+sort N
+message M from N to N
+network reordering
+role N
+    durable has_sent: Bool = false
+    durable got: 0..2 = 0
+    action go(n in N)
+        require not has_sent and n != self
+        has_sent := true
+        send M to n
+    on M
+        got := min(got + 1, 2)
+invariant AtMostOnce
+    forall n in N: n.got < 2
+instance i
+    N = 2
+"""
+
+
+@pytest.mark.parametrize("options", [(), ("--continue",)])
+def test_a_plain_search_that_decides_does_not_claim_deadlocks_or_the_wider_network(options, tmp_path, capsys):
+    code, text = printed(ONCE, tmp_path, capsys, "check", "--engine", "reduced", *options)
+    assert code == 0 and "holds: all 6 reachable states" in text and "except for deadlocks" in text
+    assert "so a plain search decided" in text and "allows more runs" not in text
+
+
+def test_the_headline_names_an_expectation_that_is_not_decided(tmp_path, capsys):
+    code, text = printed(
+        ONCE + "    expect violated Deadlock\n", tmp_path, capsys, "check", "--engine", "reduced", "-q"
+    )
+    assert code == 4 and "except for deadlocks; expect violated Deadlock: not decided" in text

@@ -30,7 +30,7 @@ MOST_ROUNDS = 20
 """The most rounds of the hunt for those that are still open after it."""
 
 _DECIDED_PLAINLY = (
-    "the reduced search ended with a run that does not fit the declared network and limits, so a plain search decided"
+    "the reduced search found a run that does not fit the declared network and limits, so a plain search decided"
 )
 
 
@@ -73,7 +73,7 @@ def explore(
         if answer.unconfirmed and answer.end in (End.COMPLETE, End.FOUND):
             question = replace(problem, deadlock=False, stop_on=frozenset(), enough=answer.unconfirmed, exact=False)
             plain = settle(question, options, progress)
-            if plain.end is End.COMPLETE and answer.end is End.FOUND:
+            if plain.end is End.COMPLETE:
                 return replace(plain, seconds=clock.seconds, notes=(_DECIDED_PLAINLY, *plain.notes))
             answer = _settled(answer, plain)
     return replace(answer, seconds=clock.seconds)
@@ -101,11 +101,10 @@ def _short_hunt(question: Problem, options: Options, progress: OnProgress) -> An
 
 
 def _settled(answer: ReducedAnswer, plain: Answer) -> ReducedAnswer:
-    """The answer with the result of a search of the declared problem for the findings that could not be replayed."""
+    """The answer with the findings of a partial search of the declared problem for those that could not be replayed."""
     found = {each.subject: each for each in (*answer.found, *plain.found)}
     end = End.INTERRUPTED if plain.end is End.INTERRUPTED else answer.end
-    unconfirmed = frozenset() if plain.end is End.COMPLETE else answer.unconfirmed - found.keys()
-    return replace(answer, end=end, found=tuple(found.values()), unconfirmed=unconfirmed)
+    return replace(answer, end=end, found=tuple(found.values()), unconfirmed=answer.unconfirmed - found.keys())
 
 
 def _answer(problem: Problem, wider: Problem, searched: Searched) -> ReducedAnswer:

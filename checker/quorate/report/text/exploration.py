@@ -79,12 +79,8 @@ def answer(verdict: Verdict) -> Cell:
             return f"{expected}{no_other} in the sample: {states} seen on random walks", "warn"
         case Assurance.BOUNDED:
             return f"{expected}{no_other} to depth {verdict.depth_bound}: {_to_bound(verdict)}", "warn"
-        case Assurance.EXHAUSTIVE if verdict.census.reduced:
-            scope = f"every reachable state, covered by {_states(verdict)}; exhaustive for this instance"
-            return f"{expected or 'holds: '}{scope}, except for deadlocks", "good"
         case Assurance.EXHAUSTIVE:
-            scope = f"all {_states(verdict)}, depth {verdict.census.depth:,}; exhaustive for this instance"
-            return qualified(f"{expected or 'holds: '}{scope}", verdict)
+            return qualified(f"{expected or 'holds: '}{_whole(verdict)}", verdict)
         case Assurance.INDUCTIVE:
             return "holds: inductive for this instance", "good"
         case Assurance.PROVED:
@@ -93,12 +89,22 @@ def answer(verdict: Verdict) -> Cell:
             return PART_OF_A_PROOF
 
 
+def _whole(verdict: Verdict) -> str:
+    """The scope of a complete search. The reduced engine checks no deadlocks, even if a plain search decided for it."""
+    reduced = verdict.census.reduced
+    covered = f"every reachable state, covered by {_states(verdict)}"
+    states = covered if reduced else f"all {_states(verdict)}, depth {verdict.census.depth:,}"
+    deadlocks = ", except for deadlocks" if reduced or verdict.engine == "reduced" else ""
+    return f"{states}; exhaustive for this instance{deadlocks}"
+
+
 def qualified(success: str, verdict: Verdict) -> Cell:
-    """The line for a success, with the liveness properties that are vacuous or hold only within the bounds."""
+    """The line for a success, with undecided expectations, and liveness that is vacuous or only within the bounds."""
     alike: dict[str, list[str]] = {}
     for result in verdict.qualified:
         alike.setdefault(result.message, []).append(result.name)
     limits = "".join(f"; {', '.join(names)}: {message}" for message, names in alike.items())
+    limits += "".join(f"; {_expectation(each)}" for each in verdict.expectations if each.met is None)
     return success + printable(limits), "warn" if limits else "good"
 
 
