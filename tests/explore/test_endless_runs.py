@@ -351,3 +351,25 @@ def test_the_verdict_line_shows_a_vacuous_property() -> None:
 def test_the_verdict_says_what_a_fair_handler_assumes() -> None:
     for verdict in (verdict_of(LOSSY), proving.verdict(f"spec Lossy{LOSSY}")):
         assert any("no Note is lost, and each arrives again and again" in note for note in verdict.notes)
+
+
+def test_a_loop_with_a_step_that_the_instance_disables_says_so():
+    text = """
+order Index from zero
+state log: Seq[Index, Bool] = []
+state done: Bool = false
+action finish
+    fair
+    require not done
+    done := true
+action undo
+    require length(append(log, true)) != zero
+    done := false
+liveness L
+    eventually always done
+instance short
+    Index = 1
+    allow deadlock
+"""
+    found = result(verdict_of(text), "L")
+    assert found.status is Status.VIOLATED and "beyond the bounds of this instance" in found.message

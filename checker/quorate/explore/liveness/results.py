@@ -62,7 +62,8 @@ def beyond_bounds(run: EndlessRun) -> PropertyResult:
     found = violated(run.interpreter, target.property_, target.clause, target.names, run.execution, loop_from)
     assert found.trace is not None
     if not run.uses:
-        return replace(found, message=run.advice)
+        larger = "the run was found beyond the bounds of this instance"
+        return replace(found, message=f"{run.advice}; {larger}" if run.advice else larger)
     uses = " and ".join(f"more {name}" if name in (*LIMITED, "messages") else f"a higher {name}" for name in run.uses)
     counted = (step for step in found.trace.steps[run.start :] if step.kind in ("crash", "partition", "timeout"))
     line = next((f"`assuming no {step.action}`" for step in counted), "`assuming`")
