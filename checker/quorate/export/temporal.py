@@ -36,7 +36,7 @@ from quorate.export.terms import (
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language.ir import build
-from quorate.language.liveness import fair_leaders
+from quorate.language.liveness import fair_leaders, with_weak_copies
 
 Avoided: TypeAlias = Mapping[str, ir.Expr | None]
 """Some steps: for the qualified name of an action, a condition on its parameters, or None for all of its steps."""
@@ -71,7 +71,8 @@ class Temporal:
     def _groups(self) -> list[tuple[ir.Fairness, list[ir.ActionDecl]]]:
         """Each fair action, and each fair choice between actions."""
         groups: dict[int, list[ir.ActionDecl]] = {}
-        for action, leader in zip(self.spec.actions, fair_leaders(self.spec), strict=True):
+        spec = with_weak_copies(self.spec)
+        for action, leader in zip(spec.actions, fair_leaders(spec), strict=True):
             groups.setdefault(leader, []).append(action)
         return [(first.fairness, [first, *rest]) for first, *rest in groups.values() if first.fairness]
 

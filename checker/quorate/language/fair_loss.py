@@ -54,14 +54,18 @@ def flying_name(kind: str, role: str | None = None) -> str:
     return f"flying {kind}" if role is None else f"flying {kind} to {role}"
 
 
-def is_fair_at_times(spec: ir.Spec, handler: ir.ActionDecl) -> bool:
-    """Whether the `fair where` of a handler depends on the state.
+def is_fair_at_times(spec: ir.Spec, action: ir.ActionDecl) -> bool:
+    """Whether the action is a handler whose `fair where` depends on the state, or a crash within such a handler.
 
     A duplicate in transit would have to arrive at such a time. So this handler can receive each message that was ever
     sent, and is fair only to those in transit.
     """
-    where = None if handler.fairness is None else handler.fairness.where
-    return where is not None and any(isinstance(part, ir.Read) for part in reached(spec, where))
+    if not action.handles:
+        return False
+    handlers = (a for a in spec.actions if (a.kind, a.role, a.message) == ("on", action.role, action.message))
+    conditions = tuple(handler.fairness.where for handler in handlers if handler.fairness is not None)
+    constants = {constant.name for constant in spec.constants}
+    return any(isinstance(part, ir.Read) and part.name not in constants for part in reached(spec, conditions))
 
 
 def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
@@ -228,6 +232,8 @@ class _InTransit:
         body = (*guards, ir.Pick(stays, None, span), taken, *body[len(guards) :])
         if not at_times:
             return replace(action, parameters=(node, replace(message, domain=links.to(node))), body=body)
+        if action.interrupts:
+            return replace(action, body=body)
         assert action.fairness is not None and action.fairness.where is not None
         where = build.all_of([action.fairness.where, build.compare(build.use(message), "in", links.to(node))])
         return replace(action, body=body, fairness=replace(action.fairness, where=where))

@@ -40,8 +40,21 @@ def bound_names(spec: ir.Spec) -> Iterator[ir.Binder]:
 def fair_leaders(spec: ir.Spec) -> list[int]:
     """For each action, the number of the action that stands for it in fairness groups: the first one of its choice."""
     choices = [a.fairness.choice if a.fairness is not None else None for a in spec.actions]
-    names = [a.qualified if choice is None else choice.actions for a, choice in zip(spec.actions, choices, strict=True)]
+    names = [number if choice is None else choice.actions for number, choice in enumerate(choices)]
     return [names.index(name) for name in names]
+
+
+def with_weak_copies(spec: ir.Spec) -> ir.Spec:
+    """The spec with a weakly fair copy of each action that is `also_weak`, so that each has one kind of fairness.
+
+    The fair runs are the same: a run that takes such a step again and again can alternate between the two.
+    """
+    copies = (
+        replace(action, fairness=ir.Fairness("weak", None, action.fairness.span))
+        for action in spec.actions
+        if action.fairness is not None and action.fairness.also_weak
+    )
+    return replace(spec, actions=(*spec.actions, *copies))
 
 
 def without_liveness(spec: ir.Spec) -> ir.Spec:

@@ -33,6 +33,7 @@ from quorate.language import fair_loss, ir, observers
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.endless import endless_orders
+from quorate.language.liveness import with_weak_copies
 from quorate.language.specialise import with_limits
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
 from quorate.support.frozen import frozen
@@ -71,7 +72,7 @@ def check_liveness(
     wanted = tuple(p for p in spec.liveness if decl.only is None or p.name in decl.only)
     if obstacle := _obstacle(replace(spec, properties=(), liveness=wanted), decl):
         return LivenessResults(tuple(unknown(p, f"not checked: {obstacle}") for p in wanted))
-    clock, unlimited = Stopwatch(), fair_loss.for_fair_runs(spec, decl)
+    clock, unlimited = Stopwatch(), with_weak_copies(fair_loss.for_fair_runs(spec, decl))
     parts: list[LivenessResults] = []
     observable, refused = _observable(unlimited, decl)
     for each in observers.by_graphs(observable):

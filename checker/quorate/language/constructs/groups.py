@@ -145,7 +145,7 @@ ROUNDS = named(ir.Network, "synchronous") | named(ir.VariableDecl, kind="moved")
 FAULTS = named(ir.VariableDecl, kind="fault cut") | named(ir.ActionDecl, kind="crash stop lie partition heal")
 """Faults of nodes and links."""
 
-DISKS = named(ir.VariableDecl, "copy_of", kind="synced queued") | named(ir.ActionDecl, "interrupts")
+DISKS = named(ir.VariableDecl, "copy_of", kind="synced queued") | named(ir.ActionDecl, "interrupts needs_two_crashes")
 """Buffered fields, messages that wait for a sync, and crashes within a step."""
 
 LIVENESS = (
@@ -154,7 +154,7 @@ LIVENESS = (
     | named(ir.LeadsTo, "binders premise goal initially taken", form="eventually, eventually always, always")
     | named(ir.StepMatch, "action where")
     | named(ir.ActionDecl, "fairness")
-    | named(ir.Fairness, "where choice", strength="weak strong")
+    | named(ir.Fairness, "where choice also_weak", strength="weak strong")
     | named(ir.FairChoice, "actions parameters")
     | named(ir.Network, "fair")
     | named(ir.VariableDecl, kind="observer")

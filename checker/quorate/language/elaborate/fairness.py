@@ -24,14 +24,17 @@ class StepFairness:
     ) -> tuple[ir.Fairness | None, tuple[s.StatementTree, ...]]:
         """The fairness of a step from its first line, and the other lines.
 
-        In a synchronous network, the steps of nodes are fair without this line: a round waits for them.
+        In a synchronous network, the steps of nodes are fair without this line, and where its condition is false: a
+        round waits for them.
         """
         network = self.symbols.network
+        rounds = network.span if scope.role is not None and network is not None and network.synchronous else None
         match body:
             case (s.FairStatement() as tree, *rest):
-                return self.declared(tree, scope), tuple(rest)
-            case _ if scope.role is not None and network is not None and network.synchronous and network.span:
-                return ir.Fairness("weak", None, network.span), body
+                declared = self.declared(tree, scope)
+                return replace(declared, also_weak=rounds is not None and declared.where is not None), tuple(rest)
+            case _ if rounds is not None:
+                return ir.Fairness("weak", None, rounds), body
             case _:
                 return None, body
 

@@ -171,12 +171,15 @@ class Fairness:
     Every outcome of a `Pick` counts as taken. A step that changes no state except ghosts counts neither as enabled nor
     as taken, and neither does one from a state in which `where` is false. `where` is a formula over the parameters and
     the state before the step; it may be undefined if the guards are false.
+
+    `also_weak`: in addition, the action is weakly fair without `where`, because a synchronous round waits for it.
     """
 
     strength: Literal["weak", "strong"]
     where: Expr | None
     span: Span = field(compare=False, repr=False)
     choice: FairChoice | None = None
+    also_weak: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
 
 
 @frozen
@@ -194,6 +197,8 @@ class ActionDecl(Declared):
 
     A crash or stop within a step, such as `Acceptor.crash in Prepare`, has the parameters of this step, and its kind
     in `interrupts`. An `action` with a `message` sends one that has waited for a sync, which is its last parameter.
+
+    `needs_two_crashes` marks a step `break connections` that an instance with at most one crash can do without.
     """
 
     kind: Literal["action", "timeout", "on", "crash", "stop", "lie", "lose", "partition", "heal"]
@@ -204,6 +209,7 @@ class ActionDecl(Declared):
     history: tuple[Statement, ...] = ()
     fairness: Fairness | None = None
     interrupts: str | None = field(repr=False, default=None)  # not part of the identity of a search on disk
+    needs_two_crashes: bool = field(repr=False, default=False)
 
     @property
     def handles(self) -> bool:

@@ -1,0 +1,116 @@
+"""`fair where` takes no fairness from rounds, and no duplicates from a crash within a handler."""
+
+from __future__ import annotations
+
+import pytest
+from quorate.engines import engine
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.export.tla import export
+from quorate.language.fair_loss import is_fair_at_times
+from quorate.verdict import Status
+from typed import spec
+
+ENGINES = ["interpreter", pytest.param("native", marks=pytest.mark.slow)]
+
+
+def status(text, name="interpreter"):
+    of = spec(text)
+    verdict = check(of, of.instances[0], Options(threads=1), engine=engine(name))
+    (found,) = (p.status for p in verdict.properties if p.kind == "liveness")
+    return found
+
+
+FLIPS = """
+spec Flips
+sort Node
+constant always_fair: Bool
+message Ping to Node
+network fair lossy, duplicating, reordering
+role Node
+    durable ready: Bool = false
+    durable torn: Bool = false
+    durable done: Bool = false
+    action flip
+        fair
+        require ready or torn
+        ready := not ready
+        torn := false
+    on Ping
+        fair where {}
+        if ready
+            done := true
+        else
+            torn := true
+            sync
+            torn := false
+initially
+    forall n in Node: send Ping to n
+liveness Rests
+    forall n in Node: eventually always n.done or not n.ready
+instance one
+    Node = 1
+    always_fair = true
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize("name", ENGINES)
+def test_a_node_can_crash_in_each_duplicate(name):
+    assert status(FLIPS.format("ready"), name) is Status.VIOLATED
+
+
+def test_a_constant_is_not_state():
+    of = spec(FLIPS.format("always_fair"))
+    assert not any(is_fair_at_times(of, action) for action in of.actions)
+    varying = spec(FLIPS.format("always_fair and ready"))
+    assert [a.qualified for a in varying.actions if is_fair_at_times(varying, a)] == [
+        "Node.on Ping",
+        "Node.crash in Ping",
+    ]
+
+
+COUNTS = """
+spec Counts
+sort Node
+message Tick to Node
+network synchronous
+role Node
+    durable count: 0..2 = 0
+    action step
+        {}
+        require count < 2
+        count := count + 1
+        send Tick to self
+    on Tick
+        {}
+        skip
+liveness Ends
+    forall n in Node: eventually n.count == 2
+instance two
+    Node = 2
+    allow deadlock
+"""
+STRONG = "strongly fair where count == 1"
+
+
+@pytest.mark.parametrize("lines", [(STRONG, ""), ("fair where false", ""), ("", "strongly fair where count == 0")])
+def test_a_round_waits_for_a_step_whose_condition_is_false(lines):
+    assert status(COUNTS.format(*lines)) is Status.HOLDS
+
+
+@pytest.mark.parametrize("name", ENGINES)
+@pytest.mark.parametrize(("where", "expected"), [(1, Status.VIOLATED), (0, Status.HOLDS)])
+def test_strong_fairness_in_rounds_keeps_its_condition(where, expected, name):
+    text = COUNTS.format(f"strongly fair where count == {where}", "").replace("== 2", "> 0")
+    assert status(text.replace("    on Tick", "    action rest\n        skip\n    on Tick"), name) is expected
+
+
+def test_the_export_has_both_kinds_of_fairness():
+    def counts(line):
+        of = spec(COUNTS.format(line, ""))
+        text = str(export(of, of.instances))
+        return text.count("WF_"), text.count("SF_")
+
+    weak, strong = counts("")
+    assert counts(STRONG) == (weak, strong + 1)
