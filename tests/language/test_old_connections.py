@@ -8,6 +8,7 @@ import pytest
 from quorate.engines import engine
 from quorate.explore.check import check
 from quorate.language.load import reload
+from quorate.language.specialise import for_instance
 from quorate.prove.validation.simulation import validate_network
 from quorate.report.text.trace import event
 from quorate.verdict import Status
@@ -165,3 +166,132 @@ def test_the_node_does_not_stay_down():
 def test_the_network_of_proofs_has_these_runs():
     declared = spec(TALK)
     assert validate_network(declared, reload(declared, "set")) > 0
+
+
+# --- a handler that waits, and has sent nothing ------------------------------------------------------
+
+RELAY = """
+spec Relay
+sort A
+sort B
+sort C
+message Ask(n: 1..2) from B to A
+message Tell(n: 1..2) from A to C
+message Hello from B to C
+network fifo, breaking
+role A
+    durable got: Set[1..2] = {{}}
+    durable half: Bool = false
+    on Ask(m)
+        require not half
+        got := got union {{m.n}}
+        half := true
+        sync
+        half := false
+    on restart
+        send Tell(2) to each c in C
+role B
+    {fault}
+    on restart
+        send Ask(2) to each a in A
+        send Hello to each c in C
+role C
+    durable heard: 0..999 = 0
+    on Tell(m)
+        heard := 10 * heard + m.n
+    on Hello
+        heard := 10 * heard + 3
+initially
+    forall a in A, b in B: send Ask(1) from b to a
+    forall a in A, c in C: send Tell(1) from a to c
+instance one
+    A = 1
+    B = 1
+    C = 1
+    crashes <= {crashes}
+    partitions <= 1
+    allow deadlock
+"""
+
+
+class Relay(NamedTuple):
+    crashes: int
+    asks: tuple[int, ...] = (1,)
+    tells: tuple[int, ...] = (1,)
+    hello: bool = False
+    got: frozenset[int] = frozenset()
+    half: bool = False
+    waits: bool = False
+    heard: int = 0
+
+
+def relay_successors(s):
+    if s.crashes:
+        yield s._replace(crashes=s.crashes - 1, waits=False, asks=(), tells=(2,))
+        yield s._replace(crashes=s.crashes - 1, asks=(2,), hello=True)
+    if s.waits:
+        yield s._replace(waits=False, half=False)
+    elif s.asks and not s.half:
+        yield s._replace(asks=(), got=s.got | {*s.asks}, half=True, waits=True)
+    if s.tells:
+        yield s._replace(tells=(), heard=10 * s.heard + s.tells[0])
+    if s.hello:
+        yield s._replace(hello=False, heard=10 * s.heard + 3)
+
+
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("crashes", [1, 2])
+def test_the_sender_can_crash_while_a_handler_waits(crashes, name):
+    seen, todo = {Relay(crashes)}, [Relay(crashes)]
+    while todo:
+        new = set(relay_successors(todo.pop())) - seen
+        seen |= new
+        todo += new
+    views = {(s.got, s.half, s.heard) for s in seen if not s.waits}
+    assert ((frozenset({1}), True, 312) in views) == (crashes == 2)
+    cases = [
+        f"(a.got == {set(got) or '{}'} and a.half == {str(half).lower()} and c.heard == {heard})"
+        for got, half, heard in views
+    ]
+    claims = f"invariant Only\n    forall a in A, c in C: {' or '.join(cases)}\n"
+    claims += "".join(f"reachable R{i}\n    exists a in A, c in C: {case}\n" for i, case in enumerate(cases))
+    verdict = explored(RELAY.format(fault="", crashes=crashes) + claims, name)
+    assert not verdict.violations
+    assert sum(p.status is Status.REACHED for p in verdict.properties) == len(views)
+
+
+@pytest.mark.parametrize(("crashes", "has_them"), [(1, False), (2, True)])
+def test_old_connections_that_need_a_second_crash_add_no_state_without_it(crashes, has_them):
+    of = spec(RELAY.format(fault="", crashes=crashes))
+    names = {variable.name for variable in for_instance(of, of.instances[0]).variables}
+    assert ("A.old connections" in names, "unsent A C" in names) == (has_them, has_them)
+
+
+@pytest.mark.parametrize("fault", ["fault link", "fault partition"])
+def test_a_link_can_fail_while_a_handler_waits(fault):
+    claim = (
+        "ghost late: Bool = false\n"
+        "after C.on Tell(c, m)\n    late := m.n == 1 and (exists a in A, b in B: not b.reaches(a))\n"
+        "invariant Early\n    forall a in A: not (a.half and late and 1 in a.got)\n"
+    )
+    assert explored(RELAY.format(fault=fault, crashes=1) + claim).violations
+
+
+def test_a_node_that_only_receives_loses_what_is_sent_while_it_waits():
+    text = RELAY.format(fault="", crashes=2)
+    text = text.replace("    on restart\n        send Tell(2) to each c in C\n", "    fault crash where half\n")
+    text = text.replace("    forall a in A, c in C: send Tell(1) from a to c\n", "")
+    text = text.replace("    on Tell(m)\n        heard := 10 * heard + m.n\n", "")
+    claim = "invariant Kept\n    forall a in A: sent Ask(2) to a => 2 in a.got or flying Ask(2) to a\n"
+    (violation,) = explored(text + claim).violations
+    assert [step.action for step in violation.trace.steps] == ["A.crash in Ask", "B.crash", "A.break connections"]
+    declared = spec(text)
+    assert validate_network(declared, reload(declared, "set")) > 0
+
+
+def test_an_action_outside_of_roles_can_disable_a_step_that_waits():
+    text = RELAY.format(fault="", crashes=1).replace("require not half", "require not half and open")
+    text = text.replace("role A\n", "role A\n    durable open: Bool = true\n")
+    text += "action close(a in A, c in C)\n    require c.heard == 0\n    a.open := false\n"
+    claim = "invariant Lost\n    forall a in A, c in C: not (a.half and 1 in a.got and not a.open and c.heard == 1)\n"
+    assert explored(text + claim).violations

@@ -13,6 +13,7 @@ from quorate.bounds import Constraint, Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
+from quorate.language.elaborate.system.old_connections import for_one_crash
 from quorate.language.history import HistoryErrors, without_assertions, without_history
 from quorate.language.liveness import without_liveness
 from quorate.language.order_bounds import false_past_the_end
@@ -33,6 +34,8 @@ def for_instance(
         spec = replace(spec, properties=kept, liveness=liveness, rankings=rankings)
     if not spec.liveness:
         spec = without_liveness(spec)
+    if dict(instance.limits).get("crashes") in (0, 1):
+        spec = for_one_crash(spec)
     return with_bounds(without_history(spec, instance.constraints, errors, fair_runs=fair_runs), instance)
 
 

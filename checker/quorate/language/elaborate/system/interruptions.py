@@ -13,7 +13,7 @@ from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language.elaborate.context import Role, Symbols
-from quorate.language.elaborate.system.old_connections import OldConnections
+from quorate.language.elaborate.system.old_connections import Need, OldConnections
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.ir import build
 from quorate.language.traverse import renamed_body, statements
@@ -34,12 +34,12 @@ class Interruptions:
 
     def added_to(self, actions: Sequence[ir.ActionDecl]) -> list[ir.ActionDecl]:
         """The actions, followed by the crashes within those of the role."""
-        connections, found, some_keep = OldConnections(self.symbols, self.role), list(actions), False
+        connections, found, most = OldConnections(self.symbols, self.role), list(actions), Need.NEVER
         for step, start, fault, where, span in self._places(actions):
-            keeps = connections.are_used(self.reached(start))
-            found.append(self._interrupted(step, start, connections.kept_in(fault) if keeps else fault, where, span))
-            some_keep |= keeps
-        return [*map(connections.after_break, found), connections.step()] if some_keep else found
+            need = connections.need(step, self.reached(start), actions)
+            found.append(self._interrupted(step, start, connections.kept_in(fault) if need else fault, where, span))
+            most = max(most, need)
+        return [*map(connections.after_break, found), connections.step(most)] if most else found
 
     def _places(
         self, actions: Sequence[ir.ActionDecl]

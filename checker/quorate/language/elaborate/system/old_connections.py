@@ -1,22 +1,26 @@
 """Connections that outlive a crash at a `sync` in a `breaking` network: generates their state and their end.
 
-While a node waits in a `sync`, others can receive what it has sent before, and answer. But the start of the step and
-the crash are one action. So this crash can keep the queues from the node, which then does nothing until they break in a
-step of its own. The other nodes see the same as if it had waited in the `sync` until then.
+While a node waits in a `sync`, the others go on, and its crash breaks the connections only then. But the start of the
+step and the crash are one action. So this crash can keep the queues from the node, which then does nothing until those
+from and to it break in a step of its own. The other nodes see the same as if it had waited in the `sync` until then.
+
+Other networks need no such step: there, a crash takes nothing from the others, so it can as well happen at once.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from enum import IntEnum
 
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import generated
 from quorate.language.elaborate.context import Role, Symbols
+from quorate.language.elaborate.system.connectivity import Links
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.ir import build
-from quorate.language.traverse import subterms
+from quorate.language.traverse import everything, subterms
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -28,6 +32,41 @@ KEEPS_CONNECTIONS = "keeps_connections"
 
 OLD_CONNECTIONS = "old connections"
 """The name of the field that is true between the two."""
+
+_OLD_QUEUES = "old queues"
+
+
+class Need(IntEnum):
+    """In which instances runs would be missing without old connections."""
+
+    NEVER = 0
+    WITH_TWO_CRASHES = 1
+    ALWAYS = 2
+
+
+def for_one_crash(spec: ir.Spec) -> ir.Spec:
+    """The spec without the old connections that matter only if there is a second crash."""
+    roles = {action.role for action in spec.actions if action.needs_two_crashes}
+    flags = {_flag_name(role) for role in roles if role is not None}
+    unused = flags | {v.name for v in spec.variables for role in roles if v.name.startswith(f"unsent {role} ")}
+
+    def remains(statement: ir.Statement) -> bool:
+        if isinstance(statement, ir.Pick):
+            return statement.binder.name != KEEPS_CONNECTIONS
+        if isinstance(statement, ir.Let):
+            return statement.binder.name != _OLD_QUEUES
+        return not any(isinstance(part, ir.Read) and part.name in flags for part in everything(statement))
+
+    actions = (
+        replace(action, body=tuple(filter(remains, action.body))) if action.role in roles else action
+        for action in spec.actions
+        if not action.needs_two_crashes
+    )
+    return replace(spec, variables=tuple(v for v in spec.variables if v.name not in unused), actions=tuple(actions))
+
+
+def _flag_name(role: str) -> str:
+    return f"{role}.{OLD_CONNECTIONS}"
 
 
 @frozen
@@ -41,11 +80,37 @@ class OldConnections:
     def _span(self) -> Span:
         return self.role.item.name.span
 
-    def are_used(self, statements: Iterable[ir.Statement]) -> bool:
+    def need(self, step: ir.ActionDecl, start: Iterable[ir.Statement], actions: Sequence[ir.ActionDecl]) -> Need:
+        """When it matters how long a node waits after the start of a step, which is one of the `actions`.
+
+        It does not if the start can as well happen just before the crash. A node reads and writes only its own fields,
+        so this is true unless the start sends, an action outside of roles interferes, or a fault takes its message.
+        """
+        if not self._exist:
+            return Need.NEVER
+        if self._sends(start) or any(action.role is None for action in actions):
+            return Need.ALWAYS
+        sender = self.symbols.messages[str(step.message)].sender if step.kind == "on" else None
+        if sender is not None and Links(self.symbols).may_fail(sender, self.role.type):
+            return Need.ALWAYS
+        crashing = {action.parameters[0].type for action in actions if action.kind in ("crash", "stop")}
+        return Need.WITH_TWO_CRASHES if sender in crashing else Need.NEVER
+
+    @property
+    def _exist(self) -> bool:
+        """Whether a crash of the node breaks queues, from it or to it. The answer is the same in proofs."""
+        handled = (decl for decl in self.symbols.messages.values() if decl.name in self.symbols.handled)
+        return Networking(self.symbols).network.breaking and any(
+            self.role.type in (decl.sender, decl.receiver) for decl in handled
+        )
+
+    @property
+    def _have_state(self) -> bool:
+        return self._exist and not Networking(self.symbols).network.abstract
+
+    def _sends(self, statements: Iterable[ir.Statement]) -> bool:
         """Whether one of the statements sends a message that a crash of its sender loses."""
         networking = Networking(self.symbols)
-        if not networking.network.breaking:
-            return False
         assignments = [each for each in statements if isinstance(each, ir.Assign)]
         if networking.network.abstract:
             own = (d for d in self.symbols.messages.values() if d.sender == self.role.type)
@@ -57,45 +122,42 @@ class OldConnections:
 
     def variables(self, actions: Iterable[ir.ActionDecl]) -> Iterator[ir.VariableDecl]:
         """Whether each node has old connections, and what it has sent on restart, which waits for new ones."""
-        if self._queues() and any((a.role, a.name) == (self.role.name, BREAK_CONNECTIONS) for a in actions):
+        if self._have_state and any((a.role, a.name) == (self.role.name, BREAK_CONNECTIONS) for a in actions):
             flag = self._has_old
             yield ir.VariableDecl(flag.name, flag.span, flag.type, self._blank(flag), "fault", self.role.name)
             for _, waiting in self._queues():
                 yield ir.VariableDecl(waiting.name, waiting.span, waiting.type, self._blank(waiting), "queued")
 
     def kept_in(self, crash: ir.ActionDecl) -> ir.ActionDecl:
-        """The crash or stop, with the choice to keep the queues from the node."""
-        if not self._queues():
+        """The crash or stop, with the choice to keep the queues from the node, and to break all of them later."""
+        if not self._have_state:
             return crash
         node, span = build.use(crash.parameters[0]), self._span
         saved: list[ir.Statement] = []
-        filled: list[ir.Expr] = []
         restored = [build.assign_at(self._has_old, node, build.truth(True, span))]
         for queues, waiting in self._queues():
             own = build.at(queues, node)
-            before = self.symbols.fresh("queues", own.type, span)
+            before = self.symbols.fresh(_OLD_QUEUES, own.type, span)
             saved.append(ir.Let(before, own, span))
-            filled.append(build.compare(build.use(before), "!=", self._blank(own)))
             restored += [build.assign_at(waiting, node, own), build.assign_at(queues, node, build.use(before))]
         keeps = self.symbols.fresh(KEEPS_CONNECTIONS, t.Bool(), span)
-        choice = ir.Pick(keeps, build.any_of([build.not_(build.use(keeps)), *filled]), span)
         kept = ir.Choice(((build.use(keeps), tuple(restored)),), (), span)
-        return replace(crash, body=(*saved, *crash.body, choice, kept))
+        return replace(crash, body=(*saved, *crash.body, ir.Pick(keeps, None, span), kept))
 
     def after_break(self, action: ir.ActionDecl) -> ir.ActionDecl:
         """The action with the guard that its node has no old connections, if it is a step of such a node."""
-        if action.role != self.role.name or action.kind in ("lie", "partition", "heal") or not self._queues():
+        if action.role != self.role.name or action.kind in ("lie", "partition", "heal") or not self._have_state:
             return action
         guard = ir.Require(build.not_(build.at(self._has_old, build.use(action.parameters[0]))), self._span)
         return replace(action, body=(guard, *action.body))
 
-    def step(self) -> ir.ActionDecl:
+    def step(self, need: Need) -> ir.ActionDecl:
         """The step in which the old connections of a node break. It is the rest of a crash, so it is fair."""
         span = self._span
         parameter = self.symbols.fresh("self", self.role.type, span)
         node = build.use(parameter)
         body: list[ir.Statement] = []
-        if self._queues():
+        if self._have_state:
             body.append(ir.Require(build.at(self._has_old, node), span))
             body.append(build.assign_at(self._has_old, node, build.truth(False, span)))
         body += Networking(self.symbols).crash_effects(node, span)
@@ -103,14 +165,12 @@ class OldConnections:
             own = build.at(waiting, node)
             body += [build.assign_at(queues, node, own), build.assign_at(waiting, node, self._blank(own))]
         fair = ir.Fairness("weak", None, span)
-        return ir.ActionDecl(
-            BREAK_CONNECTIONS, span, "action", self.role.name, (parameter,), tuple(body), fairness=fair
-        )
+        step = ir.ActionDecl(BREAK_CONNECTIONS, span, "action", self.role.name, (parameter,), tuple(body))
+        return replace(step, fairness=fair, needs_two_crashes=need is Need.WITH_TWO_CRASHES)
 
     @property
     def _has_old(self) -> ir.Read:
-        name = f"{self.role.name}.{OLD_CONNECTIONS}"
-        return ir.Read(type=t.Map(self.role.type, t.Bool()), span=self._span, name=name)
+        return ir.Read(type=t.Map(self.role.type, t.Bool()), span=self._span, name=_flag_name(self.role.name))
 
     def _queues(self) -> list[tuple[ir.Read, ir.Read]]:
         """For each type of receivers, the queues to them, and the messages that wait for new connections."""
