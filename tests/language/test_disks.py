@@ -50,6 +50,7 @@ class Both(NamedTuple):
     transit: tuple[int, ...] = ()
     sent: frozenset[int] = frozenset()
     crashes: int = 0
+    old_connections: bool = False
 
 
 def successors(s: Both, network: str) -> Iterator[Both]:
@@ -68,19 +69,21 @@ def successors(s: Both, network: str) -> Iterator[Both]:
         return s._replace(crashes=s.crashes + 1, transit=() if "breaking" in network else s.transit)
 
     def mirror_crashes(s: Both) -> Iterator[Both]:
-        for known in (s.known, s.known_on_disk) if s.crashes < 2 else ():
+        for known in (s.known, s.known_on_disk) if s.crashes < 2 and not s.old_connections else ():
             yield crashed(s)._replace(known=known, known_on_disk=known)
 
     if s.last < 2:
         yield s._replace(last=s.last + 1, waiting=added(s.waiting, s.last + 1))
     yield s._replace(last_on_disk=s.last)
-    yield s._replace(known_on_disk=s.known)
+    yield s._replace(old_connections=False, transit=()) if s.old_connections else s._replace(known_on_disk=s.known)
     for index, rest in taken(s.waiting):
         yield send(s._replace(waiting=rest, last_on_disk=s.last), index)
-    for index, rest in taken(s.transit):
+    for index, rest in taken(() if s.old_connections else s.transit):
         received = s._replace(transit=s.transit if network == SET else rest, known=max(s.known, index))
         if s.sealed < index:
             yield from mirror_crashes(received)
+            if "breaking" in network:
+                yield from (each._replace(old_connections=True) for each in mirror_crashes(received))
             received = received._replace(known_on_disk=received.known, sealed=index)
         yield received
     yield from mirror_crashes(s)
