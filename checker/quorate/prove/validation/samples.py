@@ -63,8 +63,9 @@ class Sampler:
         self.meter.spend(50 + 20 * len(self._ranges))
         self._density = self.chance.choice((1, 2, 4, 8))
         families = {q.name: self._family(sizes[ty.show(q.of)]) for q in spec.quorums}
-        if not all(a & b for q in spec.quorums for other in q.meets for a in families[q.name] for b in families[other]):
-            return None
+        for q in spec.quorums:
+            for other in q.meets:
+                families[q.name] = _meeting(families[q.name], families[other])
 
         @cache
         def constant(name: str) -> Value:
@@ -93,7 +94,7 @@ class Sampler:
         return all(domains.size(each.key) <= _MOST_KEYS for each in self.types if isinstance(each, ty.Map))
 
     def _family(self, size: int) -> tuple[frozenset[int], ...]:
-        """A few sets. Most families have only majorities, so that their quorums meet."""
+        """A few sets. Most families have only majorities."""
         least = self.chance.choice((1, size // 2 + 1, size // 2 + 1))
         counts = [self.chance.choice((least, self.chance.randint(least, size))) for _ in range(3)]
         return tuple(dict.fromkeys(frozenset(self.chance.sample(range(size), count)) for count in counts))
@@ -178,3 +179,8 @@ class Sampler:
             i = self.chance.randrange(len(variables))
             values[i] = self.changed(domains, variables[i].type, values[i])
         return tuple(values)
+
+
+def _meeting(family: Sequence[frozenset[int]], other: Sequence[frozenset[int]]) -> tuple[frozenset[int], ...]:
+    """The family with the members that it needs to meet the other one. Rejection would leave few small quorums."""
+    return tuple(dict.fromkeys(a.union(min(b) for b in other if not a & b) for a in family))
