@@ -243,11 +243,53 @@ def test_a_ghost_that_no_property_reads_must_stay_in_its_range():
     assert [inductive(text.replace("NEXT", value)) for value in ("g + 1", "1 - g")] == [False, True]
 
 
-def test_a_search_without_a_ghost_has_the_initial_states_of_the_proof():
-    text = f"    constant N: 0..2\n{FLIP}    ghost g: 1..N = any\n    invariant Positive\n        N > 0\n"
+GHOST_START = f"""    sort Node
+    record Mark(seen: Bool, last: 0..9)
+    constant N: 0..2
+{FLIP}    state x: 0..2 = any
+    invariant Same
+        b or not b
+"""
+ONE_NODE = "    instance i\n        Node = 1\n"
+
+
+def with_ghost(lines):
+    return GHOST_START + "".join(f"    {line}\n" for line in lines.split("; "))
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "ghost g: 1..N = any",
+        "ghost g: Mark = Mark(any, N - 1)",
+        "ghost g: 0..1 = any; initially g == x",
+        "ghost g: 0..2 = any; define above = g > x; initially above",
+        "ghost g: 0..2 = any; ghost h: 0..2 = any; initially g > h; initially h >= N",
+        "ghost g: Map[Node, 0..2] = any; initially forall n in Node: g[n] < N",
+    ],
+)
+def test_a_ghost_that_may_have_no_value_is_no_assumption(lines):
+    text = with_ghost(lines)
+    assert unproved(text) == ["g has an initial value"]
+    with pytest.raises(SpecError, match="the ghost variable `g` has no possible value"):
+        checked(text, instance="Node = 1")
+    with pytest.raises(SpecError, match="the ghost variable `g` has no possible value"):
+        inductive(text + ONE_NODE)
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "ghost g: 1..N = any; assume N > 0",
+        "ghost g: 0..1 = any; initially x < 2 and g == x",
+        "ghost g: Map[Node, Map[Node, 0..2]] = [n in Node -> [m in Node -> if n == m then N else any]]",
+        "ghost g: Set[Node] = any; initially g == {}",
+    ],
+)
+def test_a_ghost_that_always_has_a_value(lines):
+    text = with_ghost(lines)
     assert proof(text).assurance is Assurance.PROVED
-    found = checked(text)
-    assert not violated(found) and found.census.states == 4
+    assert not violated(checked(text, instance="Node = 1")) and inductive(text + ONE_NODE)
 
 
 # --- steps with a map as a parameter

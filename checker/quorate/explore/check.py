@@ -20,6 +20,7 @@ from quorate.explore.progress import OnProgress
 from quorate.explore.reference import INTERPRETER
 from quorate.explore.unchecked import with_unchecked_deadlock
 from quorate.interpret.evaluation_errors import shallow
+from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
 from quorate.interpret.witness import why_false, why_stuck, why_true
@@ -45,6 +46,7 @@ def check(
     """
     options = options or Options()
     with shallow(spec):
+        check_ghost_start(spec, decl)
         (interpreter, remarks), whole = (
             interpreter_of(without_liveness(spec), decl, options),
             bool(_liveness(spec, decl)),

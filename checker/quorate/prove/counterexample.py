@@ -21,6 +21,8 @@ from quorate.interpret.replay import NotARun, place, trace_from_states
 from quorate.interpret.witness import why_false
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.ghost_start import ghost_start
+from quorate.language.ir import build
 from quorate.prove.failures.premises import exact_premises, satisfies_premises, with_all_sets
 from quorate.prove.known_start import is_start_known
 from quorate.prove.liveness.claim import claims
@@ -98,7 +100,7 @@ def _confirm(
         why = _why(interpreter, clauses, state)
         return Counterexample(instance, interpreter, state, None, why) if why else None
     if o.kind in ("defined", "range"):
-        fault = _fault(interpreter, state, o, clauses)
+        fault = _no_ghost_value(interpreter, state, o) or _fault(interpreter, state, o, clauses)
         return Counterexample(instance, interpreter, state, None, fault) if fault else None
     for taken in _steps(interpreter, state, o.action):
         old = state if o.kind == "step" else None
@@ -145,6 +147,16 @@ def _fault(interpreter: Interpreter, state: State, o: Obligation, clauses: Seque
     for stop in interpreter.steps(state):
         if isinstance(stop, FailedStep):
             return Clause(stop.fault.message, (), place(stop.fault.span))
+    return None
+
+
+def _no_ghost_value(interpreter: Interpreter, state: State, o: Obligation) -> Clause | None:
+    """The ghost variable of the obligation, if it has no possible value in this initial state of the protocol."""
+    start = ghost_start(interpreter.spec)
+    for ghost, condition in start.conditions if o.initial else ():
+        if ghost.span == o.place and interpreter.holds((*start.protocol.initially, build.not_(condition)), state):
+            text = f"`{ghost.name}` has no possible initial value, but ghost state must not restrict the runs"
+            return Clause(text, (), place(ghost.span))
     return None
 
 

@@ -14,6 +14,7 @@ from typing import Literal
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Path, paths
+from quorate.language.ghost_start import ghost_start
 from quorate.language.refinement.names import start_of, within_refinement
 from quorate.language.traverse import everything
 from quorate.prove.assumptions import Assumption, Basis
@@ -352,7 +353,7 @@ class _Planner:
             with translating(v):
                 self.initial_value(v)
         env = Environment({}, self.start.__getitem__)
-        for i, formula in enumerate(filter(self.has, self.spec.initially), start=1):
+        for i, formula in enumerate(self.initially(), start=1):
             with translating(formula):
                 condition, truth = has_value(formula, env, self.e), self.e.truth(formula, env)
             if condition.op != "true":
@@ -362,6 +363,28 @@ class _Planner:
                 Assumption(f"initial condition {i}", truth, "" if condition.op == "true" else DEFINEDNESS),
             )
         self.initial = tuple(f for f in self.initial if f.formula.op != "true")
+        self.ghosts_can_start(env)
+
+    def initially(self) -> tuple[ir.Expr, ...]:
+        """The formulas about initial states. One about a ghost variable that is left out may have no solution."""
+        ghosts = {v.name for v in self.spec.variables if v.kind == "ghost" and v.initial is None and not self.has(v)}
+        return tuple(f for f in self.spec.initially if self.has(f) and ghosts.isdisjoint(self.e.analysis.reads(f)))
+
+    def ghosts_can_start(self, env: Environment) -> None:
+        """Add the obligations that the facts about the ghost variables exclude no initial state of the protocol."""
+        variables = tuple(filter(self.has, self.spec.variables))
+        start = ghost_start(replace(self.spec, variables=variables, initially=self.initially()))
+        if not start.conditions:
+            return
+        chosen = (v for v in start.protocol.variables if v.initial is None)
+        facts = [Assumption(range_of(v.name), self.e.signature.well_typed(v.type, self.state[v.name])) for v in chosen]
+        for i, formula in enumerate(start.protocol.initially, start=1):
+            facts.append(Assumption(f"initial condition {i}", self.e.truth(formula, env)))
+        for ghost, condition in start.conditions:
+            with translating(ghost):
+                goal = self.e.truth(condition, env)
+            name = f"{ghost.name} has an initial value"
+            self.add(Obligation(name, "defined", ghost.span, goal, tuple(facts), initial=True))
 
     def initial_value(self, v: ir.VariableDecl) -> None:
         if v.initial is None:

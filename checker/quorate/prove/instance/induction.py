@@ -15,6 +15,7 @@ from quorate.explore.check import undefined
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.unchecked import with_unchecked_liveness
 from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.replay import NotARun, place, trace_from_states
@@ -91,6 +92,7 @@ def prove_instance(
     _refuse_messages_in_transit(spec, decl)
     if spec.network is not None and spec.network.abstract:  # the limit counts messages in transit, which are unknown
         decl = replace(decl, limits=tuple(limit for limit in decl.limits if limit[0] != "messages"))
+    check_ghost_start(spec, decl)
     interpreter = Interpreter(instantiate(for_instance(spec, decl, HistoryErrors.ALL), decl))
     question = problem(interpreter, Options())
     violations: dict[str, PropertyResult] = {}
