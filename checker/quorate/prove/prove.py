@@ -16,6 +16,7 @@ from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.endless import endless_orders
 from quorate.language.load import reload
+from quorate.language.private_proofs import check_private_proofs
 from quorate.language.senders import never_lost
 from quorate.prove.counting.plan import counting_notes, with_counting
 from quorate.prove.cross_check import cross_check
@@ -328,7 +329,11 @@ def _network_notes(spec: ir.Spec) -> tuple[str, ...]:
 
 
 def growing(spec: ir.Spec) -> ir.Spec:
-    """The spec with the network that proofs use: a monotonic message set, or for rounds the set of current messages."""
+    """The spec with the network that proofs use: a monotonic message set, or for rounds the set of current messages.
+
+    Each kind of proof starts from it. Raises SpecError (Q0221) if a private proof changes what is to be proved.
+    """
+    check_private_proofs(spec)
     return spec if _exact(spec) else reload(spec, "set")
 
 

@@ -108,11 +108,11 @@ def compose(source: Source, read: Reader = read_source) -> tuple[s.File, tuple[D
     one of them is in an `extends`.
     """
     _, *bases = chain(source, read)
-    return combine([*(_parse_base(base.name, base.text) for base in reversed(bases)), parse(source)])
+    return combine([*(parse_base(base.name, base.text) for base in reversed(bases)), parse(source)])
 
 
 @lru_cache(maxsize=32)
-def _parse_base(name: str, text: str) -> tuple[s.File, tuple[Diagnostic, ...]]:
+def parse_base(name: str, text: str) -> tuple[s.File, tuple[Diagnostic, ...]]:
     """The syntax tree of a base. Many short specs of a project can extend the same long one."""
     return parse(Source(name, text))
 

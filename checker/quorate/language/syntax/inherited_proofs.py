@@ -281,17 +281,17 @@ def _opened(file: s.File) -> s.File:
 
 
 def _misplaced(files: Sequence[s.File]) -> Iterator[Diagnostic]:
-    """Errors for what the last file has below `private proof`, although its extensions would differ without it."""
+    """Errors for what the last file has below `private proof`, although its extensions would differ without it.
+
+    These are the errors that the text shows. Before a proof, `language.private_proofs` also compares the meaning.
+    """
     file, start = files[-1], private_from(files[-1])
     if not _is_private(file):
         return
     ghosts, needed = _ghosts(files), _needed(list(map(_public, files)))
-    public = [_new(item) for each in files for item in _public(each).items]
-    claims = {
-        each.name.text for each in public if isinstance(each, s.PropertyItem) and each.name and not _is_lemma(each)
-    }
-    extends = file.head.extends if file.head is not None else None
-    left_out = {word.text for word in (extends.left_out if extends else ()) if isinstance(word, s.Word)}
+    public = [(role, _new(tree)) for each in files for role, tree in _members(_public(each).items)]
+    fixed = {_place_taken(role, tree) for role, tree in public if not _may_be_private(role, tree)} - {None}
+    left_out = _left_out(file)
     anew = left_out & _needed(files) if left_out else set()
 
     def error(message: str, tree: s.Tree) -> Diagnostic:
@@ -305,15 +305,69 @@ def _misplaced(files: Sequence[s.File]) -> Iterator[Diagnostic]:
         title = _title(role, new)
         changes = [(tree, title)] if tree is not new else []
         changes += [(each, name) for each, names in _assignments(new, ghosts) for name in sorted(names)]
-        if title is None and not _is_about_proofs(new):
+        if not _may_be_private(role, new):
             yield error("this declaration cannot be part of a private proof", tree)
-        if tree is not new and isinstance(new, s.PropertyItem) and new.name and new.name.text in claims:
-            yield error(f"a private proof cannot replace the property `{new.name.text}`", tree)
+        elif tree is not new and (taken := _place_taken(role, new)) in fixed:
+            yield error(f"a private proof cannot replace {taken}", tree)
+            continue
         if title in anew:
             yield error(f"a private proof cannot declare `{title}` anew: the protocol or a property uses it", tree)
         for place, name in changes:
             if name in needed:
                 yield error(f"a private proof cannot change `{name}`: the protocol or a property depends on it", place)
+
+
+def _left_out(file: s.File) -> set[str]:
+    """The names after `without`."""
+    extends = file.head.extends if file.head is not None else None
+    return {word.text for word in (extends.left_out if extends else ()) if isinstance(word, s.Word)}
+
+
+def _may_be_private(role: str, tree: s.Tree) -> bool:
+    """Whether a private proof may have a declaration of this kind, or replace one."""
+    return _title(role, tree) is not None or _is_about_proofs(tree)
+
+
+def _place_taken(role: str, tree: s.Tree) -> str | None:
+    """What a declaration replaces, if declarations of several kinds can replace each other."""
+    match tree:
+        case s.PropertyItem(name=s.Word() as name) | s.LivenessItem(name=name) | s.RefinementItem(name=name):
+            return f"the property `{name.text}`"
+        case s.VariableItem() | s.ConstantItem():
+            return f"`{_qualified(role, tree.name)}`, which is part of the protocol"
+        case _:
+            return None
+
+
+def without_proof(file: s.File) -> s.File:
+    """The file without lemmas, assertions, proofs and instances."""
+    items = tuple(item for item in file.items if not isinstance(item, s.FoldedItem | s.InstanceItem))
+    return _Removal(frozenset(), frozenset(), kept=frozenset()).file(replace(file, items=items))
+
+
+def without_private_proof(file: s.File, bases: Sequence[s.File]) -> s.File:
+    """The lines above `private proof`, and the new definitions, types and ghosts below that they or the bases name."""
+    public, private = _public(file), file.items[private_from(file) + 1 :]
+    words = {word for each in (*bases, public) for item in without_proof(each).items for word in _words(item)}
+    kinds = s.DefineItem | s.RecordItem | s.EnumItem | s.VariableItem
+    new = (tree for role, tree in _members(private) if _title(role, tree) not in _left_out(file))
+    rest, named = [tree for tree in new if isinstance(tree, kinds)], set[int]()
+    while more := [tree for tree in rest if id(tree) not in named and not words.isdisjoint(_own_words(tree))]:
+        named.update(map(id, more))
+        words.update(*map(_words, more))
+
+    def kept(trees: Iterable[Any]) -> Iterator[Any]:
+        for tree in trees:
+            if id(tree) in named:
+                yield tree
+            elif isinstance(tree, s.RoleItem) and (members := tuple(kept(tree.members))):
+                yield replace(tree, members=members)
+
+    return replace(file, items=(*public.items, *kept(private)))
+
+
+def _own_words(tree: s.DefineItem | s.RecordItem | s.EnumItem | s.VariableItem) -> set[str]:
+    return {word.text for word in (tree.name, *(tree.values if isinstance(tree, s.EnumItem) else ()))}
 
 
 def _needed(files: Sequence[s.File]) -> set[str]:
