@@ -75,6 +75,7 @@ def lay_out(shapes: Iterable[tuple[str, sh.Shape]]) -> Layout:
     Sizes are compared in units of four bytes, because the runtime stores states in these units.
     """
     named = list(shapes)
+    assert len(dict(named)) == len(named), "two fields of a state have one name"
     tight, loose = _tight(named), _within_words(named)
     return loose if _units(loose) <= _units(tight) else tight
 

@@ -12,8 +12,10 @@ from itertools import islice
 
 from quorate.explore.problem import Options, Problem
 from quorate.language.endless import node_orders, stepped_orders
+from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.program import Program
+from quorate.native.compiler.state_packing import Layout
 from quorate.native.disk.checkpoint import (
     MEANING,
     NOT_BEGUN,
@@ -64,10 +66,15 @@ def identify(problem: Problem, options: Options, program: Program) -> SearchIden
         program=_digest(repr((searched, [goal.clauses for goal in problem.goals], *spec.initially))),
         source=_digest([source.text for source in (spec.source, *spec.bases)]),
         instance=_digest(values),
-        layout=_digest((program.layout, program.sorts, [str(bound) for bound in program.bounds])),
+        layout=_digest((_as_stored(program.layout), program.sorts, [str(bound) for bound in program.bounds])),
         version=__version__,
         meaning=MEANING,
     )
+
+
+def _as_stored(layout: Layout) -> Layout:
+    """The layout with the name that the index of the world has in the identities of checkpoints."""
+    return Layout(tuple(replace(each, name="world") if each.name == WORLD else each for each in layout.fields))
 
 
 def _digest(value: object) -> str:

@@ -17,7 +17,7 @@ from quorate.native.compiler.shapes import Sequence as SequenceShape
 from quorate.native.compiler.state_packing import Layout, encode, lay_out
 from quorate.support.frozen import frozen
 
-WORLD = "world"
+WORLD = "the world"
 """The field for the index of the world, which is an interpretation of the constants. No variable has this name."""
 
 MOST_STATE_BYTES = 512 << 10
