@@ -55,7 +55,7 @@ def explored(text, name="interpreter"):
 def test_an_answer_before_the_sync_is_found(fault, send):
     (violation,) = explored(EARLY.format(fault=fault, first=send, second="sync")).violations
     crash, receipt = violation.trace.steps
-    assert event(crash).endswith("keeps_connections = true") and len(crash.sent) == 1
+    assert event(crash).endswith("keeps old connections = true") and len(crash.sent) == 1
     assert event(receipt) == "c0 on Ack from s0"
 
 
@@ -295,3 +295,31 @@ def test_an_action_outside_of_roles_can_disable_a_step_that_waits():
     text += "action close(a in A, c in C)\n    require c.heard == 0\n    a.open := false\n"
     claim = "invariant Lost\n    forall a in A, c in C: not (a.half and 1 in a.got and not a.open and c.heard == 1)\n"
     assert explored(text + claim).violations
+
+
+@pytest.mark.parametrize(
+    ("member", "line", "stuck"),
+    [("", "pick keeps_connections in Bool where false", True), ("durable connections: Bool = false", "skip", False)],
+)
+def test_the_names_of_a_spec_are_not_those_of_old_connections(member, line, stuck):
+    text = f"""
+spec Names
+sort Node
+message M from Node to Node
+network fifo, breaking
+role Node
+    durable got: Bool = false
+    {member}
+    buffered {"connections" if member else "got"}
+    action tell
+        {line}
+        send M to self
+    on M
+        got := true
+        sync
+instance one
+    Node = 1
+    crashes <= 1
+    messages <= 1
+"""
+    assert [found.name for found in explored(text).violations] == ["Deadlock"] * stuck

@@ -27,8 +27,8 @@ from quorate.support.frozen import frozen
 BREAK_CONNECTIONS = "break connections"
 """The name of the step."""
 
-KEEPS_CONNECTIONS = "keeps_connections"
-"""The name of the choice in the crash."""
+KEEPS_CONNECTIONS = "keeps old connections"
+"""The name of the choice in the crash. No spec can have it, also not for a buffered field."""
 
 OLD_CONNECTIONS = "old connections"
 """The name of the field that is true between the two."""
