@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.interpret.replay import text
 from quorate.language import ir
+from quorate.language.elaborate.system.rounds import NEXT_ROUND
 from quorate.language.round_ends import FAULTS_END
 
 
@@ -35,6 +36,8 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
             f"fair handlers assume more than the network promises: no {kinds} is lost, and each arrives again and "
             "again, even if it is sent only once"
         )
+    if any(action.qualified == NEXT_ROUND for _, actions in holding for action in actions):
+        yield "a round that can end again and again does end"
     if any(action.qualified == FAULTS_END for _, actions in holding for action in actions):
         yield "only finitely many faults happen while the messages of one round are delivered"
     for_one_node = {action.qualified for action in spec.actions if action.kind == "lose" and action.role is not None}
