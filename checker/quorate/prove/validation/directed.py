@@ -13,6 +13,7 @@ from quorate.prove.logic.symbols import instance_sorts
 from quorate.prove.logic.terms import Name, Term
 from quorate.prove.logic.values import NotInLogic
 from quorate.prove.obligations import ProofPlan
+from quorate.prove.quorums import compared_quorums, extensionality
 from quorate.prove.solver import budget
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, FiniteUnknown, scope
 from quorate.prove.solver.grounding import FiniteScope, MeteredCircuit
@@ -40,7 +41,10 @@ class Seed:
 
 def seeds(plan: ProofPlan, sampler: Sampler, situations: Sequence[Situation]) -> Generator[tuple[Situation, Seed]]:
     """States that satisfy the guards or initial conditions of the situations without tests, in growing scopes."""
-    meter = sampler.meter
+    meter, signature = sampler.meter, plan.evaluator.signature
+    # Some obligations assume that quorums with the same members are equal, so an instance must not repeat one.
+    distinct = tuple(extensionality(family, signature) for family in compared_quorums(plan.spec, plan.spec))
+    plan = replace(plan, axioms=(*plan.axioms, *distinct))
     for each in _scopes(plan, sampler.counts):
         with closing(FiniteCheck(each, min(_MOST_SECONDS, meter.left / 4 / PER_SECOND))) as check:
             check.grounder.circuit = MeteredCircuit(meter)
