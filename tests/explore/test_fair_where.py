@@ -9,7 +9,8 @@ from quorate.explore.problem import Options
 from quorate.export.tla import export
 from quorate.language.fair_loss import is_fair_at_times
 from quorate.verdict import Status
-from typed import spec
+
+from tests.prove.proving import spec
 
 ENGINES = ["interpreter", pytest.param("native", marks=pytest.mark.slow)]
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from dataclasses import replace
 from functools import cache
 
 import pytest
@@ -16,7 +17,7 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.formula_printer import FormulaPrinter
 from quorate.language.load import load, load_source, reload
-from quorate.language.traverse import binders, subterms
+from quorate.language.traverse import binders, bottom_up, subterms
 from quorate.source import Source
 
 from tests.catalogue import PROTOCOLS, ROOT, one_in, sample
@@ -180,4 +181,13 @@ def test_the_properties_of_the_gallery_are_read_back_unchanged(name: str) -> Non
     formulas = tuple(c for p in declared if p.name not in [r.name for r in spec.refinements] for c in p.clauses)
     texts = printed(spec, formulas)
     for formula, text, again in zip(formulas, texts, read(spec, *texts), strict=True):
-        assert same(formula, again) or "fold" in text, text  # `[… for …]` is read as a fold of another kind
+        # `[… for …]` is read as a fold of another kind, and `a < b < c` as a conjunction of its own.
+        assert same(bottom_up(formula, flat), bottom_up(again, flat)) or "fold" in text, text
+
+
+def flat(expr: ir.Expr) -> ir.Expr:
+    if not isinstance(expr, ir.And):
+        return expr
+    return replace(
+        expr, items=tuple(p for item in expr.items for p in (item.items if isinstance(item, ir.And) else [item]))
+    )

@@ -21,6 +21,7 @@ from quorate.language.load import load_source
 from quorate.native.build import find_compiler
 from quorate.reduction.native.task import Reductions
 from quorate.reduction.widening import widened
+from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 
 from tests.fuzz.campaign import Campaign
@@ -93,6 +94,10 @@ def test_a_mutant_is_caught(path: Path) -> None:
     wanted = {expected.name for expected in decl.expected if isinstance(expected, ir.ExpectViolated)}
     if not wanted <= {p.name for p in spec.properties} or (spec.network and spec.network.synchronous):
         pytest.skip("the reduced search checks neither deadlocks, nor liveness, nor rounds")
+    if path.stem.startswith("ewd998_messages") and "Safra" in (decl.only or ["Safra"]):
+        with pytest.raises(SpecError, match="`Safra` reads the messages in transit"):
+            check(spec, decl, engine=engine("reduced"))
+        return
     verdict = check(spec, decl, Options(threads=1, states=1_000_000), engine=engine("reduced"))
     if verdict.assurance is Assurance.INCONCLUSIVE and path.stem in BEYOND:
         pytest.skip(verdict.reason)
