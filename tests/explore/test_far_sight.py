@@ -19,6 +19,7 @@ instance short
 CLIMB = "action climb\n    fair\n    now := now.next\n"
 FINISH = "action finish(b in marked)\n    fair\n    done := true\nliveness L\n    eventually done\n"
 JUMP = "action jump(b in Level)\n    fair\n    require b > now\n    now := b\n    done := not done\n"
+LAST = "liveness L\n    eventually forall b in Level: b <= now\n"
 AGAIN = "liveness L\n    always eventually done\n"
 STEPPED = "action back\n    require false\n    now := now.next\n"
 CHAIN = "".join(f"exists x{n + 1} in Level: x{n + 1} > x{n} and " for n in range(8))
@@ -43,6 +44,8 @@ liveness L
     eventually {" and ".join(f"now{'.prev' * n} != zero" for n in range(20))} and now{".prev" * 20} == low{".next" * 20}
 """,
     "an assumed size": f"assume size(Level) >= 2\n{JUMP}{AGAIN}",
+    "an assumed greatest size": f"assume size(Level) <= 100\n{CLIMB}{LAST}",
+    "an assumed greatest element": f"assume far == {{}}\n{CLIMB}{LAST}",
     "a size in another property": f"{JUMP}{AGAIN}liveness Other\n    eventually size(Level) > 0\n",
     "a size in an initial value": f"state long: Bool = size(Level) > 1\n{JUMP}{AGAIN}",
     "a count beside deep quantifiers": f"""state seen: Set[Level] = {{}}

@@ -104,7 +104,8 @@ def _needed(run: RepeatedRun, moving: list[str], window: int) -> tuple[float, fl
     start = Start(spec, system.facts.orders)
     if system.bounds.counted or start.has_tables or start.formulas:
         return math.inf, math.inf
-    formulas = [target.clause.goal, *target.property_.assumed]
+    assumed = (clause for p in spec.properties if p.kind == "assume" for clause in p.clauses)  # they can end an order
+    formulas = [target.clause.goal, *target.property_.assumed, *assumed]
     near, every = Reach(spec, formulas, moving), Reach(spec, formulas, system.facts.orders)
     rounds = (window + near.neighbours()) * 2 ** near.quantifiers() + 2 * window
     return rounds, (1 + every.neighbours()) * 2 ** every.quantifiers()
