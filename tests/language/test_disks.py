@@ -252,6 +252,54 @@ def test_messages_that_wait_count_toward_the_limit(network: str) -> None:
     assert [bool(explored(text.replace("<= {}", f"<= {most}")).violations) for most in (1, 2)] == [False, True]
 
 
+REPLIES = """
+spec Replies
+sort Node
+message Ack from Node to Node
+message Done from Node to Node
+network {network}
+role Node
+    durable writes: 0..3 = 0
+    buffered writes
+    action write
+        require writes < 2
+        writes := writes + 1
+        send Ack to self after sync
+    action close
+        require writes == 2
+        writes := 3
+        send Done to self after sync
+    on Done
+        skip
+    {handler}
+ghost late: 0..3 = 0
+after Node.send Ack(n, m)
+    if n.writes >= 2
+        late := late + 1
+invariant Claim
+    {claim}
+instance one
+    Node = 1
+    crashes <= 0
+    allow deadlock
+"""
+HANDLER = "on Ack\n        skip"
+
+
+@pytest.mark.parametrize("handler", ["", HANDLER])
+@pytest.mark.parametrize("network", ["reordering", "fifo"])
+def test_equal_messages_that_no_role_handles_wait_as_one_with_a_warning(network: str, handler: str) -> None:
+    text = REPLIES.format(network=network, handler=handler, claim="late <= 1")
+    assert bool(explored(text).violations) is bool(handler)
+    assert ("Q0818" in [each.code for each in loaded(text).warnings]) is not bool(handler)
+
+
+@pytest.mark.parametrize("handler", ["", HANDLER])
+def test_messages_that_wait_keep_their_order_if_a_role_handles_them(handler: str) -> None:
+    text = REPLIES.format(network="fifo", handler=handler, claim="sent Done => sent Ack")
+    assert bool(explored(text).violations) is not bool(handler)
+
+
 @pytest.mark.parametrize(("fair", "status"), [("", Status.VIOLATED), ("fair Node.send Done", Status.HOLDS)])
 def test_a_message_leaves_only_if_its_step_is_fair(fair: str, status: Status) -> None:
     liveness = (

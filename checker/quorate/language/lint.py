@@ -15,7 +15,7 @@ from quorate.source import Diagnostic, Severity, Span
 def warnings(spec: ir.Spec) -> tuple[Diagnostic, ...]:
     """All warnings, in order of position."""
     idle = (_nothing_to_check, _unused_state, _unused_names, _idle_messages, _idle_limits, _nothing_fair)
-    found = [diagnostic for part in (*idle, _hidden_members) for diagnostic in part(spec)]
+    found = [diagnostic for part in (*idle, _hidden_members, _merged_messages) for diagnostic in part(spec)]
     return tuple(sorted(found, key=lambda diagnostic: diagnostic.order))
 
 
@@ -50,6 +50,17 @@ def _hidden_members(spec: ir.Spec) -> Iterator[Diagnostic]:
         spans = (use.span for use in uses if use.type == t.Order(role))
         for place in dict.fromkeys(span if span.source is spec.source else spec.span for span in spans):
             yield _warning("Q0816", f"{message} the `{name}` that a base declares", place, "rename that declaration")
+
+
+def _merged_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
+    if spec.network is None or spec.network.kind == "set":
+        return
+    handled = {action.message for action in spec.actions if action.kind == "on"}
+    for action in spec.actions:
+        if action.releases and action.history and action.message not in handled:
+            message = f"no role handles `{action.message}`, so equal ones that wait for a sync leave in one step"
+            hint = f"for a ghost update after each copy, give the receiver a handler `on {action.message}` with `skip`"
+            yield _warning("Q0818", message, action.span, hint)
 
 
 def _shows_a_violation(spec: ir.Spec) -> bool:
