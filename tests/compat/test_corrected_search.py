@@ -7,6 +7,7 @@ import pytest
 from quorate.cli import run
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
+from quorate.language.elaborate.system.old_connections import OldConnections
 from quorate.native.build import find_compiler
 from quorate.native.disk import resuming
 
@@ -68,3 +69,43 @@ def test_a_resumed_search_has_the_findings_of_a_new_one(case, tmp_path, monkeypa
     assert {p["name"]: len(p["trace"]["steps"]) for p in found["properties"] if p["status"] == "violated"} == expected
     assert found["notes"][0].startswith("an earlier version" if expected else "resumed from a checkpoint")
     assert "it has missed none" in " ".join(found["notes"]) or expected
+
+
+BREAKING = """
+spec Breaking
+sort Node
+message Note from Node to Node
+network fifo, breaking
+role Node
+    durable count: 0..3 = 0
+    volatile sure: Bool = false
+    durable told: Bool = false
+    action tell(n in Node)
+        require count < 3 and n != self
+        count := count + 1
+        send Note to n
+        sync
+        sure := true
+    on Note
+        told := true
+invariant Counted
+    forall n in Node: n.sure => n.count > 0
+instance three
+    Node = 3
+    crashes <= 1
+    allow deadlock
+"""
+
+
+def test_a_search_without_old_connections_starts_again(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("os.fsync", lambda _: None)
+    monkeypatch.setattr("quorate.support.budget.memory_used", lambda: 0)
+    Path("walkers.spec").write_text(BREAKING)
+    with monkeypatch.context() as earlier:
+        earlier.setattr(resuming, "MEANING", 1)
+        earlier.setattr(OldConnections, "_exist", False)
+        fewer = verdict("--disk", "states", "--memory", "1M", "--depth", "6")
+    found, new = verdict("--disk", "states", "--resume", "--depth", "6"), verdict("--depth", "6")
+    assert found["census"] == new["census"] != fewer["census"]
+    assert found["notes"][0].startswith("an earlier version")

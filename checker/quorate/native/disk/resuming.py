@@ -11,6 +11,7 @@ from functools import partial
 from itertools import islice
 
 from quorate.explore.problem import Options, Problem
+from quorate.language.elaborate.system.old_connections import BREAK_CONNECTIONS
 from quorate.language.endless import node_orders, stepped_orders
 from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
@@ -125,6 +126,13 @@ def is_corrected(was: SearchIdentity, now: SearchIdentity, problem: Problem) -> 
         3: problem.deadlock and (bool(last_node) or retyped),
     }
     return any(applies for meaning, applies in corrections.items() if was.meaning < meaning <= now.meaning)
+
+
+def lacks_states(was: SearchIdentity, now: SearchIdentity, problem: Problem) -> bool:
+    """Whether a checkpoint of this search is from before old connections, which add states and variables to it."""
+    same = (was.source, was.instance, was.options) == (now.source, now.instance, now.options)
+    breaks = any(action.name == BREAK_CONNECTIONS for action in problem.interpreter.spec.actions)
+    return same and breaks and was.meaning < now.meaning and was.program != now.program
 
 
 class Recomputation:

@@ -34,7 +34,7 @@ _ASSUMED = (
 _CONFIRMED = "another version of Quorate wrote the checkpoint; all its states were computed again, and are the same"
 _CHECKED = "an earlier version of Quorate, which could miss some findings, wrote the checkpoint; it has missed none"
 _CORRECTED = (
-    "an earlier version of Quorate wrote the checkpoint, and may have missed a finding in its states; the search "
+    "an earlier version of Quorate wrote the checkpoint, and may have missed a finding or a state; the search "
     "started again, to find the shortest run"
 )
 
@@ -78,6 +78,8 @@ class DiskSession:
         try:
             if self._resumed is None:
                 return self._begin(task, Manifest(identity, program.room, len(self._shards.members)))
+            if resuming.lacks_states(self._resumed.identity, identity, problem):
+                return self._begin_again(task, identity)
             if refusal := resuming.refusal(self._resumed, identity, program, options.depth):
                 raise not_resumable(self._storage.directory, *refusal)
             return self._resume(task, self._resumed, identity) if program.room == self._resumed.room else None
@@ -93,6 +95,11 @@ class DiskSession:
         reached = empty if self._storage.cluster is not None else self._in_memory(task, empty)
         return reached if isinstance(reached, Answer) else self._on_disk(task, reached)
 
+    def _begin_again(self, task: _Task, identity: SearchIdentity) -> Answer:
+        self._resumed = None
+        answer = self._begin(task, Manifest(identity, task.program.room, len(self._shards.members)))
+        return replace(answer, notes=(_CORRECTED, *answer.notes))
+
     def _resume(self, task: _Task, stored: Manifest, identity: SearchIdentity) -> Answer:
         self._shards.load(task.program.text, stored.parts)
         state, was = self._shards.restore(stored), stored.identity
@@ -104,11 +111,7 @@ class DiskSession:
             again = resuming.Recomputation(self._shards, state, task.problem, task.settings, corrected)
             outdated = corrected or (was.meaning < identity.meaning and not identified)
             if not self._confirms(task, again, stored, identity, outdated):
-                self._resumed = None
-                answer = self._begin(
-                    task, Manifest(replace(identity, assumed=False), stored.room, len(self._shards.members))
-                )
-                return replace(answer, notes=(_CORRECTED, *answer.notes))
+                return self._begin_again(task, replace(identity, assumed=False))
             if again.is_whole:
                 state, identity = again.search.state, replace(identity, assumed=False)
                 notes.append(_CONFIRMED)
