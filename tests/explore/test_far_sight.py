@@ -33,6 +33,20 @@ action mark
     require marked == {{zero}}
     marked := far
 {STEPPED}{FINISH}""",
+    "a set that each step moves further": """state marked: Set[Level] = {zero}
+state moves: 0..40 = 0
+action spread
+    fair
+    require moves < 40
+    moves := moves + 1
+    marked := {b in Level | b == zero or b.prev in marked}
+action finish
+    fair
+    require exists b in Level: not b in marked
+    done := true
+liveness L
+    eventually done
+""",
     "lookups": f"""state below: Map[Level, Level] = [b in Level -> zero]
 define up1(b in Level) = below[b]
 {UP}{CLIMB}    below[now] := now.prev

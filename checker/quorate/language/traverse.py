@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import fields, is_dataclass, replace
+from enum import Enum
 from functools import cache
 from typing import Any, assert_never, cast
 
@@ -134,11 +135,11 @@ def expressions(statement: ir.Statement) -> Iterator[ir.Expr]:
 
 
 def everything(part: object) -> Iterator[object]:
-    """A part of a spec (or a tuple of parts) and everything in it: declarations, statements, expressions, and types."""
+    """A part of a spec (or a sequence of parts) and everything in it: declarations, statements, expressions, and types."""
     todo = [part]
     while todo:
         yield (here := todo.pop())
-        if isinstance(here, tuple):
+        if isinstance(here, (tuple, list)):
             todo.extend(reversed(here))
         else:
             kind: Any = type(here)
@@ -154,6 +155,8 @@ def unused_uids(part: object) -> Iterator[int]:
 @cache
 def _contents(kind: Any) -> tuple[str, ...]:
     """The names of the fields of a part of a spec, the last first, without its position."""
+    if issubclass(kind, Iterable) and not issubclass(kind, str | Enum):
+        raise TypeError(f"the parts in a {kind.__name__} would be skipped")
     if kind in (Span, Source) or not is_dataclass(kind):
         return ()
     return tuple(f.name for f in reversed(fields(kind)) if f.name != "span")
