@@ -126,3 +126,27 @@ def test_each_format_shows_the_scope() -> None:
     for text in (json.dumps(document(whole)), junit(whole), sarif(whole), gitlab(whole), summary(whole), html(whole)):
         assert said in text
     assert [finding.level for finding in findings(whole)] == ["note"]  # so `deny-warnings` passes
+
+
+def test_a_resend_without_effect_is_not_enabled_if_the_initial_messages_exceed_the_limit():
+    text = """
+sort Node
+message Note(value: Bool) to Node
+network lossy, duplicating, reordering
+role Node
+    durable done: Bool = false
+    action resend
+        fair
+        send Note(true) to self
+    on Note
+        done := true
+initially
+    forall n in Node: send Note(false) to n
+    forall n in Node: send Note(true) to n
+liveness L
+    forall n in Node: eventually n.done
+instance one
+    Node = 1
+    messages <= 1
+"""
+    assert result(verdict_of(text), "L").status is Status.VIOLATED

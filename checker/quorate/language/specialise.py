@@ -82,7 +82,7 @@ def with_limits(spec: ir.Spec, limits: dict[str, int], *, changes_only: bool = F
         if name in limits:
             spec = _counted(spec, name, kinds, limits[name], changes_only)
     if "messages" in limits:
-        spec = _few_messages(spec, limits["messages"])
+        spec = _few_messages(spec, limits["messages"], changes_only)
     return spec
 
 
@@ -127,19 +127,25 @@ def if_changed(spec: ir.Spec, action: ir.ActionDecl, then: tuple[ir.Statement, .
     return (*before, *action.body, ir.Choice(((changed, then),), (), span))
 
 
-def _few_messages(spec: ir.Spec, most: int) -> ir.Spec:
+def _few_messages(spec: ir.Spec, most: int, changes_only: bool) -> ir.Spec:
     """The spec without steps that lead to more than `most` messages.
 
     Counts messages that are in transit or wait for a sync, or messages sent if the network does not distinguish them.
     """
-    names = {v.name for v in _counted_messages(spec)}
+    counted = _counted_messages(spec)
+    names = {v.name for v in counted}
+    # Only initial messages can exceed the limit in a state from which a step changes nothing.
+    may_exceed = any(v.initial is None or ir.Construct in map(type, reached(spec, v.initial)) for v in counted)
 
     def bounded(action: ir.ActionDecl) -> ir.ActionDecl:
         total = message_count(spec, action.span)
         if total is None or not names & _adds(action.body, spec):
             return action
         few = ir.Binary(type=t.Bool(), span=action.span, operator="<=", left=total, right=_integer(most, action.span))
-        return replace(action, body=(*action.body, ir.Within(few, Limit("messages", most), action.span)))
+        bound = ir.Within(few, Limit("messages", most), action.span)
+        if changes_only and may_exceed and action.fairness is not None:
+            return replace(action, body=if_changed(spec, action, (bound,)))
+        return replace(action, body=(*action.body, bound))
 
     return replace(spec, actions=tuple(map(bounded, spec.actions)))
 
