@@ -9,7 +9,7 @@ from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.export.tla import export
 from quorate.language.load import load_source
-from quorate.source import Source
+from quorate.source import Source, SpecError
 from quorate.verdict import Status
 
 CHAIN = """spec Chain
@@ -80,3 +80,47 @@ def test_walks_find_the_deadlock(command, tmp_path, capsys) -> None:
 def test_the_export_has_the_deadlock() -> None:
     loaded = spec(STUCK)
     assert "AtBound ==" not in export(loaded, loaded.instances)[0].text
+
+
+RING = """spec Ring
+order Node from zero
+state holder: Node = zero
+role Node
+    durable idle: Bool = true
+action move(n in Node)
+    fair
+    require n != zero and n.prev == holder
+    holder := n
+define last(n in Node) = forall m in Node: m <= n
+define end(n in Node): Node = if last(n) then n else end(n.next)
+    decreases size({{m in Node | m > n}})
+liveness L
+    forall n in Node{clause}
+instance three
+    Node = 3
+    allow deadlock
+"""
+TAKEN = {
+    ": holder == n leads to taken move(n.next)": Status.VIOLATED,
+    ": holder == n and not last(n) leads to taken move(n.next)": Status.HOLDS,
+    " where n != zero and n.prev != zero: eventually taken move(n.prev)": Status.HOLDS,
+    ": eventually taken move(end(n))": Status.UNKNOWN,
+}
+
+
+@pytest.mark.parametrize("clause", TAKEN)
+def test_an_argument_of_taken_has_no_effect_on_the_step(clause) -> None:
+    ring = spec(RING.format(clause=clause))
+    (found,) = check(ring, ring.instances[0], Options(), engine=engine("interpreter")).properties
+    assert (found.status, found.only_within_bounds) == (TAKEN[clause], False)
+
+
+def test_each_node_is_byzantine_or_correct() -> None:
+    def liars(condition):
+        text = RING.replace("role Node", f"network reordering\nrole Node\n    fault byzantine where {condition}")
+        ring = spec(text.format(clause=": eventually last(holder)"))
+        return check(ring, ring.instances[0], Options(), engine=engine("interpreter"))
+
+    assert not liars("not last(self) and last(self.next)").violations
+    with pytest.raises(SpecError, match="past the end of Node"):
+        liars("last(self.next)")

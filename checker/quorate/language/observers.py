@@ -11,12 +11,14 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
+from quorate.language.order_bounds import false_past_the_end, passed_orders
 from quorate.language.round_ends import without_flag
 from quorate.language.specialise import if_changed
-from quorate.language.traverse import substitute, unused_uids
+from quorate.language.traverse import reached, substitute, unused_uids
 
 ALLOWED = Allowlist(
     "the check of `taken` and `initially`",
@@ -31,6 +33,14 @@ _TOGGLE = "steps taken"
 
 def needs_observers(clause: ir.LeadsTo) -> bool:
     return clause.initially is not None or bool(clause.taken)
+
+
+def obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
+    """The first construct for which there are no observers."""
+    for part in reached(spec, [clause.taken for property_ in spec.liveness for clause in property_.clauses]):
+        if isinstance(part, ir.Recursive | ir.Closure) and passed_orders(spec, part):
+            return "an argument of `taken` repeats an operation that can pass the end of an order"
+    return ALLOWED.obstacle(spec, decl)
 
 
 def by_graphs(spec: ir.Spec) -> Iterator[ir.Spec]:
@@ -66,15 +76,19 @@ def _observed(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
 def _with_toggle(
     spec: ir.Spec, clause: ir.LeadsTo, steps: tuple[ir.StepMatch, ...], names: Mapping[int, ir.Expr]
 ) -> tuple[ir.Spec, ir.LeadsTo]:
-    """Each of these steps negates a truth value, so the goal is that this value changes."""
-    span = clause.span
+    """Each of these steps negates a truth value, so the goal is that this value changes.
+
+    No step has an argument past the end of an order. Such an argument must not disable the step that is compared to it.
+    """
+    span, analysis, uids = clause.span, Analysis(spec), unused_uids((spec, clause, steps))
     toggle = ir.Read(_TOGGLE, type=t.Bool(), span=span)
 
     def toggling(action: ir.ActionDecl) -> ir.ActionDecl:
         matches = [substitute(step.where, names) for step in steps if step.action == action.qualified]
         if not matches:
             return action
-        negated = ir.Choice(((build.any_of(matches), (ir.Assign(_TOGGLE, build.not_(toggle), span),)),), (), span)
+        is_match = build.any_of([false_past_the_end(match, analysis, uids) for match in matches])
+        negated = ir.Choice(((is_match, (ir.Assign(_TOGGLE, build.not_(toggle), span),)),), (), span)
         return replace(action, body=if_changed(without_flag(spec), action, (negated,)))
 
     variable = ir.VariableDecl(_TOGGLE, span, t.Bool(), build.truth(False, span), "observer")

@@ -91,9 +91,10 @@ def check_liveness(
 
 def _obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
     """The first construct that the check does not handle, or one of the translations that the spec needs."""
-    lists = [ALLOWED, *[fair_loss.ALLOWED] * fair_loss.needs_losses(spec)]
-    lists += [observers.ALLOWED] * any(observers.needs_observers(c) for p in spec.liveness for c in p.clauses)
-    return next(filter(None, (each.obstacle(spec, decl) for each in lists)), None)
+    tests: list[Callable[[ir.Spec, ir.InstanceDecl], str | None]] = [ALLOWED.obstacle]
+    tests += [fair_loss.ALLOWED.obstacle] * fair_loss.needs_losses(spec)
+    tests += [observers.obstacle] * any(observers.needs_observers(c) for p in spec.liveness for c in p.clauses)
+    return next(filter(None, (test(spec, decl) for test in tests)), None)
 
 
 def _observable(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Spec, list[PropertyResult]]:

@@ -39,7 +39,7 @@ class LivenessProperties:
     declared: list[ir.Liveness] = field(default_factory=list)
     rankings: list[ir.Ranking] = field(default_factory=list)
     scopes: dict[str, Scope] = field(default_factory=dict)
-    _taken: dict[Span, tuple[s.Taken, Scope]] = field(default_factory=dict)  # for the clause at this position
+    _taken: dict[Span, tuple[s.Taken, Scope, Sequence[ir.Expr]]] = field(default_factory=dict)  # by clause
 
     def enter(self) -> None:
         """Elaborate all formulas. Names of steps are resolved later, because formulas decide which steps there are."""
@@ -89,7 +89,9 @@ class LivenessProperties:
             message = "the choice of these names cannot depend on the state"
             self.symbols.report.add("Q0409", message, state.at, hint, *state.notes)
         scope = replace(scope, reads=Reads())
-        premise, goal = self.symbols.report.both(lambda: self._premise(tree, scope), lambda: self._goal(tree, scope))
+        premise, goal = self.symbols.report.both(
+            lambda: self._premise(tree, scope), lambda: self._goal(tree, scope, conditions)
+        )
         start = [self._formula(formula, scope) for formula in tree.initially]
         if conditions and premise is not None:
             premise = build.all_of([*conditions, premise])
@@ -98,13 +100,13 @@ class LivenessProperties:
         initially = build.all_of([*conditions, *start]) if start else None
         return ir.LeadsTo(binders, premise, goal, tree.span, _FORMS.get(tree.operator, "eventually"), initially), scope
 
-    def _goal(self, tree: s.TemporalClause, scope: Scope) -> ir.Expr:
+    def _goal(self, tree: s.TemporalClause, scope: Scope, conditions: Sequence[ir.Expr]) -> ir.Expr:
         if not isinstance(tree.goal, s.Taken):
             return self._formula(tree.goal, scope)
         if tree.operator in _FORMS:
             message, hint = f"`taken` cannot follow `{tree.operator}`", "write `always eventually taken …`"
             self.symbols.report.error("Q0424", message, tree.goal.span, hint)
-        self._taken[tree.span] = tree.goal, scope
+        self._taken[tree.span] = tree.goal, scope, conditions
         return build.truth(False, tree.goal.span)
 
     def _premise(self, tree: s.TemporalClause, scope: Scope) -> ir.Expr | None:

@@ -205,7 +205,7 @@ class _Elaborator:
             folded=self.proofs.folded,
             rankings=tuple(self.liveness.rankings),
             instances=instances,
-            initially=tuple(self.start.formulas),
+            initially=(*self.start.formulas, *self.steps.failures.definedness()),
         )
 
     # --- state, definitions, procedures -------------------------------------------------------------

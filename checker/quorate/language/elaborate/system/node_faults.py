@@ -22,6 +22,7 @@ from quorate.language.elaborate.system.interruptions import Interruptions
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
+from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
@@ -104,6 +105,15 @@ class Failures:
             if (fault := role.faults.get("byzantine")) is not None and fault.where is not None:
                 with self.symbols.report.recovering():
                     role.byzantine = self._byzantine(role, fault.where)
+
+    def definedness(self) -> Iterator[ir.Expr]:
+        """Initial conditions that evaluate for each node whether it is Byzantine, if that can fail.
+
+        In a guard, passing the end of an order would disable both the node's steps and its lies, without an error.
+        """
+        for node, lies in filter(None, (role.byzantine for role in self.symbols.roles.values())):
+            if not total(self.symbols, lies):
+                yield self.symbols.another(build.quantified("forall", (node,), generated.evaluated(self.symbols, lies)))
 
     def _byzantine(self, role: Role, where: s.ExprTree) -> tuple[ir.Binder, ir.Expr]:
         (node,), scope = self_binder(self.expressions, role, Scope(role=role))

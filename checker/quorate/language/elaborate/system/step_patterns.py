@@ -11,6 +11,7 @@ from quorate.language.elaborate.context import Failed, Reads, Scope
 from quorate.language.elaborate.formulas.binders import bind_all, local
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.steps import Steps, full_name
+from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.support.frozen import frozen
@@ -24,14 +25,19 @@ class StepPatterns:
     steps: Steps
     actions: Mapping[str, ir.ActionDecl]
 
-    def taken(self, tree: s.Taken, scope: Scope) -> tuple[ir.StepMatch, ...]:
-        """The steps of `taken`. A crash includes the crashes within steps."""
-        found = []
+    def taken(self, tree: s.Taken, scope: Scope, conditions: Sequence[ir.Expr]) -> tuple[ir.StepMatch, ...]:
+        """The steps of `taken`. A crash includes the crashes within steps.
+
+        An argument is evaluated only for bound names that satisfy the `conditions`.
+        """
+        found, symbols = [], self.ex.symbols
         for pattern in tree.steps:
             action = self._action(pattern, "taken")
             for each in (a for a in self.actions.values() if a is action or a.family == action.qualified):
                 same = replace(action, parameters=each.parameters[: len(action.parameters)])
-                found.append(ir.StepMatch(each.qualified, self._matches(pattern, same, scope)))
+                where = self._matches(pattern, same, scope)
+                guards = () if total(symbols, where) else map(symbols.another, conditions)
+                found.append(ir.StepMatch(each.qualified, build.all_of([*guards, where])))
         return tuple(found)
 
     def fair_choice(self, item: s.FairChoiceItem) -> list[ir.ActionDecl]:
