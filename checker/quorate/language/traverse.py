@@ -135,7 +135,7 @@ def expressions(statement: ir.Statement) -> Iterator[ir.Expr]:
 
 
 def everything(part: object) -> Iterator[object]:
-    """A part of a spec (or a sequence of parts) and everything in it: declarations, statements, expressions, and types."""
+    """A part of a spec (or a sequence of parts) and all in it: declarations, statements, expressions, and types."""
     todo = [part]
     while todo:
         yield (here := todo.pop())
