@@ -109,13 +109,18 @@ class OldConnections:
         return self._exist and not Networking(self.symbols).network.abstract
 
     def _sends(self, statements: Iterable[ir.Statement]) -> bool:
-        """Whether one of the statements sends a message that a crash of its sender loses."""
-        networking = Networking(self.symbols)
+        """Whether one of the statements sends a message that a crash of its sender loses, or that no role handles."""
+        networking, handled = Networking(self.symbols), self.symbols.handled
         assignments = [each for each in statements if isinstance(each, ir.Assign)]
+        recorded = (
+            decl
+            for decl in self.symbols.messages.values()
+            if decl.name not in handled or (networking.network.abstract and decl.sender == self.role.type)
+        )
+        if {networking.sent(decl, self._span).name for decl in recorded} & {each.variable for each in assignments}:
+            return True
         if networking.network.abstract:
-            own = (d for d in self.symbols.messages.values() if d.sender == self.role.type)
-            sets = {networking.sent(decl, self._span).name for decl in own if decl.name in self.symbols.handled}
-            return any(each.variable in sets for each in assignments)
+            return False
         names = {queues.name for queues, _ in self._queues()}
         values = (each.value for each in assignments if each.variable in names)
         return any(isinstance(part, ir.Enqueue) for value in values for part in subterms(value))
