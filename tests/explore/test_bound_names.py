@@ -78,3 +78,11 @@ def test_exported_fairness_has_these_values() -> None:
     assert "3" in exported("i in s union {3}")
     with pytest.raises(SpecError, match="no constant bounds"):
         exported("m in {Mark(x)}")
+
+
+def test_a_record_must_fit_its_range_for_each_value_of_a_constant() -> None:
+    text = CLIMB.format("forall r in {Rung(0)}: initially x == 0: eventually x >= r.height")
+    text = text.replace("action climb", "constant least: 0..1\nrecord Rung(height: least..2)\naction climb")
+    spec = load_source(Source("climb.spec", text)).spec
+    verdict = check(spec, spec.instances[0], Options(deadlock=False), engine=engine("interpreter"))
+    assert verdict.properties[-1].status is Status.UNKNOWN

@@ -20,6 +20,7 @@ CLIMB = "action climb\n    fair\n    now := now.next\n"
 FINISH = "action finish(b in marked)\n    fair\n    done := true\nliveness L\n    eventually done\n"
 JUMP = "action jump(b in Level)\n    fair\n    require b > now\n    now := b\n    done := not done\n"
 LAST = "liveness L\n    eventually forall b in Level: b <= now\n"
+AFTER = "state after_: Map[Level, Level?] = [b in Level -> if (exists c in Level: c > b) then b.next else none]\n"
 AGAIN = "liveness L\n    always eventually done\n"
 STEPPED = "action back\n    require false\n    now := now.next\n"
 CHAIN = "".join(f"exists x{n + 1} in Level: x{n + 1} > x{n} and " for n in range(8))
@@ -43,6 +44,33 @@ action spread
 action finish
     fair
     require exists b in Level: not b in marked
+    done := true
+liveness L
+    eventually done
+""",
+    "a fold along a table": f"""{AFTER}state first: Level? = zero
+action finish
+    fair
+    require (fold k in 1..150 from a = first: if a == none then a else after_[the a]) != none
+    done := true
+liveness L
+    eventually done
+""",
+    "a closure along a table": f"""{AFTER}state free: Set[Level] = {{}}
+action scan
+    free := reach x in {{now}} by after_[x]
+action finish
+    fair
+    require size(free) >= 140
+    done := true
+liveness L
+    free != {{}} leads to done
+""",
+    "the greatest element": f"define top = max b in Level\n{CLIMB}liveness L\n    eventually now == top\n",
+    "an assumed last element": f"assume exists b in Level: forall c in Level: c <= b\n{CLIMB}{LAST}",
+    "a test for a last element": f"""{CLIMB}action finish
+    fair
+    require forall b in Level: exists c in Level: c > b
     done := true
 liveness L
     eventually done

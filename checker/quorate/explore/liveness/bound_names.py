@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
+from itertools import product
 from typing import assert_never
 
 from quorate.interpret.closures import Env
@@ -43,10 +44,10 @@ def values_of(interpreter: Interpreter, clause: ir.LeadsTo) -> dict[int, list[Va
 
 def with_exact_ranges(interpreter: Interpreter, clause: ir.LeadsTo) -> ir.LeadsTo | None:
     """The clause with types that have all values of its names. None if a record has a field outside of its range."""
-    values, domains = values_of(interpreter, clause), interpreter.instance.worlds[0].domains
+    values = values_of(interpreter, clause)
     binders = [replace(b, type=_hull(b.type, values[b.uid], b.span)) if b.uid in values else b for b in clause.binders]
-    for binder in binders:
-        if (outside := domains.outside(binder.type)) and any(map(outside, values.get(binder.uid, ()))):
+    for world, binder in product(interpreter.instance.worlds, binders):  # a range can depend on constants
+        if (outside := world.domains.outside(binder.type)) and any(map(outside, values.get(binder.uid, ()))):
             return None
     return replace(clause, binders=tuple(binders))
 

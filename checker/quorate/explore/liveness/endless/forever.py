@@ -8,18 +8,23 @@ is true for that many rounds is true for all.
 
 This needs that `Reach` can measure the steps and the formulas, and that the part of the word which the run has not
 reached has only one letter. A run shows nothing about that part, so the constants and initial states must be uniform.
+
+These words are finite. So the argument assumes that the spec does not test whether an order has a last element.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from typing import NamedTuple
 
 from quorate.explore.liveness.endless.facts import Element, StatePart
 from quorate.explore.liveness.endless.reach import Reach
 from quorate.explore.liveness.endless.start import Start
 from quorate.explore.liveness.endless.unrolling import RepeatedRun
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import binders, children, reached
 from quorate.support.frozen import frozen
 
 
@@ -102,10 +107,30 @@ def _needed(run: RepeatedRun, moving: list[str], window: int) -> tuple[float, fl
     system, target = run.system, run.view.target
     spec = system.bounds.spec
     start = Start(spec, system.facts.orders)
-    if system.bounds.counted or start.has_tables or start.formulas:
+    if system.bounds.counted or not start.is_uniform:
         return math.inf, math.inf
     assumed = (clause for p in spec.properties if p.kind == "assume" for clause in p.clauses)  # they can end an order
     formulas = [target.clause.goal, *target.property_.assumed, *assumed]
+    if _asks_for_the_last(start, (spec.actions, formulas)):
+        return math.inf, math.inf
     near, every = Reach(spec, formulas, moving), Reach(spec, formulas, system.facts.orders)
     rounds = (window + near.neighbours()) * 2 ** near.quantifiers() + 2 * window
     return rounds, (1 + every.neighbours()) * 2 ** every.quantifiers()
+
+
+def _asks_for_the_last(start: Start, root: object) -> bool:
+    """Whether a `max`, or a quantifier within another one, ranges over all elements and only compares them."""
+
+    def over_all(within: object) -> Iterator[ir.Expr]:
+        parts = (part for part in reached(start.spec, within) if isinstance(part, ir.Expr))
+        return (part for part in parts if any(b.domain is None and start.has_elements(b.type) for b in binders(part)))
+
+    def only_compares(expr: ir.Expr) -> bool:
+        parts = (part for part in reached(start.spec, expr) if isinstance(part, ir.Expr))
+        return not any(isinstance(part.type, ty.Set | ty.Map | ty.Seq | ty.Bag) for part in parts if part is not expr)
+
+    return any(
+        (isinstance(outer, ir.Extreme) and outer.kind == "max" and only_compares(outer))
+        or any(map(only_compares, over_all(tuple(children(outer)))))
+        for outer in over_all(root)
+    )

@@ -33,6 +33,9 @@ def room(spec: ir.Spec, orders: Mapping[str, int]) -> int | None:
     def distance(reach: Reach, period: int = 1) -> float:
         return (period + reach.neighbours()) * 2 ** reach.quantifiers()
 
+    repeated = (part for part in reached(spec, spec.actions) if isinstance(part, ir.Fold | ir.Closure | ir.Recursive))
+    if not start.is_uniform and any(start.has_elements(part.type) for part in repeated):
+        return None  # it can follow a table for any distance
     for part in reached(spec, [_computed(path) for path in paths if _updates_table(start, path)]):
         if not isinstance(part, ir.SetOf | ir.MapOf) or not any(_is_whole(start, each) for each in binders(part)):
             continue
@@ -56,7 +59,7 @@ class _Beyond(Reach):
     def __init__(self, spec: ir.Spec, formulas: Iterable[ir.Expr], start: Start, *, stored: bool) -> None:
         super().__init__(spec, formulas, start.orders)
         self._start, self._stored = start, stored
-        self._is_uniform = not start.has_tables and not start.formulas
+        self._is_uniform = start.is_uniform
 
     def _depth(self, expr: ir.Expr) -> float:
         match expr:

@@ -13,7 +13,7 @@ from quorate.support.frozen import frozen
 
 @frozen
 class Start:
-    """Without `has_tables` and `formulas`, the start is uniform: it says the same about all but the stored elements."""
+    """A start `is_uniform` if it says the same about all but the stored elements."""
 
     spec: ir.Spec
     orders: Collection[str]
@@ -33,6 +33,10 @@ class Start:
         """The initial values and conditions that are not known to be uniform."""
         values = (variable.initial for variable in self.spec.variables if variable.initial is not None)
         return [expr for expr in (*values, *self.spec.initially) if not self._is_uniform(expr)]
+
+    @property
+    def is_uniform(self) -> bool:
+        return not self.has_tables and not self.formulas
 
     def has_elements(self, type_: ty.Type) -> bool:
         return any(isinstance(part, ty.Order) and part.name in self.orders for part in ty.types_in(type_, self.spec))
