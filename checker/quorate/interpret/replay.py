@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import chain, pairwise
 from math import comb
 
+from quorate.interpret.connecting import steps_between
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import Interpreter, State, Taken
@@ -61,8 +62,8 @@ def step_between(
     interpreters: Sequence[Interpreter], before: State, after: State, number: int, excluded: Collection[int] = ()
 ) -> Taken:
     """The first step between two states that is not of the actions `excluded`. Raises NotARun, with its `number`."""
-    for taken in chain.from_iterable(each.taken(before) for each in interpreters):
-        if taken.state == after and taken.action not in excluded:
+    for taken in chain.from_iterable(steps_between(each, before, after) for each in interpreters):
+        if taken.action not in excluded:
             return taken
     raise NotARun(f"no step leads from state {number - 1} to state {number}")
 
@@ -78,7 +79,7 @@ def trace_of_steps(
     writer = TraceWriter(interpreter, start)
     states = (start, *(each.state for each in taken))
     steps = tuple(map(writer.step, states, taken))
-    used = (*clauses, *(interpreter.spec.actions[each.action] for each in taken))
+    used = (*clauses, *(interpreter.spec.actions[action] for action in {each.action for each in taken}))
     world = interpreter.world(start)
     constants = tuple((name, writer.constant(name, value)) for name, value in interpreter.instance.constants(world))
     shown = tuple(map(writer.state, states))

@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from quorate.explore.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.interpret.closures import Env
+from quorate.interpret.connecting import steps_between
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun, consumed
 from quorate.interpret.runs import Run
@@ -65,7 +66,7 @@ def check_steps(interpreter: Interpreter, run: Run) -> None:
     if not interpreter.is_initial(run.start):
         raise NotARun("the first state is not an initial state")
     for number, (before, step) in enumerate(zip(run.states, run.steps, strict=False), start=1):
-        if step not in interpreter.steps(before):
+        if step not in steps_between(interpreter, before, step.state):
             raise NotARun(f"step {number} is not enabled")
         if _takes_lost_message(interpreter.spec, before, step):
             raise NotARun(f"step {number} takes a message that is not in transit")
