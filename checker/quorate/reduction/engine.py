@@ -55,13 +55,13 @@ def explore(
 
     def attempt(wider: Problem) -> ReducedAnswer:
         searched = search(wider, split(wider), options, report, reductions=reductions, clock=clock)
-        answer = _answer(problem, wider, searched)
+        answer = _answer(problem, wider, searched, options)
         if answer.end is not End.COMPLETE or not has_cut_steps(wider):
             return answer
         further = with_cut_steps(wider)
         searched = search(further, split(further), options, report, reductions=reductions, clock=clock)
         declared = further if wider is problem else with_cut_steps(problem)
-        return _with_cut_findings(problem, answer, _answer(declared, further, searched))
+        return _with_cut_findings(problem, answer, _answer(declared, further, searched, options))
 
     wider = with_smaller_ghosts(widened(problem))
     answer = attempt(lenient := with_repeated_lies(wider))
@@ -107,8 +107,8 @@ def _settled(answer: ReducedAnswer, plain: Answer) -> ReducedAnswer:
     return replace(answer, end=end, found=tuple(found.values()), unconfirmed=answer.unconfirmed - found.keys())
 
 
-def _answer(problem: Problem, wider: Problem, searched: Searched) -> ReducedAnswer:
-    found = {each.subject: _replayed(problem, wider, each) for each in searched.found}
+def _answer(problem: Problem, wider: Problem, searched: Searched, options: Options) -> ReducedAnswer:
+    found = {each.subject: _replayed(problem, wider, each, options) for each in searched.found}
     taken = {a.qualified for a, has in zip(wider.interpreter.spec.actions, searched.taken, strict=True) if has}
     actions = problem.interpreter.spec.actions
     return ReducedAnswer(
@@ -135,16 +135,16 @@ def _with_cut_findings(problem: Problem, answer: ReducedAnswer, further: Reduced
     return replace(answer, end=further.end, found=tuple(found.values()), unconfirmed=unsettled - found.keys())
 
 
-def _replayed(problem: Problem, wider: Problem, found: Found) -> Found | None:
+def _replayed(problem: Problem, wider: Problem, found: Found, options: Options) -> Found | None:
     """The finding with a sliced run of the declared problem, or None if no such run is found."""
     if not found.run:
         return found
-    run = sliced(wider, found.subject, Run.from_states(wider.interpreter, found.run))
+    run = sliced(wider, found.subject, Run.from_states(wider.interpreter, found.run), options.budget)
     if wider is not problem:
         declared = as_declared(problem, found.subject, wider.interpreter, run)
         if declared is None:
             return None
-        run = sliced(problem, found.subject, declared)
+        run = sliced(problem, found.subject, declared, options.budget)
     return Found(found.subject, run.states)
 
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import heapq
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass
 from functools import partial
 from itertools import count
 
@@ -15,9 +16,13 @@ from quorate.interpret.execute import ends
 from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
+from quorate.support.budget import UNLIMITED, Budget
 
+LEAST_SLICING, SLICING_FACTOR = 20_000, 30
+"""The steps that slicing may repeat even if it is late, and the further ones for each step of the run."""
 MOST_TRIES = 2_000
-"""The most states that a replay on the declared network expands. After it, a plain search looks for the finding."""
+"""The most states that a replay on the declared network expands, besides one for each step of its guide. After it, a
+plain search looks for the finding."""
 _SAME_COST, _FOLLOWING_COST = -3, -2
 """The costs of the next step of the guide, with the same picks or with others. They are negative to reward progress."""
 _SKIPPING_COST, _CLEARING_COST, _OTHER_COST = 1, 1, 3
@@ -28,32 +33,73 @@ _SKIPPING_COST, _CLEARING_COST, _OTHER_COST = 1, 1, 3
 # --- slicing ----------------------------------------------------------------------------------------
 
 
-def sliced(problem: Problem, subject: int, run: Run) -> Run:
+def sliced(problem: Problem, subject: int, run: Run, budget: Budget = UNLIMITED) -> Run:
     """The run without the steps that its finding does not need. Raises NotARun if it does not show the finding.
 
-    No single step can then be left out, with those that this disables, and neither can all steps of a node.
+    No single step can then be left out, with those that this disables, and neither can all steps of a node. But the
+    work is linear in the length of the run, and ends with the budget. So a long run can keep such steps.
     """
-    interpreter, shows = problem.interpreter, partial(problem.shows, subject)
-
-    def without(run: Run, dropped: Sequence[int]) -> Run:
-        first = dropped[0]
-        rest = (step for i, step in enumerate(run.steps) if i > first and i not in dropped)
-        shorter = Run(run.start, (*run.steps[:first], *_repeated(interpreter, run.states[first], rest)))
-        return shorter if shows(shorter.states) else run
-
-    if not shows(run.states):
+    if not problem.shows(subject, run.states):
         raise NotARun("the reported run does not show its finding")
+    slicing = _Slicing(problem, subject, run, budget, LEAST_SLICING + SLICING_FACTOR * len(run.steps))
     while True:
-        length = len(run.steps)
-        for i in reversed(range(length)):
-            run = without(run, [i]) if i < len(run.steps) else run
-        for node in dict.fromkeys(_node(interpreter, step) for step in run.steps):
-            own = [i for i, step in enumerate(run.steps) if _node(interpreter, step) == node]
-            run = without(run, own) if own else run
-        states = run.states
-        run = Run(run.start, run.steps[: next(n for n in count() if shows(states[max(0, n - 1) : n + 1]))])
-        if len(run.steps) == length:
-            return run
+        length = len(slicing.run.steps)
+        if length * length > slicing.most:  # the work would end before each single step was tried
+            slicing.drop_nodes()
+            for size in (length >> shift for shift in range(1, length.bit_length() - 1)):
+                slicing.drop_blocks(size)
+        slicing.drop_blocks(1)
+        slicing.drop_nodes()
+        slicing.drop_end()
+        if len(slicing.run.steps) == length or not slicing.goes_on:
+            return slicing.run
+
+
+@dataclass
+class _Slicing:
+    """The shortest `run` so far. `repeated` counts the steps that were tried again, of which there may be `most`."""
+
+    problem: Problem
+    subject: int
+    run: Run
+    budget: Budget
+    most: int
+    repeated: int = 0
+
+    @property
+    def goes_on(self) -> bool:
+        return self.repeated < LEAST_SLICING or (self.repeated < self.most and not self.budget.is_late)
+
+    def drop_blocks(self, size: int) -> None:
+        for first in reversed(range(0, len(self.run.steps), size)):
+            self._drop(range(first, min(first + size, len(self.run.steps))))
+
+    def drop_nodes(self) -> None:
+        node_of = partial(_node, self.problem.interpreter)
+        for node in dict.fromkeys(map(node_of, self.run.steps)):
+            self._drop({i for i, step in enumerate(self.run.steps) if node_of(step) == node})
+
+    def drop_end(self) -> None:
+        states = self.run.states
+        needed = next(n for n in count() if self.problem.shows(self.subject, states[max(0, n - 1) : n + 1]))
+        self.run = Run(self.run.start, self.run.steps[:needed])
+
+    def _drop(self, dropped: Collection[int]) -> None:
+        """Leave out the steps at these places, if the run then still shows the finding."""
+        if not dropped or not self.goes_on:
+            return
+        first, steps = min(dropped), self.run.steps
+        self.repeated += len(steps) - first
+        rest = (steps[i] for i in range(first, len(steps)) if i not in dropped)
+        state = steps[first - 1].state if first else self.run.start
+        shorter = Run(self.run.start, (*steps[:first], *_repeated(self.problem.interpreter, state, rest)))
+        if self.problem.shows(self.subject, _end(shorter)):
+            self.run = shorter
+
+
+def _end(run: Run) -> tuple[State, ...]:
+    """The last two states, or the only one."""
+    return Run(run.start, run.steps[-2:]).states[-2:]
 
 
 def _node(interpreter: Interpreter, step: Taken) -> tuple[str, object] | None:
@@ -100,9 +146,9 @@ def as_declared(problem: Problem, subject: int, wider: Interpreter, guide: Run) 
     order = count()
     todo: list[tuple[int, int, int, Run]] = [(0, 0, 0, Run(start, ()))]
     seen: set[tuple[int, tuple[State, ...]]] = set()
-    while todo and len(seen) < MOST_TRIES:
+    while todo and len(seen) < MOST_TRIES + len(wanted):
         cost, _, done, run = heapq.heappop(todo)
-        end = run.states[-2:]
+        end = _end(run)
         if (done, end) in seen:
             continue
         seen.add((done, end))
