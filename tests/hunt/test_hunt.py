@@ -14,7 +14,7 @@ from quorate.hunt.hunt import hunt, question_of
 from quorate.hunt.rounds import PORTFOLIO, Hunt, search
 from quorate.native import build
 from quorate.source import SpecError
-from quorate.support.budget import Budget
+from quorate.support.budget import Budget, Stopped
 from quorate.support.machine import memory_used
 from quorate.verdict import Assurance, Outcome, Status
 
@@ -84,6 +84,27 @@ def test_shortening_ends_if_the_shortest_run_is_not_the_cheapest(monkeypatch):
     monkeypatch.setattr(shortening, "SHRINK_STEPS", 10_000)
     monkeypatch.setattr(shortening, "_shrunk", lambda *arguments: (next(attempts), shrunk(*arguments))[1])
     assert steps(hunted(DETOUR, threads=1), "Away") == 1
+
+
+@pytest.mark.parametrize(("stop", "cut"), [(KeyboardInterrupt(), "interrupted"), (Stopped("time"), "")])
+def test_shortening_shows_progress_and_gives_what_it_has_when_it_is_stopped(stop, cut):
+    stages = []
+
+    def watch(progress):
+        if progress.stage:
+            stages.append(progress.stage)
+            raise stop
+
+    verdict = hunted(progress=watch)
+    assert len(stages) == 1 and stages[0].startswith("shortening a run of ")
+    assert (result(verdict, "Closed").status, verdict.cut) == (Status.VIOLATED, cut)
+    assert steps(verdict, "Closed") > 30
+    assert ("the time ran out while the run was made shorter" in verdict.notes) == (not cut)
+
+
+def test_the_work_of_shortening_has_a_limit(monkeypatch):
+    monkeypatch.setattr(shortening, "MOST_OFFERS", 4)
+    assert steps(hunted(), "Closed") > 30
 
 
 def test_a_seed_repeats_a_hunt_on_any_number_of_threads():

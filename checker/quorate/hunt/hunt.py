@@ -55,7 +55,7 @@ def hunt(
             raise uncompiled(reason) from None
         verdict = verdict_of(question, answer, plan, options)
     checked = for_instance(spec, decl)
-    verdict = replace(verdict, notes=(*verdict.notes, *unchecked_history(spec, decl, question.interpreter.spec)))
+    verdict = replace(verdict, notes=(*answer.notes, *unchecked_history(spec, decl, question.interpreter.spec)))
     if checked.liveness and verdict.assurance is Assurance.SAMPLED and not verdict.violations:
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason="a hunt does not check liveness")
     return with_unchecked_liveness(verdict, checked)

@@ -21,7 +21,7 @@ from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.simulate import WalkProgress
 from quorate.hunt.novelty import NoveltyWalker
-from quorate.hunt.shortening import OnStop, shortened, tidied
+from quorate.hunt.shortening import shortened, tidied
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy
 from quorate.interpret.interpreter import State
 from quorate.native.build import compiler_notes
@@ -30,7 +30,7 @@ from quorate.native.kernels import MOST_ROOM
 from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import LabelledRun, Walking, WalkResult, WalkTask, first_room
 from quorate.support import machine
-from quorate.support.budget import STOPS, Cause, Stopwatch
+from quorate.support.budget import STOPS, Budget, Cause, Stopwatch, stop_for
 from quorate.support.frozen import frozen
 
 ENGINE = "hunt"
@@ -52,6 +52,9 @@ ROUND_MEMORY = 128 << 20
 
 LEAST_MEMORY = 24 << 20
 """If a round would get fewer bytes, fewer threads are used."""
+
+LEAST_SHORTENING = 1.0
+"""The seconds for making runs shorter, if the budget has fewer left."""
 
 
 @frozen
@@ -220,9 +223,14 @@ class _Hunter:
 
     def answer(self, end: End) -> Answer:
         stops: list[Cause] = []
-        found = [Found(subject, self._shrunk(subject, stops.append)) for subject in self.found]
+        left = self.options.budget.seconds_left
+        budget = Budget(None if left is None else max(left, LEAST_SHORTENING))
+        found = [Found(subject, self._shrunk(subject, budget, stops)) for subject in self.found]
         end = End.INTERRUPTED if "interrupted" in stops else end
         dropped = f"{self.dropped:,} steps were left out, because a collection or a queue was too large"
+        notes = [dropped] if self.dropped and end not in (End.FOUND, End.COMPLETE) else []
+        if "time" in stops and end is End.FOUND:
+            notes.append("the time ran out while the run was made shorter")
         return Answer(
             end=end,
             states=self.states,
@@ -235,15 +243,25 @@ class _Hunter:
             found=tuple(sorted(found, key=lambda each: (len(each.run), each.subject))),
             seconds=self.clock.seconds,
             engine=ENGINE,
-            notes=(*([dropped] if self.dropped and end not in (End.FOUND, End.COMPLETE) else []), *compiler_notes()),
+            notes=(*notes, *compiler_notes()),
             preserves=Preserves.DEADLOCKS,
         )
 
-    def _shrunk(self, subject: int, on_stop: OnStop) -> tuple[State, ...]:
+    def _shrunk(self, subject: int, budget: Budget, stops: list[Cause]) -> tuple[State, ...]:
+        """The run to a subject. After one of the `stops`, it is made no shorter."""
+
+        def watch(length: int) -> None:
+            if stops:
+                raise stop_for(stops[0])
+            budget.check_time()
+            if self.report is not None:
+                stage = f"shortening a run of {length:,} steps"
+                self.report(WalkProgress(self.states, self.steps, self.depth, 0, self.clock.seconds, stage=stage))
+
         walker, used, labelled = self.found[subject]
         matters = subject < 0 or self.question.goals[subject].is_violation or walker.stop_on(subject)
         seed = self.plan.seed if subject == self.question.target else 0  # each hunt ends in another state of a waypoint
         if not matters:
-            return tidied(walker, subject, labelled, seed, on_stop)
+            return tidied(walker, subject, labelled, seed, stops.append, watch)
         task = WalkTask((labelled.start,), seed, self.plan.steps, self.memory)
-        return shortened(walker, subject, labelled, used, task, on_stop)
+        return shortened(walker, subject, labelled, used, task, stops.append, watch)

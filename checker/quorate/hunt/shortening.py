@@ -7,17 +7,17 @@ starts from the states of the run and may take fewer costly steps.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from random import Random
-from typing import TypeAlias
+from typing import TypeAlias, TypeVar
 
 from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.strategies import Strategy, usual_strategy
 from quorate.interpret.interpreter import State
 from quorate.native.engine import EVERY
 from quorate.native.library import in_thread
-from quorate.native.walks.walker import LabelledRun, WalkTask
-from quorate.support.budget import Cause
+from quorate.native.walks.walker import LabelledRun, Walking, WalkTask
+from quorate.support.budget import STOPS, Cause, cause_of
 
 SHRINK_STEPS = 1_000_000
 """The steps without success after which shrinking a counterexample ends. More give shorter runs, and a later report."""
@@ -27,13 +27,30 @@ TIDY_STEPS = 10_000
 REHUNT_FACTOR = 150
 """The most steps of a new hunt, in units of the square of the length of the run: a short run has few alternatives."""
 
+MOST_OFFERS = 20_000_000
+"""The limit on the work for one run, in enabled steps that the model lists. Its time follows these more than the steps
+that are taken, and unlike time, they are the same whenever a seed is repeated."""
+
 OnStop: TypeAlias = Callable[[Cause], None]
 """Called when the work is stopped. The result is then the shortest run so far."""
 
+Watch: TypeAlias = Callable[[int], None]
+"""Called from time to time with the steps of the shortest run so far. It can end the work with one of `STOPS`."""
 
-def tidied(walker: NoveltyWalker, subject: int, labelled: LabelledRun, seed: int, on_stop: OnStop) -> tuple[State, ...]:
+_T = TypeVar("_T")
+
+
+def tidied(
+    walker: NoveltyWalker,
+    subject: int,
+    labelled: LabelledRun,
+    seed: int,
+    on_stop: OnStop,
+    watch: Watch = lambda _: None,
+) -> tuple[State, ...]:
     """The states of a run to the subject, without the steps that are easy to delete."""
-    return _shrunk(walker, subject, labelled, TIDY_STEPS, seed, on_stop)[1]
+    work = _Work(on_stop, watch, labelled.length, MOST_OFFERS // 4)
+    return _shrunk(walker, subject, labelled, TIDY_STEPS, seed, work)[1]
 
 
 def shortened(
@@ -43,36 +60,59 @@ def shortened(
     successful: Strategy | None,
     task: WalkTask,
     on_stop: OnStop,
+    watch: Watch = lambda _: None,
 ) -> tuple[State, ...]:
     """The states of a short run to the subject. Without the strategy that found the run, there are no new hunts."""
-    labelled, states = _shrunk(walker, subject, labelled, SHRINK_STEPS, task.seed, on_stop)
+    work = _Work(on_stop, watch, labelled.length, MOST_OFFERS)
+    labelled, states = _shrunk(walker, subject, labelled, SHRINK_STEPS, task.seed, work)
     if successful is None:
         return states
     chance = Random(task.seed)
-    for each in (successful, usual_strategy(walker.facts, chance)):
-        # Each new hunt saves a costly step, but shrinking may bring it back.
-        beaten, most = set[LabelledRun](), labelled.length
-        while labelled not in beaten and len(beaten) <= most:
-            beaten.add(labelled)
-            steps = min(task.steps, REHUNT_FACTOR * labelled.length**2)
-            again = replace(task, seed=chance.getrandbits(64), steps=steps, only=subject)
-            walking = walker.novelty(again, each, best_run=labelled)
-            result = in_thread(walking.run, lambda: None, EVERY, walking.stop)
-            if walking.stopped:
-                on_stop(walking.stopped)
-                return states
-            if subject not in result.found:
-                break
-            labelled, others = _shrunk(walker, subject, result.found[subject], SHRINK_STEPS, task.seed, on_stop)
-            states = min(states, others, key=len)
+    try:
+        for each in (successful, usual_strategy(walker.facts, chance)):
+            # Each new hunt saves a costly step, but shrinking may bring it back.
+            beaten, most = set[LabelledRun](), labelled.length
+            while labelled not in beaten and len(beaten) <= most and work.offers_left:
+                beaten.add(labelled)
+                steps = min(task.steps, REHUNT_FACTOR * labelled.length**2)
+                again = replace(task, seed=chance.getrandbits(64), steps=steps, only=subject)
+                walking = walker.novelty(again, each, best_run=labelled)
+                found = work.done(walking, walking.run).found
+                if subject not in found:
+                    break
+                labelled, others = _shrunk(walker, subject, found[subject], SHRINK_STEPS, task.seed, work)
+                states = min(states, others, key=len)
+    except STOPS as stop:
+        on_stop(cause_of(stop))
     return states
 
 
+@dataclass
+class _Work:
+    """The work on one run, whose shortest form so far has `length` steps. A stop leaves no offers."""
+
+    on_stop: OnStop
+    watch: Watch
+    length: int
+    offers_left: int
+
+    def done(self, walking: Walking, function: Callable[[], _T]) -> _T:
+        """The result of the function that runs this search."""
+        try:
+            self.watch(self.length)
+        except STOPS as stop:
+            walking.stop(cause_of(stop))
+        result = in_thread(function, lambda: self.watch(self.length), EVERY, walking.stop)
+        self.offers_left = 0 if walking.stopped else max(0, self.offers_left - walking.counts.offers)
+        if walking.stopped:
+            self.on_stop(walking.stopped)
+        return result
+
+
 def _shrunk(
-    walker: NoveltyWalker, subject: int, labelled: LabelledRun, effort: int, seed: int, on_stop: OnStop
+    walker: NoveltyWalker, subject: int, labelled: LabelledRun, effort: int, seed: int, work: _Work
 ) -> tuple[LabelledRun, tuple[State, ...]]:
-    shrinking = walker.shrinking(subject, labelled, effort, seed)
-    states = in_thread(shrinking.states, lambda: None, EVERY, shrinking.stop)
-    if shrinking.stopped:
-        on_stop(shrinking.stopped)
+    shrinking = walker.shrinking(subject, labelled, effort, seed, work.offers_left)
+    states = work.done(shrinking, shrinking.states)
+    work.length = min(work.length, len(states) - 1)
     return shrinking.labelled, states

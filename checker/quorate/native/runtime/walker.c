@@ -18,6 +18,7 @@ static inline bool wanted(const Worker *w, uint32_t finding) { return w->wanted[
 
 static inline void offer(Worker *w, uint64_t key, uint64_t party, bool costly)
 {
+    w->offers++;
     w->offered.key = key;
     w->offered.party = (uint32_t)party;
     w->offered.costly = costly;

@@ -26,7 +26,7 @@ class CTask(ctypes.Structure):
 
 class CCounts(ctypes.Structure):
     _fields_ = (
-        *((name, c_uint64) for name in ("steps", "states", "walks", "dropped")),
+        *((name, c_uint64) for name in ("steps", "states", "walks", "dropped", "offers")),
         *((name, POINTER(c_uint64)) for name in ("taken", "discovered", "bounds")),
         ("runs", POINTER(CRun)),
         ("depth", c_uint32),

@@ -137,9 +137,14 @@ class Walker:
         """Walks without memory. The limit on steps is that of each walk."""
         return Walking(self, task, self.searches.sample, c_uint64(min(walks, _UNLIMITED)))
 
-    def shrinking(self, subject: int, labelled: LabelledRun, effort: int, seed: int = 0) -> Shrinking:
-        """The search for a shorter run to a subject. It ends after `effort` steps without success; 0 keeps the run."""
-        return Shrinking(self, subject, labelled, effort, seed)
+    def shrinking(
+        self, subject: int, labelled: LabelledRun, effort: int, seed: int = 0, offers: int = _UNLIMITED
+    ) -> Shrinking:
+        """The search for a shorter run to a subject. It ends after `effort` steps without success; 0 keeps the run.
+
+        It also ends when the model has made so many `offers` of steps.
+        """
+        return Shrinking(self, subject, labelled, effort, seed, offers)
 
     def stop_on(self, subject: int, only: int | None = None) -> Stop:
         """Whether finding a subject ends a search, which may be for `only` one."""
@@ -209,12 +214,14 @@ class Walking:
 class Shrinking(Walking):
     """The search for a shorter run. If it is stopped, the result is the shortest one so far."""
 
-    def __init__(self, walker: Walker, subject: int, labelled: LabelledRun, effort: int, seed: int) -> None:
+    def __init__(
+        self, walker: Walker, subject: int, labelled: LabelledRun, effort: int, seed: int, offers: int
+    ) -> None:
         start = _packed(walker.program, labelled.start)
         self._start, self._size, self._run = labelled.start, len(start), labelled.for_c()
         self._subject = subject
         self._states = ctypes.create_string_buffer(start, self._size * (self._run.length + 1))
-        arguments = walker.subjects.index(subject), byref(self._run), self._states
+        arguments = walker.subjects.index(subject), c_uint64(offers), byref(self._run), self._states
         super().__init__(
             walker, WalkTask((labelled.start,), seed, effort, _UNLIMITED), walker.searches.shrink, *arguments
         )

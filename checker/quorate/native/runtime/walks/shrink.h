@@ -14,6 +14,7 @@
 typedef struct {
     Walk walk;
     uint32_t finding;
+    uint64_t most_offers;
     Run *run;
     uint64_t *states; /* of the run */
 
@@ -97,7 +98,8 @@ static void put_in(Shrinking *s, uint32_t *count, uint32_t at, Label label)
 
 HOT bool goes_on(const Shrinking *s, uint64_t steps)
 {
-    return s->run->length && s->walk.counts->steps < steps && !*s->walk.task->stop;
+    return s->run->length && s->walk.counts->steps < steps && s->walk.worker.offers < s->most_offers
+           && !*s->walk.task->stop;
 }
 
 /* Delete blocks of steps, first long ones, until that changes nothing. */

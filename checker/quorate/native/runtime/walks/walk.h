@@ -35,7 +35,7 @@ typedef struct {
 
 /* Other threads read the counts while the search runs. `states` are distinct; a hunt counts only those that it keeps. */
 typedef struct {
-    uint64_t steps, states, walks, dropped;
+    uint64_t steps, states, walks, dropped, offers;
     uint64_t *taken, *discovered, *bounds;
     Run *runs; /* for each finding; see `forget` */
     uint32_t depth;
@@ -147,6 +147,7 @@ static __attribute__((noinline)) int perform(Walk *walk, const Task *task, Count
         walk->end = search(walk);
     }
     counts->dropped = walk->worker.dropped;
+    counts->offers = walk->worker.offers;
     while (walk->blocks.older != &walk->blocks) release(walk, walk->blocks.older + 1);
     return walk->end;
 }

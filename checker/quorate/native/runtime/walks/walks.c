@@ -16,9 +16,9 @@ int sample(const Task *task, Counts *counts, uint64_t walks)
 }
 
 /* Shrink a run in place, and write its states after the first one in `states`. */
-int shrink(const Task *task, Counts *counts, uint32_t finding, Run *run, uint64_t *states)
+int shrink(const Task *task, Counts *counts, uint32_t finding, uint64_t most_offers, Run *run, uint64_t *states)
 {
-    Shrinking search = {.finding = finding, .run = run, .states = states};
+    Shrinking search = {.finding = finding, .most_offers = most_offers, .run = run, .states = states};
     return perform(&search.walk, task, counts, shrink_run);
 }
 
