@@ -45,8 +45,10 @@ def action_function(
     escape = Escape(_left("undefined", FAULT, number), lambda bound: _left("cut", c.Bound(bound)))
     body: c.Body = ()
     found = cp.paths(encoding.analysis.spec, action)
+    counters = frozenset(v.name for v in encoding.analysis.spec.variables if v.kind == "limit")
+    gates = None if nodes is None else Gates(nodes, action, counters)
     if found and fairness and action.fairness is not None:
-        steps = _Steps(ExpressionLowering(encoding, escape, state), number, touch)
+        steps = _Steps(ExpressionLowering(encoding, escape, state), number, touch, gates)
         spec = encoding.analysis.spec
         leader = fair_leaders(spec)[number]
         if leader != number and parameter_shapes(encoding, action) != parameter_shapes(encoding, spec.actions[leader]):
@@ -55,8 +57,6 @@ def action_function(
     elif found:
         parameters, found = without_defined(action.parameters, found, encoding.analysis)
         empty = _may_be_empty(encoding, parameters)
-        counters = frozenset(v.name for v in encoding.analysis.spec.variables if v.kind == "limit")
-        gates = None if nodes is None else Gates(nodes, action, counters)
         body = _Steps(ExpressionLowering(encoding, escape, state), number, touch, gates).function_body(
             parameters, empty, fork(found)
         )
@@ -140,7 +140,10 @@ class _Steps:
             if not self.lower.total(domain.operand if isinstance(domain, ir.Subsets) else domain):
                 raise Unsupported("the choices for a parameter of a fair step can be undefined")
             openings = choices(self.lower, left[0])
-            return nested(openings, (c.Attempt(self.in_groups(left[1:], action, leader, tree)),))
+            gates = None if self.gates is None else self.gates.after(self.lower.names[left[0].uid])
+            admission = () if gates is None else gates.admission()
+            rest = replace(self, gates=gates).in_groups(left[1:], action, leader, tree)
+            return nested(openings, (c.Attempt((*admission, *rest)),))
         group = group_of(self.lower.names[binder.uid] for binder in action.fair_parameters)
         steps, fairness = self.function_body((), (), tree), action.fairness
         if fairness is None or fairness.where is None:
