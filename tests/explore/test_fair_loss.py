@@ -9,7 +9,9 @@ from quorate.debugger.session import Session
 from quorate.engines import engine
 from quorate.explain import page
 from quorate.explore.check import check
+from quorate.explore.liveness.check import check_liveness
 from quorate.explore.liveness.fair_steps import FairSteps
+from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.explore.liveness.state_space import state_space
 from quorate.explore.problem import Options
 from quorate.export.tla import export
@@ -24,9 +26,10 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.trace import event
 from quorate.source import Source, SpecError
 from quorate.steering.saved_runs import run_of
-from quorate.support.budget import UNLIMITED
+from quorate.support.budget import UNLIMITED, Budget
 from quorate.verdict import Status, show
 
+from tests.explore.exploring import first, spec_of, verdict_of
 from tests.fuzz.case import Case
 from tests.fuzz.checks.export import export_agrees
 
@@ -438,3 +441,31 @@ def test_only_the_first_message_of_a_queue_must_arrive() -> None:
     assert found.status is Status.VIOLATED
     assert found.message.startswith("`Last` need not arrive, because its connection always breaks before it is first")
     assert any("one that is first in its queue again and again" in note for note in verdict(BREAKING).notes)
+
+
+ONE_NOTE = """
+sort Node
+message Note from Node to Node
+network fair lossy, duplicating, reordering
+role Node
+    action notify
+        send Note to self
+    on Note(m)
+        skip
+liveness Ends
+    eventually true
+instance i
+    Node = 1
+"""
+
+
+def test_the_verdict_has_the_size_of_the_search_for_fair_runs() -> None:
+    """The note is in transit or not, after an even or odd number of arrivals without an effect."""
+    verdict = verdict_of(ONE_NOTE)
+    assert verdict.census.states == 2 and "the search for fair runs took 4 states of its own" in verdict.notes
+
+
+def test_a_search_for_fair_runs_that_is_cut_short_says_how_far_it_got() -> None:
+    spec = spec_of(ONE_NOTE)
+    results = check_liveness(spec, first(spec), lambda steps: ReferenceRuns(steps, Budget(0)))
+    assert (results.cut, results.notes) == ("time", ("the search for fair runs was stopped after 1 state of its own",))

@@ -10,25 +10,18 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
-from itertools import islice
 
 from quorate.explore.liveness import scope
-from quorate.explore.liveness.advice import advice
 from quorate.explore.liveness.assumptions import assumptions, fair_actions, listed
 from quorate.explore.liveness.bound_names import computes_integers, with_exact_ranges
-from quorate.explore.liveness.endless.find import EndlessRuns
-from quorate.explore.liveness.endless.larger import initial_states
-from quorate.explore.liveness.endless.search import ClauseChoice
+from quorate.explore.liveness.confirmation import Confirmation
 from quorate.explore.liveness.fair_steps import FairSteps
-from quorate.explore.liveness.labelling import labelled
-from quorate.explore.liveness.questions import FairRuns, FoundRun, Question, Undefined
+from quorate.explore.liveness.questions import FairRuns, FoundRun, Question, Undefined, Unfinished
 from quorate.explore.liveness.reference import ReferenceRuns
-from quorate.explore.liveness.replay import loop_of, violation_of
-from quorate.explore.liveness.results import beyond_bounds, known, of_fault, violated
+from quorate.explore.liveness.results import known, of_fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import place, text
-from quorate.interpret.witness import bindings
 from quorate.language import fair_loss, ir, observers
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
@@ -48,13 +41,15 @@ ALLOWED = Allowlist(
 @frozen
 class LivenessResults:
     """The results in order of declaration. `vacuous` has clauses whose premise is never true. If a limit was reached,
-    `cut` is the limit, and some results are unknown. `notes` are additional sentences."""
+    `cut` is the limit, and some results are unknown. `notes` are additional sentences. `states` are those that the
+    searches for fair runs have stored."""
 
     properties: tuple[PropertyResult, ...]
     vacuous: tuple[Clause, ...] = ()
     cut: Cut = ""
     seconds: float = 0.0
     notes: tuple[str, ...] = ()
+    states: int = 0
 
 
 def unknown(property_: ir.Liveness, why: str) -> PropertyResult:
@@ -69,13 +64,12 @@ def check_liveness(
 
     `budget` limits the work beyond the bounds of the instance.
     """
-    wanted = tuple(p for p in spec.liveness if decl.only is None or p.name in decl.only)
-    if obstacle := _obstacle(replace(spec, properties=(), liveness=wanted), decl):
-        return LivenessResults(tuple(unknown(p, f"not checked: {obstacle}") for p in wanted))
-    clock, unlimited = Stopwatch(), with_weak_copies(fair_loss.for_fair_runs(spec, decl))
+    if unchecked := unsupported(spec, decl):
+        return LivenessResults(unchecked)
+    clock = Stopwatch()
+    unlimited, graphs, refused = graphs_of(spec, decl)
     parts: list[LivenessResults] = []
-    observable, refused = _observable(unlimited, decl)
-    for each in observers.by_graphs(observable):
+    for each in graphs:
         cut = parts[-1].cut if parts else ""
         parts.append(_cut_short(each, cut) if cut else _on_graph(each, decl, endless_orders(spec), runs_of, budget))
     results = [*(result for part in parts for result in part.properties), *refused]
@@ -85,8 +79,31 @@ def check_liveness(
     holding = {result.name for result in found if result.status is Status.HOLDS}
     relied = assumptions(unlimited, [(p, fair_actions(unlimited, p)) for p in unlimited.liveness if p.name in holding])
     vacuous = tuple(clause for part in parts for clause in part.vacuous)
-    notes = (*dict.fromkeys(note for part in parts for note in part.notes), *relied)
-    return LivenessResults(found, vacuous, parts[-1].cut if parts else "", clock.seconds, notes)
+    cut, states = parts[-1].cut if parts else "", sum(part.states for part in parts)
+    has_own = fair_loss.has_more_steps(spec) or any(v.kind == "observer" for each in graphs for v in each.variables)
+    size = [_size(states, cut)] if states and has_own else []
+    notes = (*size, *dict.fromkeys(note for part in parts for note in part.notes), *relied)
+    return LivenessResults(found, vacuous, cut, clock.seconds, notes, states)
+
+
+def _size(states: int, cut: Cut) -> str:
+    """A sentence about the states of the fair runs, which can be many more than those of the instance."""
+    counted = "1 state" if states == 1 else f"{states:,} states"
+    return f"the search for fair runs {'was stopped after' if cut else 'took'} {counted} of its own"
+
+
+def unsupported(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[PropertyResult, ...]:
+    """The results for the liveness properties of an instance if it has a construct that prevents their check."""
+    wanted = tuple(p for p in spec.liveness if decl.only is None or p.name in decl.only)
+    obstacle = _obstacle(replace(spec, properties=(), liveness=wanted), decl)
+    return tuple(unknown(p, f"not checked: {obstacle}") for p in wanted if obstacle)
+
+
+def graphs_of(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Spec, list[ir.Spec], list[PropertyResult]]:
+    """The spec of the fair runs, the specs that have its clauses between them, and results for the other clauses."""
+    unlimited = with_weak_copies(fair_loss.for_fair_runs(spec, decl))
+    observable, refused = _observable(unlimited, decl)
+    return unlimited, list(observers.by_graphs(observable)), refused
 
 
 def _obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
@@ -143,13 +160,13 @@ def _on_graph(
     budget: Budget,
 ) -> LivenessResults:
     """Decide the properties of a spec from `by_graphs`. `without_end` has the endless orders of the spec as written."""
-    small = with_limits(unlimited, dict(decl.limits), changes_only=True)
     found: list[PropertyResult] = []
     vacuous: list[Clause] = []
     cut: Cut = ""
-    steps = FairSteps(Interpreter(instantiate(small, decl)))
-    endless = EndlessRuns(steps.interpreter, unlimited, without_end, budget)
-    exact = scope.bounds_only_stop_steps(small, decl)
+    states = 0
+    confirmation = Confirmation.of(unlimited, decl, without_end, budget)
+    steps, endless, exact = confirmation.steps, confirmation.endless, confirmation.exact
+    small = steps.interpreter.spec
     remarks = tuple(filter(None, (endless.obstacle, None if exact else scope.ALLOWED.obstacle(small, decl))))
     try:
         if next(steps.interpreter.initial(), None) is None:
@@ -157,17 +174,17 @@ def _on_graph(
             unused = (Clause(text(c.span), (), place(c.span)) for p in small.liveness for c in p.clauses)
             return LivenessResults(tuple(_holds(p, why, all_runs=exact) for p in small.liveness), tuple(unused))
         with closing(runs_of(steps)) as runs:
-            remarks = (*runs.notes, *remarks)
+            remarks, states = (*runs.notes, *remarks), runs.states
             for property_ in small.liveness:
-                checker = _Checker(steps, runs, endless, property_, exact)
+                checker = _Checker(confirmation, runs, property_)
                 found += checker.results()
                 vacuous += checker.vacuous
     except Undefined as undefined:
         found += (unknown(property_, "an operation is undefined") for property_ in small.liveness)
         found.append(of_fault(steps.interpreter, undefined.run, undefined.fault))
     except STOPS as stop:
-        cut = cause_of(stop)
-    return replace(_cut_short(small, cut, found), vacuous=tuple(vacuous), notes=remarks)
+        cut, states = cause_of(stop), stop.states if isinstance(stop, Unfinished) else states
+    return replace(_cut_short(small, cut, found), vacuous=tuple(vacuous), notes=remarks, states=states)
 
 
 def vacuity(runs: FairRuns, property_: ir.Liveness) -> str:
@@ -182,16 +199,11 @@ def vacuity(runs: FairRuns, property_: ir.Liveness) -> str:
 
 @dataclass
 class _Checker:
-    """Decides one property. `vacuous` has its clauses whose premise is never true.
+    """Decides one property. `vacuous` has its clauses whose premise is never true."""
 
-    `exact`: the bounds of the instance have no effect but to stop steps.
-    """
-
-    steps: FairSteps
+    confirmation: Confirmation
     runs: FairRuns
-    endless: EndlessRuns
     property_: ir.Liveness
-    exact: bool
     vacuous: list[Clause] = field(default_factory=list)
 
     def results(self) -> Iterator[PropertyResult]:
@@ -200,38 +212,30 @@ class _Checker:
             yield self.result()
         except Undefined as undefined:
             yield unknown(self.property_, "an operation is undefined")
-            yield of_fault(self.steps.interpreter, undefined.run, undefined.fault)
+            yield of_fault(self.confirmation.steps.interpreter, undefined.run, undefined.fault)
 
     def result(self) -> PropertyResult:
+        property_, endless = self.property_, self.confirmation.endless
         found = self.violation()
-        if self.property_.clauses[0].form == "always":
-            return self.reached(*found) if found else _holds(self.property_, "", all_runs=self.covers_all_runs())
-        if found is not None and self.is_confirmed(*found):
-            return self.violated(*found)
-        if found is not None and (within := self.endless.steps_within) is not None:
-            self.steps, self.runs = within, ReferenceRuns(within, self.endless.budget)
+        if found is not None and (result := self.confirmation.confirmed(property_, *found)):
+            return result
+        if property_.clauses[0].form == "always":
+            return _holds(property_, "", all_runs=self.covers_all_runs())
+        if found is not None and (within := endless.steps_within) is not None:
+            self.confirmation = replace(self.confirmation, steps=within)
+            self.runs = ReferenceRuns(within, endless.budget)
             found = self.violation()
-            if found is not None and self.is_confirmed(*found):
-                return self.violated(*found)
+            if found is not None and (result := self.confirmation.confirmed(property_, *found)):
+                return result
         all_runs = self.covers_all_runs()
-        beyond = None if all_runs or not self.endless.can_search(self.property_) else self.endless.find(self.targets)
-        if beyond is not None and beyond.invented:
-            names = listed([f"`{name}`" for name in beyond.invented])
-            return unknown(self.property_, f"a run violates it if longer orders repeat the pattern of {names}")
-        if beyond is not None and beyond.is_fair_with_more:
-            return beyond_bounds(beyond)
-        if found is not None or beyond is not None:
-            orders = listed([*self.endless.bounds.orders, *self.endless.bounds.counted])
-            return unknown(self.property_, f"a run violates it, but may be fair only because of the end of {orders}")
-        return self.without_violation(all_runs=all_runs)
-
-    def is_confirmed(self, clause: ir.LeadsTo, run: FoundRun) -> bool:
-        """Whether a fair run of the instance is also one with longer orders."""
-        return self.exact or self.endless.is_fair_with_more(self.steps, self.property_, clause, run)
+        if not all_runs and (result := self.confirmation.beyond(property_)):
+            return result
+        return self.without_violation(all_runs=all_runs) if found is None else self.confirmation.doubted(property_)
 
     def covers_all_runs(self) -> bool:
         """Whether the instance has each run that would violate the property without the bounds."""
-        return self.exact and not any(scope.is_stopped(self.runs, clause) for clause in self.property_.clauses)
+        clauses = self.property_.clauses
+        return self.confirmation.exact and not any(scope.is_stopped(self.runs, clause) for clause in clauses)
 
     def violation(self, *, within_bounds: bool = False) -> tuple[ir.LeadsTo, FoundRun] | None:
         """The first clause that a fair run violates, and the run."""
@@ -240,30 +244,6 @@ class _Checker:
             if run is not None:
                 return clause, run
         return None
-
-    def targets(self) -> Iterator[ClauseChoice]:
-        """Each clause for each world of the instance and each choice of its names."""
-        interpreter = self.endless.instance
-        for world in range(len(interpreter.instance.worlds)):
-            for state in islice(initial_states(interpreter, world), 1):
-                for clause in self.property_.clauses:
-                    for names in bindings(interpreter, clause.binders, state, {}):
-                        yield ClauseChoice(self.property_, clause, world, names)
-
-    def violated(self, clause: ir.LeadsTo, run: FoundRun) -> PropertyResult:
-        """The result for a run that violates a clause. Raises NotARun if the interpreter does not confirm it."""
-        interpreter = self.steps.interpreter
-        violation = violation_of(interpreter, self.property_, clause, run.names)
-        shown = labelled(self.steps, run.states, run.loop_from, violation.excluded)
-        loop = loop_of(self.steps, shown, run.loop_from, violation)
-        found = violated(interpreter, self.property_, clause, run.names, shown, run.loop_from)
-        return replace(found, message=advice(interpreter, loop))
-
-    def reached(self, clause: ir.LeadsTo, run: FoundRun) -> PropertyResult:
-        """The result for a run to a state that violates `always`. Raises NotARun."""
-        found = self.violated(clause, run)
-        assert found.trace is not None
-        return replace(found, trace=replace(found.trace, loop_from=None), message="")
 
     def without_violation(self, *, all_runs: bool) -> PropertyResult:
         """The result for a property that no run violates. It is unknown if a bound disables a step of each run."""

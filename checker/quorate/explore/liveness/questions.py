@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Protocol
 
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import State
 from quorate.language import ir
+from quorate.support.budget import Budget, Limit, Stopped
 from quorate.support.frozen import frozen
 
 
@@ -40,13 +43,31 @@ class Undefined(Exception):
         self.run, self.fault = run, fault
 
 
+class Unfinished(Stopped):
+    """A limit is reached while the graph is built, which has so many `states`."""
+
+    def __init__(self, limit: Limit, states: int, budget: Budget | None = None) -> None:
+        super().__init__(limit, budget)
+        self.states = states
+
+
+@contextmanager
+def counting(states: Callable[[], int]) -> Iterator[None]:
+    """A block that builds a graph, and raises Unfinished in place of Stopped."""
+    try:
+        yield
+    except Stopped as stop:
+        raise Unfinished(stop.limit, states(), stop.budget) from None
+
+
 class FairRuns(Protocol):
     """The fair runs of an instance. Its methods may raise Stopped and Undefined.
 
-    `notes` are sentences to show with the results.
+    `notes` are sentences to show with the results. `states` is the size of the graph.
     """
 
     notes: tuple[str, ...]
+    states: int
 
     def find(self, question: Question) -> FoundRun | None:
         """A run that the question describes: one that stops if there is any. None if there is no run."""

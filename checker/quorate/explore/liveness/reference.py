@@ -33,6 +33,7 @@ class ReferenceRuns:
         self._space = state_space(fair_steps, budget, progress, most)
         self._within = self._space.graph.within_bounds()
         self.notes: tuple[str, ...] = ()
+        self.states = len(self._space.states)
 
     def find(self, question: Question) -> FoundRun | None:
         graph = self._within if question.within_bounds else self._space.graph

@@ -9,7 +9,7 @@ from quorate.explore.answer import TooManyStates
 from quorate.explore.liveness.fair_graph import FairGraph, GraphStep
 from quorate.explore.liveness.fair_runs import Wanted, shortest
 from quorate.explore.liveness.fair_steps import FairSteps, Group
-from quorate.explore.liveness.questions import Undefined
+from quorate.explore.liveness.questions import Undefined, counting
 from quorate.explore.progress import Progress
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import State
@@ -56,7 +56,8 @@ def state_space(
         if len(states) > most:
             raise TooManyStates(len(states))
         if at % _EVERY == 0:
-            budget.check()
+            with counting(lambda: len(states)):
+                budget.check()
             if progress is not None:
                 progress(Progress(len(states), 0, 0, len(states) - at, clock.seconds))
         try:

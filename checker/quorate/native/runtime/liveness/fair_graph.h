@@ -4,12 +4,14 @@
  * (Emerson and Sistla, TOPLAS 1997). Groups are compared by the names that their parameters have along the tree of the
  * depth-first search. All other steps of a component close loops, which can permute the elements. If the component serves
  * a group, it also serves all images of this group under these permutations. No renaming may change a goal.
+ *
+ * Without symmetry, this file does not depend on a model. A hunt uses it for a part of the states.
  */
 #ifndef FAIR_GRAPH_H
 #define FAIR_GRAPH_H
 
+#include "model.h"
 #include "renamings.h"
-#include "search.h"
 
 #ifndef GROUP_BITS
 #define GROUP_BITS 20 /* a group is its place in a table of keys; 0: not fair */
@@ -40,8 +42,8 @@ typedef struct {
 } Tally;
 
 typedef struct {
-    Search *search;
-    const State *observed; /* the bits whose change is a change of the state */
+    struct Search *search;    /* that has stored the states; NULL in a hunt */
+    const uint64_t *observed; /* the bits whose change is a change of the state */
     const uint8_t *strong; /* for each action, whether its fairness is strong */
     uint32_t states, initial;
     uint64_t *first; /* the first step of each state, and of the one after the last */
@@ -88,13 +90,10 @@ static void fail(FairGraph *g, uint32_t status)
     __atomic_compare_exchange_n(&g->status, &none, status, false, __ATOMIC_RELAXED, __ATOMIC_RELAXED);
 }
 
-/* Whether to continue. Checks the time. */
-static bool going(FairGraph *g)
-{
-    look_at_clock(g->search);
-    if (__atomic_load_n(&g->search->stopped, __ATOMIC_RELAXED)) fail(g, FAIR_STOPPED);
-    return __atomic_load_n(&g->status, __ATOMIC_RELAXED) == FOUND_NONE;
-}
+/* The file that builds the graph defines these. */
+static bool going(FairGraph *g);                                        /* whether to continue */
+static void abandon(FairGraph *g);                                      /* there are too many groups */
+static int compare_contents(const FairGraph *g, uint32_t s, uint32_t t); /* an order of the states */
 
 /* --- groups --------------------------------------------------------------------------------------------------------- */
 
@@ -110,7 +109,7 @@ static uint32_t group_number(FairGraph *g, uint64_t key)
         if (__atomic_compare_exchange_n(&g->groups[at], &seen, key, false, __ATOMIC_RELAXED, __ATOMIC_RELAXED)) {
             if (__atomic_add_fetch(&g->group_count, 1, __ATOMIC_RELAXED) > GROUPS / 2) {
                 fail(g, FAIR_UNSUPPORTED);
-                halt(g->search, STOPPED_CAPACITY);
+                abandon(g);
             }
             return at;
         }

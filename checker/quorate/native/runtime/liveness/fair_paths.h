@@ -3,7 +3,6 @@
 #define FAIR_PATHS_H
 
 #include "fair_graph.h"
-#include "visited.h"
 
 #include <stdlib.h>
 
@@ -12,11 +11,8 @@ static _Thread_local const FairGraph *sorting;
 /* Compare states by content, so that the reported run does not depend on the order in which threads stored them. */
 static int compare_numbers(const void *a, const void *b)
 {
-    State x, y;
     uint32_t s = *(const uint32_t *)a, t = *(const uint32_t *)b;
-    load_state(sorting->search, entry_at(sorting->search, s / 2), &x);
-    load_state(sorting->search, entry_at(sorting->search, t / 2), &y);
-    int order = compare_states(&x, &y);
+    int order = compare_contents(sorting, s / 2, t / 2);
     return order ? order : (s > t) - (s < t);
 }
 
@@ -92,17 +88,6 @@ static void put_stem(FairGraph *g, const FairQuestion *q, uint32_t *before, uint
         }
     }
     fail(g, FAIR_UNSUPPORTED);
-}
-
-static void state_on_path(const FairGraph *g, uint32_t place, State *state)
-{
-    load_state(g->search, entry_at(g->search, g->path[place]), state);
-#ifdef SORTS
-    Renaming to;
-    State stored = *state;
-    unpack_names(g->path_names[place], &to);
-    permute(&stored, &to, state);
-#endif
 }
 
 #ifndef SORTS

@@ -3,8 +3,9 @@
  * Its search only stores all states. `fair_graph` then takes all steps again and stores them with their fairness
  * groups, on several threads, and evaluates the goals. `fair_run` looks for one kind of run in this graph.
  */
-#include "fair_paths.h"
-#include "symmetric_loops.h"
+#include "visited.h"
+
+#include "fair_search.h"
 
 /* A step whose target is in the batch, unless a bound disables it. */
 typedef struct {
@@ -58,18 +59,33 @@ const Kernel kernel = {VISITED_MEMBERS, .batch_bytes = sizeof(Part), .begin = in
 
 /* --- the graph ----------------------------------------------------------------------------------------------------- */
 
-/* Zeroed memory, which belongs to the graph until `free_arrays`. Check the status before it is used. */
-static void *new_array(FairGraph *g, uint64_t count, size_t size)
+/* Also checks the time. */
+static bool going(FairGraph *g)
 {
-    void *array = g->arrays[g->array_count++] = g->status ? NULL : calloc(count + 1, size);
-    if (!array) fail(g, FAIR_MEMORY);
-    return array;
+    look_at_clock(g->search);
+    if (__atomic_load_n(&g->search->stopped, __ATOMIC_RELAXED)) fail(g, FAIR_STOPPED);
+    return __atomic_load_n(&g->status, __ATOMIC_RELAXED) == FOUND_NONE;
 }
 
-/* Free all but the first arrays. */
-static void free_arrays(FairGraph *g, uint32_t first)
+static void abandon(FairGraph *g) { halt(g->search, STOPPED_CAPACITY); }
+
+static int compare_contents(const FairGraph *g, uint32_t s, uint32_t t)
 {
-    while (g->array_count > first) free(g->arrays[--g->array_count]);
+    State x, y;
+    load_state(g->search, entry_at(g->search, s), &x);
+    load_state(g->search, entry_at(g->search, t), &y);
+    return compare_states(&x, &y);
+}
+
+static void state_on_path(const FairGraph *g, uint32_t place, State *state)
+{
+    load_state(g->search, entry_at(g->search, g->path[place]), state);
+#ifdef SORTS
+    Renaming to;
+    State stored = *state;
+    unpack_names(g->path_names[place], &to);
+    permute(&stored, &to, state);
+#endif
 }
 
 static bool more_edges(Part *part)
@@ -124,12 +140,13 @@ static void add_edges(Worker *w)
 static void add_step(Worker *w, uint32_t action, const State *next)
 {
     Part *part = w->batch;
-    const State *s = w->state, *observed = part->graph->observed;
+    const State *s = w->state;
+    const uint64_t *observed = part->graph->observed;
     Candidate *c = &part->batch[w->pending];
     Step *step = &part->steps[w->pending];
     bool changed = !next;
     if (next) {
-        FOR_EACH_WORD(i, changed |= ((s->w[i] ^ next->w[i]) & observed->w[i]) != 0);
+        FOR_EACH_WORD(i, changed |= ((s->w[i] ^ next->w[i]) & observed[i]) != 0);
 #ifdef SORTS
         Renaming used;
         canonical_by(next, &c->state, &used);
@@ -204,25 +221,14 @@ FairGraph *fair_graph(Search *search, const uint64_t *observed, const uint8_t *s
     FairGraph *g = calloc(1, sizeof *g);
     if (!g) return NULL;
     g->search = search;
-    g->observed = (const State *)observed;
+    g->observed = observed;
     g->strong = strong;
     g->states = (uint32_t)search->used;
     g->initial = (uint32_t)search->levels[1];
     if (search->used >= OUTSIDE) fail(g, FAIR_UNSUPPORTED);
-    g->first = new_array(g, g->states, sizeof *g->first);
-    g->goals = new_array(g, g->states, sizeof *g->goals);
     g->groups = new_array(g, GROUPS, sizeof *g->groups);
-    g->mark = new_array(g, g->states, 1);
     g->bounded = new_array(g, g->states, 1);
-    g->component = new_array(g, g->states, sizeof *g->component);
-    g->tally.number = new_array(g, GROUPS, 4);
-    g->tally.last = new_array(g, GROUPS, 4);
-    g->tally.groups = new_array(g, GROUPS, 4);
-    g->tally.taken = new_array(g, GROUPS, 1);
-    g->tally.unserved = new_array(g, GROUPS, 1);
-#ifdef SORTS
-    g->names = new_array(g, g->states, sizeof *g->names);
-#endif
+    new_arrays(g);
     if (g->status == FOUND_NONE) take_all_steps(g);
     return g;
 }
@@ -283,43 +289,6 @@ static inline void found_step(Worker *w UNUSED, uint32_t finding UNUSED, const S
                               const State *next UNUSED) {}
 
 /* --- answers ------------------------------------------------------------------------------------------------------------- */
-
-static void look_for_run(FairGraph *g, const FairQuestion *q, Components *c)
-{
-    uint32_t lasting = mark_region(g, q, c->list), stops = 0;
-    for (uint32_t i = 0; i < lasting; i++)
-        if (can_stop(g, q, c->list[i]) && misses(g, q, c->list[i])) {
-            g->mark[c->list[i]] |= FAIR;
-            stops++;
-        }
-    if (!stops) mark_fair(g, q, c, lasting);
-    bool any = false;
-    for (uint32_t s = 0; s < g->states && !any; s++) any = g->mark[s] & FAIR;
-    if (!any || !going(g)) return;
-    uint32_t *before = new_array(g, g->states, 2 * sizeof *before), *queue = new_array(g, g->states, 2 * sizeof *queue);
-    if (g->status == FOUND_NONE) put_stem(g, q, before, queue);
-#ifdef SORTS
-    if (g->status == FOUND_NONE) name_stem(g);
-#endif
-    g->loop_from = g->path_length - 1;
-    if (!stops && g->status == FOUND_NONE) put_loop(g, q, before, queue);
-}
-
-/* Looks for a run. FOUND_RUN: `fair_path` has it. */
-uint32_t fair_run(FairGraph *g, const FairQuestion *q)
-{
-    uint32_t kept = g->array_count;
-    Components c = {0};
-    c.stack = new_array(g, g->states, sizeof *c.stack);
-    c.list = new_array(g, g->states, sizeof *c.list);
-    c.out = new_array(g, g->states, sizeof *c.out);
-    c.visits = new_array(g, g->states, sizeof *c.visits);
-    c.todo = new_array(g, g->states, sizeof *c.todo);
-    g->path_length = 0;
-    if (g->status == FOUND_NONE) look_for_run(g, q, &c);
-    free_arrays(g, kept);
-    return g->status != FOUND_NONE ? g->status : g->path_length ? FOUND_RUN : FOUND_NONE;
-}
 
 /* The number of states of the last run that was found, and the position where its loop begins. */
 uint32_t fair_path(const FairGraph *g, uint32_t *loop_from)

@@ -6,6 +6,9 @@
 #define SYMMETRIC_LOOPS_H
 
 #include "fair_paths.h"
+#include "search.h"
+
+static void state_on_path(const FairGraph *g, uint32_t place, State *state); /* of the kernel */
 
 /* A group that a search follows to a state, with the names of this state. `edge` leads there from the lead `before`.
  * `other` is another lead in the same state, or NONE. */

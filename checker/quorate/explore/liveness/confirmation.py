@@ -1,0 +1,93 @@
+"""The judgement of runs that may violate a liveness property, whether a search of all states or a hunt has found them.
+
+The interpreter replays each run and checks that it is fair, and that it does not owe this to a bound of the instance.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from itertools import islice
+
+from quorate.explore.liveness import scope
+from quorate.explore.liveness.advice import advice
+from quorate.explore.liveness.assumptions import listed
+from quorate.explore.liveness.endless.find import EndlessRuns
+from quorate.explore.liveness.endless.larger import initial_states
+from quorate.explore.liveness.endless.search import ClauseChoice
+from quorate.explore.liveness.fair_steps import FairSteps
+from quorate.explore.liveness.labelling import labelled
+from quorate.explore.liveness.questions import FoundRun
+from quorate.explore.liveness.replay import loop_of, violation_of
+from quorate.explore.liveness.results import beyond_bounds, known, violated
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.witness import bindings
+from quorate.language import ir
+from quorate.language.specialise import with_limits
+from quorate.support.budget import Budget
+from quorate.support.frozen import frozen
+from quorate.verdict import PropertyResult, Status
+
+
+@frozen
+class Confirmation:
+    """Judges the runs of one graph. `exact`: the bounds of the instance have no effect but to stop steps."""
+
+    steps: FairSteps
+    endless: EndlessRuns
+    exact: bool
+
+    @staticmethod
+    def of(unlimited: ir.Spec, decl: ir.InstanceDecl, without_end: frozenset[str], budget: Budget) -> Confirmation:
+        """For a spec from `by_graphs`. `without_end` has the endless orders of the spec as written."""
+        small = with_limits(unlimited, dict(decl.limits), changes_only=True)
+        steps = FairSteps(Interpreter(instantiate(small, decl)))
+        endless = EndlessRuns(steps.interpreter, unlimited, without_end, budget)
+        return Confirmation(steps, endless, scope.bounds_only_stop_steps(small, decl))
+
+    def confirmed(self, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> PropertyResult | None:
+        """The violation that a fair run of the instance shows, or None unless it is also fair with longer orders.
+
+        Raises NotARun if it is no such run.
+        """
+        if clause.form == "always":
+            found = self._violated(property_, clause, run)
+            assert found.trace is not None
+            return replace(found, trace=replace(found.trace, loop_from=None), message="")
+        if self.exact or self.endless.is_fair_with_more(self.steps, property_, clause, run):
+            return self._violated(property_, clause, run)
+        return None
+
+    def doubted(self, property_: ir.Liveness) -> PropertyResult:
+        """The result if the only violations are not `confirmed`."""
+        orders = listed([*self.endless.bounds.orders, *self.endless.bounds.counted])
+        why = f"a run violates it, but may be fair only because of the end of {orders}"
+        return known(property_, Status.UNKNOWN, why)
+
+    def beyond(self, property_: ir.Liveness) -> PropertyResult | None:
+        """The result for a run that the bounds hide, if the heuristic finds one. Raises Stopped."""
+        run = self.endless.find(lambda: self._targets(property_)) if self.endless.can_search(property_) else None
+        if run is None:
+            return None
+        if run.invented:
+            names = listed([f"`{name}`" for name in run.invented])
+            return known(property_, Status.UNKNOWN, f"a run violates it if longer orders repeat the pattern of {names}")
+        return beyond_bounds(run) if run.is_fair_with_more else self.doubted(property_)
+
+    def _targets(self, property_: ir.Liveness) -> Iterator[ClauseChoice]:
+        """Each clause for each world of the instance and each choice of its names."""
+        interpreter = self.endless.instance
+        for world in range(len(interpreter.instance.worlds)):
+            for state in islice(initial_states(interpreter, world), 1):
+                for clause in property_.clauses:
+                    for names in bindings(interpreter, clause.binders, state, {}):
+                        yield ClauseChoice(property_, clause, world, names)
+
+    def _violated(self, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> PropertyResult:
+        interpreter = self.steps.interpreter
+        violation = violation_of(interpreter, property_, clause, run.names)
+        shown = labelled(self.steps, run.states, run.loop_from, violation.excluded)
+        loop = loop_of(self.steps, shown, run.loop_from, violation)
+        found = violated(interpreter, property_, clause, run.names, shown, run.loop_from)
+        return replace(found, message=advice(interpreter, loop))
