@@ -153,9 +153,9 @@ def test_a_witness_that_was_asked_for_ends_the_hunt():
 
 
 def test_witnesses_alone_pass_unless_liveness_is_left_open():
-    text = LOCK.replace("instance i", "liveness Opens\n    eventually depth == 30\ninstance i")
+    text = LOCK.replace("instance i", "liveness Opens\n    eventually depth == 0\ninstance i")
     assert hunted(text, "check Halfway").outcome is Outcome.PASSED
-    assert hunted(text, "check Halfway, Opens").outcome is Outcome.UNKNOWN
+    assert hunted(text, "check Halfway, Opens", replace(WALKS, rounds=1)).outcome is Outcome.BUDGET
 
 
 def test_a_hunt_begins_in_the_start_states_of_its_problem():

@@ -15,7 +15,7 @@ from tests.native.agreeing import question_of
 
 PACKAGE = SOURCES.parents[1]
 SHARED = {
-    "hunt.structures": ("hunt/runtime/hunt.c", {}),
+    "hunt.structures": ("hunt/runtime/liveness.c", {}),
     "infer.clauses.core": ("infer/clauses/runtime/core.c", {}),
     "native.library": ("native/runtime/liveness/fair_runs.c", {"_Question": "FairQuestion"}),
     "native.walks.structures": ("native/runtime/walks/walks.c", {}),

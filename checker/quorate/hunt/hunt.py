@@ -13,6 +13,7 @@ from quorate.explore.check import Extent, extent, to_verdict
 from quorate.explore.engine import Unavailable
 from quorate.explore.history_errors import unchecked_history
 from quorate.explore.left_out import with_left_out
+from quorate.explore.liveness.check import LivenessResults
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.unchecked import with_unchecked_liveness
@@ -46,25 +47,52 @@ def hunt(
 
     Raises SpecError if the instance cannot be made finite or cannot be compiled (Q0714).
     """
-    options = options or Options()
-    with shallow(spec):
-        question = question_of(spec, decl, options, witnesses)
-        try:
-            answer = with_left_out(question, options, lambda: search(question, plan, options, progress))
-        except Unavailable as reason:
-            raise uncompiled(reason) from None
-        verdict = verdict_of(question, answer, plan, options)
-    checked = for_instance(spec, decl)
-    verdict = replace(verdict, notes=(*answer.notes, *unchecked_history(spec, decl, question.interpreter.spec)))
-    if checked.liveness and verdict.assurance is Assurance.SAMPLED and not verdict.violations:
-        verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason="a hunt does not check liveness")
-    return with_unchecked_liveness(verdict, checked)
+    return _hunted(spec, decl, plan, options or Options(), progress, witnesses, liveness_names(spec, decl))
 
 
 def as_expected(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress = None) -> Verdict:
-    """The hunt for an instance with `expect violated P by hunt`. It always has the same seed."""
+    """The hunt for an instance with `expect violated P by hunt`. It always has the same seed.
+
+    It looks for fair runs only if the instance expects one.
+    """
     budget = options.budget if options.budget.seconds else Budget(EXPECTED_TIMEOUT, options.budget.memory)
-    return hunt(spec, decl, Hunt(), replace(options, budget=budget), progress)
+    liveness = liveness_names(spec, decl)
+    liveness = liveness if liveness & _expected(decl) else frozenset()
+    return _hunted(spec, decl, Hunt(), replace(options, budget=budget), progress, (), liveness)
+
+
+def liveness_names(spec: ir.Spec, decl: ir.InstanceDecl) -> frozenset[str]:
+    """The liveness properties that the instance checks."""
+    return frozenset(p.name for p in spec.liveness if decl.only is None or p.name in decl.only)
+
+
+def _hunted(
+    spec: ir.Spec,
+    decl: ir.InstanceDecl,
+    plan: Hunt,
+    options: Options,
+    progress: OnProgress,
+    witnesses: Collection[str],
+    liveness: frozenset[str],
+) -> Verdict:
+    """`liveness` has all liveness properties of the instance, or none."""
+    with shallow(spec):
+        question = question_of(spec, decl, options, witnesses, liveness)
+        try:
+            if liveness:
+                from quorate.hunt.both import with_liveness  # most specs have no liveness properties
+
+                asked = _asked(question, options, witnesses, liveness)
+                answer, results = with_liveness(spec, question, asked, plan, options, progress)
+            else:
+                answer = with_left_out(question, options, lambda: search(question, plan, options, progress))
+                results = LivenessResults(())
+        except Unavailable as reason:
+            raise uncompiled(reason) from None
+        verdict = verdict_of(question, answer, plan, options, results)
+    notes = (*answer.notes, *results.notes, *unchecked_history(spec, decl, question.interpreter.spec))
+    verdict = replace(verdict, notes=notes)
+    return verdict if liveness else with_unchecked_liveness(verdict, for_instance(spec, decl))
 
 
 def uncompiled(reason: Unavailable) -> SpecError:
@@ -73,42 +101,71 @@ def uncompiled(reason: Unavailable) -> SpecError:
     return SpecError([Diagnostic("Q0714", f"a hunt needs compiled code, but {reason}", hint=hint)])
 
 
-def question_of(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, witnesses: Collection[str] = ()) -> Problem:
-    """The problem for a hunt in an instance."""
+def question_of(
+    spec: ir.Spec,
+    decl: ir.InstanceDecl,
+    options: Options,
+    witnesses: Collection[str] = (),
+    liveness: Collection[str] = (),
+) -> Problem:
+    """The problem for a hunt in an instance, without its liveness properties."""
     interpreter = Interpreter(instantiate(for_instance(without_liveness(spec), decl), decl))
-    return question_for(interpreter, options, witnesses)
+    return question_for(interpreter, options, witnesses, liveness)
 
 
-def question_for(interpreter: Interpreter, options: Options, witnesses: Collection[str] = ()) -> Problem:
+def question_for(
+    interpreter: Interpreter, options: Options, witnesses: Collection[str] = (), liveness: Collection[str] = ()
+) -> Problem:
     """The problem for a hunt. Since it cannot cover an instance, it ends when it has found what was asked for:
 
     the expected violations, and the `witnesses`, which are also those that the `check` line names. If none is asked
-    for, it ends when nothing is left to find.
+    for, it ends when nothing is left to find. `liveness` has the properties that are hunted beside this problem.
     """
-    plain, decl = problem(interpreter, options), interpreter.instance.decl
-    goals = tuple(goal for goal in plain.goals if goal.kind != "probe")  # the probes are the last goals
-    subjects = {goal.name: i for i, goal in enumerate(goals)} | ({"Deadlock": DEADLOCK} if plain.deadlock else {})
-    reachable = {goal.name for goal in goals if not goal.is_violation}
-    violations = subjects.keys() - reachable
-    asked = {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)} & violations
+    plain = problem(interpreter, options)
+    plain = replace(plain, goals=tuple(goal for goal in plain.goals if goal.kind != "probe"))  # these are the last
+    subjects = _subjects(plain)
+    asked = _asked(plain, options, witnesses, liveness) & subjects.keys()
+    return replace(plain, enough=frozenset(subjects[name] for name in asked or subjects), exact=False)
+
+
+def _subjects(question: Problem) -> dict[str, int]:
+    deadlock = {"Deadlock": DEADLOCK} if question.deadlock else {}
+    return {goal.name: i for i, goal in enumerate(question.goals)} | deadlock
+
+
+def _expected(decl: ir.InstanceDecl) -> set[str]:
+    return {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)}
+
+
+def _asked(question: Problem, options: Options, witnesses: Collection[str], liveness: Collection[str]) -> set[str]:
+    """The names of what was asked for; see `question_for`."""
+    decl = question.interpreter.instance.decl
+    reachable = {goal.name for goal in question.goals if not goal.is_violation}
+    violations = (_subjects(question).keys() - reachable).union(liveness)
+    asked = _expected(decl) & violations
     if asked:
         unreachable = {e.name for e in decl.expected if isinstance(e, ir.ExpectUnreachable)}
         asked |= reachable.intersection(decl.only or ()) - unreachable
     if not options.stop_at_first:
-        asked = violations | asked
-    asked |= reachable.intersection(witnesses)
-    return replace(plain, goals=goals, enough=frozenset(subjects[name] for name in asked or subjects), exact=False)
+        asked |= violations
+    return asked | reachable.intersection(witnesses)
 
 
-def verdict_of(question: Problem, answer: Answer, plan: Hunt, options: Options | None = None) -> Verdict:
+def verdict_of(
+    question: Problem,
+    answer: Answer,
+    plan: Hunt,
+    options: Options | None = None,
+    liveness: LivenessResults | None = None,
+) -> Verdict:
     """The verdict for the answer of a hunt. Raises NotARun if the interpreter cannot replay one of its runs."""
-    decl = question.interpreter.instance.decl
-    return concluded(to_verdict(question, answer, replace(_extent(answer, options or Options()), seed=plan.seed)), decl)
+    reach = replace(_extent(answer, options or Options()), seed=plan.seed)
+    return concluded(to_verdict(question, answer, reach, liveness), question.interpreter.instance.decl)
 
 
 def concluded(verdict: Verdict, decl: ir.InstanceDecl) -> Verdict:
     """The verdict without the expectations that a hunt cannot decide. It passes if it has found what was asked for."""
-    expected = {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)}
+    expected = _expected(decl)
     checked = {p.name for p in verdict.properties}
     wanted = tuple(e for e in verdict.expectations if e.met is not None or e.about in expected & checked)
     verdict = replace(verdict, expectations=wanted)

@@ -21,11 +21,14 @@ class NoveltyWalker(Walker):
 
     def novelty(self, task: WalkTask, strategy: Strategy, best_run: LabelledRun | None = None) -> Walking:
         """A novelty search. Its runs have fewer costly steps than a `best_run` from the first start state."""
+        return Walking(self, task, self.searches.novelty, byref(self.for_c(strategy, best_run)))
+
+    def for_c(self, strategy: Strategy, best_run: LabelledRun | None = None) -> CStrategy:
         views = [
             CView(sum(1 << field for field in view.fields), view.scope) for view in (*strategy.views, *strategy.finer)
         ]
         parts = self._ranked_leaves if strategy.ranks else self._plain_leaves
-        c_strategy = CStrategy(
+        return CStrategy(
             leaves=parts,
             views=(CView * len(views))(*views),
             best_run=None if best_run is None else ctypes.pointer(best_run.for_c()),
@@ -39,7 +42,6 @@ class NoveltyWalker(Walker):
             imitation=strategy.imitation,
             trimming=strategy.trimming,
         )
-        return Walking(self, task, self.searches.novelty, byref(c_strategy))
 
     @cached_property
     def facts(self) -> ModelFacts:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import random
 from collections import Counter, deque
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass, field
 from operator import add
@@ -70,14 +70,22 @@ class Hunt:
     """How the rounds choose their views, in turn; see `PORTFOLIO`."""
 
 
-def search(question: Problem, plan: Hunt, options: Options, progress: OnProgress = None) -> Answer:
+def search(
+    question: Problem,
+    plan: Hunt,
+    options: Options,
+    progress: OnProgress = None,
+    after_round: Callable[[int], bool] = lambda _: False,
+) -> Answer:
     """Hunt for the goals of a problem. The runs of the answer are shrunk.
 
     The options `budget` and `threads` apply. The answer has the steps of all rounds, and the greatest counts
     of states of any round. It ends as COMPLETE if it has seen every state, and as STATES after its last round. Raises
     Unavailable if the problem cannot be compiled, and SpecError if an initial value is undefined.
+
+    `after_round` gets the number of rounds so far, and can do other work. If it returns True, the hunt ends as FOUND.
     """
-    hunter = _Hunter(question, plan, options, progress)
+    hunter = _Hunter(question, plan, options, progress, after_round)
     return hunter.answer(hunter.run())
 
 
@@ -97,6 +105,7 @@ class _Hunter:
     plan: Hunt
     options: Options
     report: OnProgress
+    after_round: Callable[[int], bool]
     clock: Stopwatch = field(default_factory=Stopwatch)
     number: int = 0
     """The number of rounds whose results are counted."""
@@ -144,7 +153,8 @@ class _Hunter:
     def _advance(self) -> End | None:
         """Count the next round, or else start rounds and wait a little. The result is why the hunt ends, if it does."""
         if self.pending and self.pending[0].future.done():
-            return self._after(self._count(self.pending.popleft()))
+            end = self._after(self._count(self.pending.popleft()))
+            return End.FOUND if end is None and self.after_round(self.number) else end
         if self.number == self.plan.rounds:
             return End.STATES
         if self.options.budget.is_late:

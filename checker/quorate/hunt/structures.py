@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ctypes
-from ctypes import POINTER, c_uint32, c_uint64
+from ctypes import POINTER, c_char_p, c_uint32, c_uint64
 
 from quorate.native.walks.structures import CRun
 
@@ -33,3 +33,20 @@ class CStrategy(ctypes.Structure):
         *((name, c_uint32) for name in ("leaf_count", "view_count", "first_views")),
         *((name, c_uint32) for name in ("length", "step_penalty", "candidates", "imitation", "trimming")),
     )
+
+
+class CTarget(ctypes.Structure):
+    _fields_ = tuple((name, c_uint32) for name in ("premise", "goal", "initial", "again"))
+
+
+class CQuarry(ctypes.Structure):
+    _fields_ = (
+        ("targets", POINTER(CTarget)),
+        ("observed", POINTER(c_uint64)),
+        *((name, c_char_p) for name in ("fair", "strong", "excluded", "loses")),
+        *((name, c_uint32) for name in ("target_count", "first_assumed", "assumed_count")),
+    )
+
+
+class CLasso(ctypes.Structure):
+    _fields_ = (("states", POINTER(c_uint64)), *((name, c_uint32) for name in ("length", "loop_from", "target")))

@@ -47,6 +47,8 @@
 #define MAX_ELEMENTS 16 /* of one permuted sort */
 #define GOAL_BITS 56    /* in `touched`, see `emit` */
 
+#define UNDEFINED_GROUP (UINT64_C(1) << 63) /* see `fair` */
+
 enum { DEADLOCK, FAULT, FIRST_GOAL }; /* numbers of findings */
 
 /* For functions that run for each step. Quick compilation does not inline functions by itself. */
@@ -133,7 +135,6 @@ static inline void undefined(Worker *w, uint32_t finding, uint32_t action);
 #ifdef FAIRNESS
 /* In `expand`, before the steps of an action for one choice of its parameters, and before any `cut`: the number of this
  * choice, from 1, or 0 if the action is not fair. UNDEFINED_GROUP is set if it is undefined whether it is fair. */
-#define UNDEFINED_GROUP (UINT64_C(1) << 63)
 static inline void fair(Worker *w, uint32_t action, uint64_t group);
 #endif
 

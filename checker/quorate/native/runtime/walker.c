@@ -73,7 +73,18 @@ static inline void cut(Worker *w, uint32_t bound)
     if (!finish(w)) return;
     w->cuts |= UINT64_C(1) << bound;
     if ((uint64_t)LAST_NODES >> bound & 1) w->alive = alive;
+#ifdef FAIRNESS
+    else if (w->choice == EACH && w->group && w->visit_cut) w->visit_cut(w);
+#endif
 }
+
+#ifdef FAIRNESS
+static inline void fair(Worker *w, uint32_t action, uint64_t group)
+{
+    w->leader = action;
+    w->group = group;
+}
+#endif
 
 static inline void found(Worker *w, uint32_t finding, const State *s UNUSED)
 {

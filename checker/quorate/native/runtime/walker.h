@@ -48,6 +48,11 @@ struct Worker {
     Label offered;
     uint64_t rank, least;
     bool building, full, spoiled;
+
+    /* Only for a model with fairness: the last call of `fair`, and what `EACH` calls if a bound disables a fair step. */
+    uint64_t group;
+    uint32_t leader;
+    void (*visit_cut)(Worker *);
 };
 
 typedef struct {

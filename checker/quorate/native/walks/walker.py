@@ -109,14 +109,17 @@ class Walker:
     """A problem in compiled code. Its methods prepare searches, which the caller runs."""
 
     RUNTIME: ClassVar[Path] = SOURCES / "walks" / "walks.c"
+    ALLOWED: ClassVar[Allowlist] = ALLOWED
+    FAIRNESS: ClassVar[bool] = False
+    """Whether the model gives the fairness group of each step."""
 
     @classmethod
     def compiled(cls, problem: Problem, room: int, starts: Sequence[State]) -> Self:
         """The walker with the least `room`, doubled as needed, for these states. Raises Unavailable and SpecError."""
-        require(ALLOWED, problem)
+        require(cls.ALLOWED, problem)
         for each in rooms(room):
             with compiling(), suppress(TooLong):
-                program = generate(problem, each, symmetric=False, walks=True)
+                program = generate(problem, each, symmetric=False, fairness=cls.FAIRNESS, walks=True)
                 for state in starts:
                     _packed(program, state)
                 searches, model = with_runtime(cls.RUNTIME, Work(program.text, (), QUICK, WALKER))

@@ -1,0 +1,65 @@
+"""A hunt for safety and liveness properties. Their rounds alternate in a fixed order, so a seed repeats it."""
+
+from __future__ import annotations
+
+from collections.abc import Set as AbstractSet
+from dataclasses import replace
+
+from quorate.explore.answer import Answer, End
+from quorate.explore.left_out import with_left_out
+from quorate.explore.liveness.check import LivenessResults
+from quorate.explore.problem import Options, Problem
+from quorate.explore.progress import OnProgress
+from quorate.hunt.liveness import TURN, LivenessHunt
+from quorate.hunt.rounds import Hunt, search
+from quorate.language import ir
+from quorate.support.budget import STOPS
+
+
+def with_liveness(
+    spec: ir.Spec, question: Problem, asked: AbstractSet[str], plan: Hunt, options: Options, progress: OnProgress
+) -> tuple[Answer, LivenessResults]:
+    """The answer for the question, with the end and the counts of the whole hunt, and the results for liveness.
+
+    The hunt ends with an unexpected violation, or when it has found all that was `asked` for, if that is anything.
+    """
+    decl = question.interpreter.instance.decl
+    fair = LivenessHunt(spec, decl, plan, options, progress)
+    names = {property_.name for property_ in fair.properties}
+    expected = options.known | {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)}
+
+    def has_enough(*, of_safety: bool) -> bool:
+        if options.stop_at_first and fair.violated.keys() - expected:
+            return True
+        return bool(asked) and asked & names <= fair.violated.keys() and (of_safety or asked <= names)
+
+    def after_round(number: int) -> bool:
+        if number % TURN == 1 and not fair.is_over:
+            fair.take_turn()
+        return has_enough(of_safety=False)
+
+    answer = with_left_out(question, options, lambda: search(question, plan, options, progress, after_round))
+    end, of_safety = answer.end, answer.end is End.FOUND
+    is_stopped = any(found.subject in question.stop_on for found in answer.found)
+    if end in (End.FOUND, End.COMPLETE, End.STATES) and not is_stopped:
+        try:
+            while not (has_enough(of_safety=of_safety) or fair.is_over or fair.is_idle):
+                fair.take_turn()
+            end = End.STATES if of_safety and names - fair.violated.keys() else end
+        except STOPS as stop:
+            end = End.by(stop)
+    if end is not End.INTERRUPTED and has_enough(of_safety=of_safety):
+        end = End.FOUND
+    return replace(_with_counts(answer, question, fair), end=end), fair.results()
+
+
+def _with_counts(answer: Answer, question: Problem, fair: LivenessHunt) -> Answer:
+    actions = zip(question.interpreter.spec.actions, answer.taken, strict=True)
+    return replace(
+        answer,
+        states=max(answer.states, fair.states),
+        transitions=answer.transitions + fair.steps,
+        depth=max(answer.depth, fair.depth),
+        taken=tuple(taken + fair.taken[action.qualified] for action, taken in actions),
+        seconds=fair.clock.seconds,
+    )

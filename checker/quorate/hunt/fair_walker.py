@@ -1,0 +1,82 @@
+"""The rounds of `runtime/liveness.c`: walks that sample the states of the fair runs, and the search for such a run."""
+
+from __future__ import annotations
+
+import ctypes
+from ctypes import byref, c_uint64
+from pathlib import Path
+
+from quorate.explore.liveness.questions import FoundRun
+from quorate.hunt.novelty import NoveltyWalker
+from quorate.hunt.strategies import Strategy
+from quorate.hunt.structures import CLasso, CQuarry, CTarget
+from quorate.language import ir
+from quorate.native import fair_runs
+from quorate.native.engine import state_of
+from quorate.native.fair_goals import FairGoals
+from quorate.native.library import Stop
+from quorate.native.walks.walker import Walking, WalkTask
+
+
+class FairWalker(NoveltyWalker):
+    """A walker for a problem whose goals are `FairGoals`. These are formulas to evaluate, and not findings."""
+
+    RUNTIME = Path(__file__).parent / "runtime" / "liveness.c"
+    ALLOWED = fair_runs.ALLOWED
+    FAIRNESS = True
+
+    def stop_on(self, subject: int, only: int | None = None) -> Stop:
+        return Stop.IGNORED
+
+
+class FairWalking(Walking):
+    """One round for one property, which must have a choice of its names. It finds up to `most` runs."""
+
+    def __init__(
+        self,
+        walker: FairWalker,
+        goals: FairGoals,
+        property_: ir.Liveness,
+        task: WalkTask,
+        strategy: Strategy,
+        most: int,
+    ) -> None:
+        self._choices = [(clause, each) for clause in property_.clauses for each in goals.choices[id(clause)]]
+        self._lassos = (CLasso * most)()
+        targets = (
+            CTarget(_finding(each.premise), _finding(each.goal), c.premise is None, c.form == "eventually always")
+            for c, each in self._choices
+        )
+        actions, assumed = goals.interpreter.spec.actions, goals.assumed[property_.name]
+        words = walker.program.layout.state_words
+        observed = fair_runs.observed_bits(goals.interpreter, walker.program).ljust(8 * words, b"\0")
+        quarry = CQuarry(
+            targets=(CTarget * len(self._choices))(*targets),
+            observed=(c_uint64 * words).from_buffer_copy(observed),
+            fair=bytes(action.fairness is not None for action in actions),
+            strong=bytes(fair_runs.strong_actions(goals.interpreter)),
+            excluded=bytes(action.qualified in property_.excluded for action in actions),
+            loses=bytes(action.kind == "lose" for action in actions),
+            target_count=len(self._choices),
+            first_assumed=_finding(assumed) if assumed else 0,
+            assumed_count=assumed.bit_count(),
+        )
+        arguments = byref(walker.for_c(strategy)), byref(quarry), self._lassos, most
+        super().__init__(walker, task, walker.searches.fair_lassos, *arguments)
+
+    def runs(self) -> list[tuple[ir.LeadsTo, FoundRun]]:
+        """The runs that the search has found, each with the clause that it violates. Call it once, after `run`."""
+        program, found = self.walker.program, []
+        size = 8 * program.layout.state_words
+        for lasso in (lasso for lasso in self._lassos if lasso.states):
+            packed = ctypes.string_at(lasso.states, lasso.length * size)
+            self.walker.searches.forget_lasso(byref(lasso))
+            states = tuple(state_of(program, packed[at : at + size]) for at in range(0, len(packed), size))
+            clause, choice = self._choices[lasso.target]
+            found.append((clause, FoundRun(states, lasso.loop_from, choice.names)))
+        return found
+
+
+def _finding(goals: int) -> int:
+    """The number of the first of some goals, which are given as bits."""
+    return (goals & -goals).bit_length() - 1

@@ -1,0 +1,281 @@
+"""The hunt for fair runs that violate liveness properties. It never says that a property holds.
+
+It has the graphs of `explore.liveness.check`, but each round samples only a part of one. The same `Confirmation` judges
+the runs that it finds. As in `rounds`, results count in order, so a seed repeats the hunt on any number of threads.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from concurrent.futures import Future, ThreadPoolExecutor, wait
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import cached_property
+from random import Random
+from typing import TypeAlias
+
+from quorate.explore.engine import Unavailable
+from quorate.explore.liveness.check import LivenessResults, graphs_of, unknown, unsupported
+from quorate.explore.liveness.confirmation import Confirmation
+from quorate.explore.liveness.questions import FoundRun
+from quorate.explore.problem import Options, Problem
+from quorate.explore.progress import OnProgress
+from quorate.explore.simulate import WalkProgress
+from quorate.hunt.fair_walker import FairWalker, FairWalking
+from quorate.hunt.rounds import (
+    GROWTH_ROUNDS,
+    MOST_STARTS,
+    ROUND_MEMORY,
+    STEPS_PER_DROPPED,
+    WAIT_FACTOR,
+    Hunt,
+)
+from quorate.hunt.strategies import draw_strategy, usual_strategy
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.interpreter import State
+from quorate.language import ir
+from quorate.language.endless import endless_orders
+from quorate.native.engine import EVERY
+from quorate.native.fair_goals import FairGoals
+from quorate.native.kernels import MOST_ROOM, compiling
+from quorate.native.library import SearchEnd
+from quorate.native.walks.walker import WalkResult, WalkTask, first_room
+from quorate.support import machine
+from quorate.support.budget import STOPS, Stopwatch
+from quorate.verdict import PropertyResult, Status
+
+TURN = 4
+"""The rounds of a turn. They can run at the same time."""
+
+SHORT_ROUNDS = 5
+"""The first rounds for a property have a half, a quarter, and so on of the steps, because most bugs are shallow."""
+
+IDLE_ROUNDS = 8
+"""After so many rounds in a row have run out of new states, a property has nothing more to offer."""
+
+BEYOND_ROUNDS = 12
+"""After so many rounds, the interpreter looks once for a run that the bounds of the instance hide."""
+
+MOST_RUNS = 16
+"""The runs of a round, after one was not confirmed. They keep such runs from hiding the others."""
+
+_Outcome: TypeAlias = tuple[WalkResult, list[tuple[ir.LeadsTo, FoundRun]]]
+
+
+class _Graph:
+    """A spec of `graphs_of`, which is compiled when a round first needs it. Its methods may raise Unavailable."""
+
+    def __init__(self, confirmation: Confirmation) -> None:
+        self.confirmation, self.interpreter = confirmation, confirmation.steps.interpreter
+        self._walker: FairWalker | None = None
+        self._room, self._rounds, self._may_grow_from = first_room(self.interpreter.spec), 0, TURN
+
+    @cached_property
+    def goals(self) -> FairGoals:
+        with compiling():
+            return FairGoals(self.interpreter, sampled=True)
+
+    @cached_property
+    def _all_starts(self) -> list[State] | None:
+        return self.interpreter.few_initial(MOST_STARTS)
+
+    def starts(self, chance: Random) -> Sequence[State]:
+        few = self._all_starts
+        return self.interpreter.some_initial(MOST_STARTS // 4, chance) if few is None else few
+
+    def walker(self, starts: Sequence[State]) -> FairWalker:
+        if self._walker is None or self._walker.program.room < self._room:
+            self._walker = FairWalker.compiled(Problem(self.interpreter, tuple(self.goals.goals)), self._room, starts)
+        return self._walker
+
+    def count(self, result: WalkResult) -> None:
+        """Lists grow ever later if they are often full, as in `rounds`."""
+        self._rounds += 1
+        is_full = STEPS_PER_DROPPED * result.dropped > result.steps
+        if is_full and self._rounds >= self._may_grow_from and self._walker is not None:
+            self._room = min(2 * self._walker.program.room, MOST_ROOM)
+            self._may_grow_from = WAIT_FACTOR * self._rounds + TURN
+
+
+@dataclass
+class _Quarry:
+    """The clauses of a property that one graph has. `result`: a violation, or why there is none so far."""
+
+    graph: _Graph
+    property_: ir.Liveness
+    result: PropertyResult | None = None
+    is_hunted: bool = True
+    rounds: int = 0
+    """Those that have begun."""
+    idle: int = 0
+    """The last rounds that have run out of new states."""
+    has_doubts: bool = False
+    has_looked_beyond: bool = False
+
+
+@dataclass
+class LivenessHunt:
+    """The hunt for the liveness properties of an instance. The caller gives it turns, and then reads its `results`.
+
+    The options `budget` and `threads` apply.
+    """
+
+    spec: ir.Spec
+    decl: ir.InstanceDecl
+    plan: Hunt
+    options: Options
+    report: OnProgress = None
+    clock: Stopwatch = field(default_factory=Stopwatch)
+    rounds: int = 0
+    states: int = 0
+    """The most that a round has kept."""
+    steps: int = 0
+    depth: int = 0
+    taken: Counter[str] = field(default_factory=Counter)
+    """The steps of each action, by its name."""
+    violated: dict[str, PropertyResult] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        self.properties = [p for p in self.spec.liveness if self.decl.only is None or p.name in self.decl.only]
+        self._refused: Sequence[PropertyResult] = ()
+        self._quarries: list[_Quarry] | None = None
+
+    @property
+    def is_over(self) -> bool:
+        """Whether no further turn has a round."""
+        return self._quarries is not None and (not self._open() or self.rounds == self.plan.rounds)
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether the rounds have long found no new states."""
+        return self._quarries is not None and all(each.idle >= IDLE_ROUNDS for each in self._open())
+
+    def take_turn(self) -> None:
+        """Run and count some rounds, up to the first violation. Raises one of `STOPS`, but keeps what it has found.
+
+        Raises NotARun if the interpreter finds a run that compiled code reports not to be a fair run.
+        """
+        if self._quarries is None:
+            self._quarries = self._prepared()
+        self.options.budget.check_time()
+        left = TURN if self.plan.rounds is None else min(TURN, self.plan.rounds - self.rounds)
+        threads = min(TURN, self.options.threads or machine.cores())
+        memory = min(ROUND_MEMORY, self.options.budget.memory_left // (2 * threads))
+        rounds = [each for number in range(left) if (each := self._round(self.rounds + number, memory))]
+        with ThreadPoolExecutor(threads) as pool:
+            try:
+                futures = [pool.submit(_outcome, walking) for _, walking in rounds]
+                for (quarry, walking), future in zip(rounds, futures, strict=True):
+                    if self._finds(quarry, walking, future):
+                        return
+                    self._show()
+            finally:
+                pool.shutdown(wait=False, cancel_futures=True)
+                for _, walking in rounds:
+                    walking.stop()
+        for quarry in self._open():
+            if not quarry.has_looked_beyond and (quarry.rounds >= BEYOND_ROUNDS or quarry.idle >= IDLE_ROUNDS):
+                self._look_beyond(quarry)
+
+    def results(self, unseen: str = "not violated so far") -> LivenessResults:
+        """A result for each property. One without a violation is unknown."""
+        others = [*(each.result for each in self._quarries or () if each.result), *self._refused]
+        found = tuple(
+            self.violated.get(p.name) or next((r for r in others if r.name == p.name), unknown(p, unseen))
+            for p in self.properties
+        )
+        hunted = dict.fromkeys(each.property_.name for each in self._open() if each.rounds)
+        if self.violated or not hunted:
+            return LivenessResults(found, states=self.states)
+        note = f"the hunt found no fair run that violates {', '.join(hunted)}, which proves nothing"
+        return LivenessResults(found, notes=(note,), states=self.states)
+
+    def _prepared(self) -> list[_Quarry]:
+        if refused := unsupported(self.spec, self.decl):
+            self._refused = refused
+            return []
+        _, specs, self._refused = graphs_of(self.spec, self.decl)
+        without_end = endless_orders(self.spec)
+        graphs = (_Graph(Confirmation.of(each, self.decl, without_end, self.options.budget)) for each in specs)
+        return [_Quarry(graph, property_) for graph in graphs for property_ in graph.interpreter.spec.liveness]
+
+    def _open(self) -> list[_Quarry]:
+        return [each for each in self._quarries or () if each.is_hunted and each.property_.name not in self.violated]
+
+    def _round(self, number: int, memory: int) -> tuple[_Quarry, FairWalking] | None:
+        """The round with this number. The properties take turns, as far as they can be hunted."""
+        chance = Random(f"liveness {self.plan.seed} {number}")
+        while open_ := self._open():
+            quarry = min(open_, key=lambda each: each.rounds)
+            try:
+                if (walking := self._walking(quarry, chance, memory)) is not None:
+                    quarry.rounds += 1
+                    return quarry, walking
+            except Unavailable as reason:
+                quarry.result = unknown(quarry.property_, f"not checked: a hunt needs compiled code, but {reason}")
+            quarry.is_hunted = False
+        return None
+
+    def _walking(self, quarry: _Quarry, chance: Random, memory: int) -> FairWalking | None:
+        """None if the clauses are about no initial state, or have no choice of their names."""
+        graph, property_, number = quarry.graph, quarry.property_, quarry.rounds
+        starts = graph.starts(chance)
+        if not starts or not any(graph.goals.choices[id(clause)] for clause in property_.clauses):
+            return None
+        walker = graph.walker(starts)
+        steps = self.plan.steps * (GROWTH_ROUNDS + number) // GROWTH_ROUNDS >> max(1, SHORT_ROUNDS - number)
+        choose_views = self.plan.portfolio[number % len(self.plan.portfolio)]
+        facts = walker.facts
+        strategy = draw_strategy(choose_views, facts, chance) if choose_views else usual_strategy(facts, chance)
+        task = WalkTask(starts, chance.getrandbits(64), steps, memory)
+        return FairWalking(walker, graph.goals, property_, task, strategy, MOST_RUNS if quarry.has_doubts else 1)
+
+    def _finds(self, quarry: _Quarry, walking: FairWalking, future: Future[_Outcome]) -> bool:
+        """Wait for a round, and count it. The result is whether it has a violation."""
+        try:
+            while not wait([future], EVERY).done:
+                self.options.budget.check_time()
+                self._show(walking.counts.states, walking.counts.steps)
+        except STOPS:
+            walking.stop()
+            self._count(quarry, *future.result())
+            raise
+        return self._count(quarry, *future.result())
+
+    def _show(self, states: int = 0, steps: int = 0) -> None:
+        if self.report is not None:
+            counts = max(self.states, states), self.steps + steps, self.depth
+            self.report(WalkProgress(*counts, 0, self.clock.seconds, stage="fair runs"))
+
+    def _count(self, quarry: _Quarry, result: WalkResult, runs: Sequence[tuple[ir.LeadsTo, FoundRun]]) -> bool:
+        if result.ending is SearchEnd.MEMORY and not result.steps:
+            raise MemoryError
+        self.rounds += 1
+        self.states, self.steps = max(self.states, result.states), self.steps + result.steps
+        self.depth = max(self.depth, result.depth)
+        for action, taken in zip(quarry.graph.interpreter.spec.actions, result.taken, strict=True):
+            self.taken[action.qualified] += taken
+        quarry.graph.count(result)
+        quarry.idle = quarry.idle + 1 if result.ending is SearchEnd.COMPLETE else 0
+        confirmation = quarry.graph.confirmation
+        for clause, run in runs:
+            with suppress(Fault):  # a step beside the loop is undefined, which the hunt for safety reports
+                if found := confirmation.confirmed(quarry.property_, clause, run):
+                    self.violated[found.name] = found
+                    return True
+                quarry.result = quarry.result or confirmation.doubted(quarry.property_)
+            quarry.has_doubts = True
+        return False
+
+    def _look_beyond(self, quarry: _Quarry) -> None:
+        self._show()
+        if quarry.property_.clauses[0].form != "always":
+            quarry.result = quarry.graph.confirmation.beyond(quarry.property_) or quarry.result
+        quarry.has_looked_beyond = True
+        if quarry.result is not None and quarry.result.status is Status.VIOLATED:
+            self.violated[quarry.result.name] = quarry.result
+
+
+def _outcome(walking: FairWalking) -> _Outcome:
+    return walking.run(), walking.runs()

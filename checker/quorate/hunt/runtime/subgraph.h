@@ -1,0 +1,257 @@
+/* The states that the walks of a hunt for liveness have passed, and the steps between them.
+ *
+ * The search for fair runs (liveness/fair_graph.h) takes this as the graph of an instance. A fair step to a state outside
+ * counts as enabled and is never taken, like one that a bound disables. A loop passes only states whose fair steps are
+ * all known. So each fair run of the subgraph is one of the instance.
+ */
+#ifndef SUBGRAPH_H
+#define SUBGRAPH_H
+
+#define GROUP_BITS 16
+
+#include "liveness/fair_search.h"
+#include "novelty.h"
+
+/* A clause for one choice of its names. Formulas are given as findings. */
+typedef struct {
+    uint32_t premise, goal;
+    uint32_t initial; /* the run begins in its first state */
+    uint32_t again;   /* the goal need only be false again and again */
+} Target;
+
+/* What a round looks for: a fair run that violates one property. */
+typedef struct {
+    const Target *targets;
+    const uint64_t *observed;                        /* as in `FairGraph` */
+    const uint8_t *fair, *strong, *excluded, *loses; /* for each action */
+    uint32_t target_count, first_assumed, assumed_count;
+} Quarry;
+
+enum { PREMISE = 1, GOAL = 2, ASSUMED = 4 }; /* the formulas of a target that are true in a state */
+
+typedef struct {
+    uint64_t hash;
+    bool expanded;
+    bool lasting; /* a loop may pass it */
+} Vertex;
+
+typedef struct {
+    uint64_t target; /* the hash of a state; 0 if a bound disables the step */
+    uint32_t source, label; /* `label`: as in `Edge` */
+} Arc;
+
+/* A step from the current state. `id` is the key of its fairness group, or stands for a step that is not fair. */
+typedef struct {
+    Label label;
+    uint64_t id, rank;
+    bool fair;
+} Move;
+
+typedef struct {
+    Novelty novelty; /* first, because it begins with the walk */
+    const Quarry *quarry;
+    FairGraph graph;
+    Worker judge; /* evaluates the formulas */
+    uint64_t work; /* the computed states */
+
+    HashTable numbers, linked; /* the number of each state, from 1; the arcs of `link_to` */
+    VECTOR(Vertex) vertices;
+    VECTOR(uint64_t) states;
+    VECTOR(uint8_t) formulas; /* for each vertex and target */
+    VECTOR(Arc) arcs;
+    uint64_t growth; /* the vertices that were added or expanded */
+
+    uint32_t here; /* the vertex of the current state */
+    VECTOR(Move) moves;
+    VECTOR(uint64_t) successors; /* the state after each move */
+} Subgraph;
+
+static bool going(FairGraph *g) { return g->status == FOUND_NONE; }
+static void abandon(FairGraph *g UNUSED) {}
+static int compare_contents(const FairGraph *g UNUSED, uint32_t s, uint32_t t) { return (s > t) - (s < t); }
+
+HOT Walk *walk_of(Subgraph *s) { return &s->novelty.archive.walk; }
+HOT const uint64_t *state_at(Subgraph *s, uint32_t vertex) { return s->states.items + (uint64_t)vertex * walk_of(s)->words; }
+
+HOT uint8_t formulas_at(const Subgraph *s, uint32_t vertex, uint32_t target)
+{
+    return s->formulas.items[(uint64_t)vertex * s->quarry->target_count + target];
+}
+
+static bool is_hit(const Worker *w, uint32_t finding)
+{
+    for (uint32_t i = 0; i < w->hit_count; i++)
+        if (w->hits[i] == finding) return true;
+    return false;
+}
+
+/* If a formula has no value in the state, no violation passes it. */
+static void add_formulas(Subgraph *s, const uint64_t *state)
+{
+    const Quarry *quarry = s->quarry;
+    Worker *w = &s->judge;
+    w->state = state;
+    w->dropped = 0;
+    walk_of(s)->model->check_start(w);
+    bool assumed = true, defined = !w->dropped && !is_hit(w, FAULT);
+    for (uint32_t i = 0; i < quarry->assumed_count; i++) assumed &= is_hit(w, quarry->first_assumed + i);
+    for (const Target *t = quarry->targets; t < quarry->targets + quarry->target_count; t++)
+        PUSH(walk_of(s), s->formulas,
+             defined ? PREMISE * is_hit(w, t->premise) | GOAL * is_hit(w, t->goal) | ASSUMED * assumed : GOAL);
+}
+
+/* The vertex of a state, which may be new. */
+static uint32_t vertex_of(Subgraph *s, const uint64_t *state)
+{
+    Walk *walk = walk_of(s);
+    uint64_t hash = hash_state(walk, state) | 1;
+    Slot *slot = slot_of(walk, &s->numbers, hash);
+    s->work++;
+    if (!slot->value) {
+        PUSH(walk, s->vertices, (Vertex){.hash = hash});
+        APPEND(walk, s->states, state, walk->words);
+        add_formulas(s, state);
+        slot->value = (uint32_t)s->vertices.count;
+        s->growth++;
+        if (s->vertices.count > walk->counts->states) walk->counts->states = s->vertices.count;
+    }
+    return slot->value - 1;
+}
+
+/* The start states are the first vertices. */
+static void prepare_subgraph(Subgraph *s)
+{
+    Walk *walk = walk_of(s);
+    uint32_t findings = walk->model->findings;
+    s->judge.hits = allocate(walk, findings * sizeof *s->judge.hits);
+    s->judge.wanted = memset(allocate(walk, findings), 1, findings);
+    s->judge.goals = UINT64_MAX;
+    s->graph.strong = s->quarry->strong;
+    s->graph.groups = allocate(walk, GROUPS * sizeof *s->graph.groups);
+    for (uint32_t start = 0; start < walk->task->start_count; start++) vertex_of(s, start_state(walk, start));
+    s->graph.initial = (uint32_t)s->vertices.count;
+}
+
+static void go_to_vertex(Subgraph *s, uint32_t vertex)
+{
+    go_to(walk_of(s), state_at(s, vertex), 0);
+    s->here = vertex;
+}
+
+/* Keep a step from the current state as one that need not be taken. */
+static void link_to(Subgraph *s, uint32_t vertex, uint32_t action)
+{
+    Arc arc = {s->vertices.items[vertex].hash, s->here, action << GROUP_BITS};
+    if (vertex != s->here && is_new(walk_of(s), &s->linked, mix(arc.target, (uint64_t)arc.source << 32 | action)))
+        PUSH(walk_of(s), s->arcs, arc);
+}
+
+/* --- the fair steps of a state ------------------------------------------------------------------------------------ */
+
+HOT uint64_t group_key(const Worker *w) { return w->group << 12 | w->leader; } /* as in fair_runs.c */
+
+static void add_move(Subgraph *s, uint64_t id, bool fair)
+{
+    Walk *walk = walk_of(s);
+    PUSH(walk, s->moves, (Move){.label = walk->worker.label, .id = id, .fair = fair});
+    APPEND(walk, s->successors, walk->worker.next, walk->words);
+    s->work++;
+}
+
+static void add_arc(Subgraph *s, uint64_t target, uint32_t action)
+{
+    uint32_t group = group_number(&s->graph, group_key(&walk_of(s)->worker));
+    PUSH(walk_of(s), s->arcs, (Arc){target, s->here, action << GROUP_BITS | group});
+}
+
+static void visit_fair_step(Worker *w)
+{
+    Subgraph *s = (Subgraph *)w;
+    uint64_t changed = 0;
+    for (uint32_t i = 0; i < walk_of(s)->words; i++) changed |= (w->state[i] ^ w->next[i]) & s->quarry->observed[i];
+    w->faulty |= (w->group & UNDEFINED_GROUP) != 0;
+    if (!changed || !w->group) return;
+    add_move(s, group_key(w), true);
+    if (!s->vertices.items[s->here].expanded) add_arc(s, hash_state(walk_of(s), w->next) | 1, w->label.action);
+}
+
+static void visit_cut_step(Worker *w)
+{
+    Subgraph *s = (Subgraph *)w;
+    if (!s->vertices.items[s->here].expanded) add_arc(s, 0, w->leader);
+}
+
+/* Make the fair steps of the current state the only moves. The first time, they also become arcs. */
+static void expand_fair_steps(Subgraph *s)
+{
+    Walk *walk = walk_of(s);
+    Worker *w = &walk->worker;
+    uint64_t dropped = w->dropped;
+    s->moves.count = s->successors.count = 0;
+    w->choice = EACH;
+    w->visit = visit_fair_step;
+    w->visit_cut = visit_cut_step;
+    w->admitted = walk->everyone;
+    w->faulty = false;
+    for (uint32_t action = 0; action < walk->model->actions; action++)
+        if (s->quarry->fair[action]) walk->model->act(w, action);
+    w->visit_cut = NULL;
+    s->work += walk->model->actions;
+    Vertex *vertex = &s->vertices.items[s->here];
+    if (vertex->expanded) return;
+    vertex->expanded = true;
+    vertex->lasting = !w->faulty && w->dropped == dropped;
+    s->growth++;
+}
+
+static void visit_wanted_step(Worker *w)
+{
+    Subgraph *s = (Subgraph *)w;
+    if (!compare_words(w->next, s->successors.items, walk_of(s)->words)) w->like = w->label;
+}
+
+/* The label of a step of an action from the current state to a vertex. */
+static Label label_between(Subgraph *s, uint32_t vertex, uint32_t action)
+{
+    Walk *walk = walk_of(s);
+    s->successors.count = 0;
+    APPEND(walk, s->successors, state_at(s, vertex), walk->words);
+    walk->worker.choice = EACH;
+    walk->worker.visit = visit_wanted_step;
+    walk->worker.admitted = walk->everyone;
+    walk->model->act(&walk->worker, action);
+    return walk->worker.like;
+}
+
+/* --- fair runs ---------------------------------------------------------------------------------------------------- */
+
+/* Make `graph` of the vertices and arcs so far. */
+static void build_graph(Subgraph *s)
+{
+    FairGraph *g = &s->graph;
+    free_arrays(g, 0);
+    g->states = (uint32_t)s->vertices.count;
+    new_arrays(g);
+    g->edges = new_array(g, s->arcs.count, sizeof *g->edges);
+    if (g->status != FOUND_NONE) end_search(walk_of(s), STOPPED_MEMORY);
+    FOR_EACH_ITEM(arc, s->arcs) g->first[arc->source]++;
+    for (uint32_t vertex = 0; vertex < g->states; vertex++) g->first[vertex + 1] += g->first[vertex];
+    FOR_EACH_ITEM(arc, s->arcs) {
+        uint32_t target = arc->target ? probe(&s->numbers, arc->target)->value - 1 : NONE; /* an empty slot gives NONE */
+        g->edges[--g->first[arc->source]] = (Edge){target, arc->label};
+    }
+}
+
+/* Whether `graph` has a fair run that violates a target. It is then the path of the graph. */
+static bool has_fair_run(Subgraph *s, uint32_t number)
+{
+    FairGraph *g = &s->graph;
+    const Target *t = &s->quarry->targets[number];
+    for (uint32_t vertex = 0; vertex < g->states; vertex++)
+        g->goals[vertex] = formulas_at(s, vertex, number) & (s->vertices.items[vertex].lasting ? ~0 : ~ASSUMED);
+    FairQuestion question = {.begin = PREMISE, .avoid = t->again ? 0 : GOAL, .lasting = ASSUMED, .initial = t->initial,
+                             .excluded = s->quarry->excluded, .missed = t->again ? GOAL : 0};
+    return fair_run(g, &question) == FOUND_RUN;
+}
+
+#endif
