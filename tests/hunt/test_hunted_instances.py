@@ -91,17 +91,10 @@ def test_pytest_has_tests_only_for_what_a_hunt_decides(tmp_path):
     assert "= 3 passed in" in ran.stdout
 
 
-@pytest.mark.parametrize(
-    ("text", "code"),
-    [
-        (SAFE + "    expect states 5\n", "Q0213"),
-        (SAFE.replace("Closed by", "Opens by") + "liveness Opens\n    eventually right == 12\n", "Q0207"),
-    ],
-)
-def test_what_a_hunt_cannot_decide_is_an_error(text, code):
+def test_what_a_hunt_cannot_decide_is_an_error():
     with pytest.raises(quorate.SpecError) as raised:
-        quorate.loads(text)
-    assert [diagnostic.code for diagnostic in raised.value.diagnostics] == [code]
+        quorate.loads(SAFE + "    expect states 5\n")
+    assert [diagnostic.code for diagnostic in raised.value.diagnostics] == ["Q0213"]
 
 
 def test_hunt_is_still_a_name():

@@ -334,9 +334,6 @@ class _Instance:
                 if any(p.name == text and p.kind == "reachable" for p in self.properties):
                     message = f"`{text}` is a `reachable`, which cannot be violated"
                     self.report.error("Q0207", message, word.span, f"write `expect unreachable {text}`")
-                if line.kind == "hunted" and any(p.name == text and p.kind == "liveness" for p in self.properties):
-                    message = f"`{text}` is a liveness property, which a hunt does not check"
-                    self.report.error("Q0207", message, word.span, "delete `by hunt`")
                 self._once(word, "is expected to fail")
                 return ir.ExpectViolated(text, steps, line.span, by_hunt=line.kind == "hunted")
             case "unreachable", s.Word(text=text) as word, None:
