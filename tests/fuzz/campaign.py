@@ -17,6 +17,7 @@ from tests.fuzz.checks import (
     disk,
     export,
     guidance,
+    hunted_liveness,
     hunting,
     inference,
     interruption,
@@ -173,6 +174,7 @@ KINDS = {
     "mappings": (mappings_text, MAPPINGS),
     "combined": (combined_text, COMBINED),
     "mutated": (mutated_text, MUTATED),
+    "hunted": (hunted_liveness.hunted_text, {hunted_liveness.hunted_runs_are_fair: 1}),
 }
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th
 spec."""
