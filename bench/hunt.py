@@ -2,8 +2,8 @@
 
 Times are ratios to T, the CPU time of a plain search of Raft in the same run. Each hunt is a process with one thread,
 which loads the spec, compiles its model, and gives up after T. The bugs are those of `specs/bugs` that expect a hunt,
-and mutants of the gallery in larger instances. A DIRECTORY has other bugs, which its file `bugs.tsv` lists in the
-columns `file`, `instance`, `property` and `known_length`.
+and mutants of the gallery in larger instances. A DIRECTORY such as `bench/bugs` has other bugs. Its file `bugs.tsv` lists
+them in the columns `file`, `instance`, `property`, `known_length` and, if the instance is to be changed, `set`.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ from quorate.explore.progress import Progress
 from quorate.explore.simulate import Walks, simulate
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
+from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.load import load, load_source
 
@@ -46,19 +47,25 @@ DEEP_MUTANTS = (
 
 @dataclass(frozen=True)
 class Bug:
-    """A property that is violated in an instance of a spec or mutant. `known`: the steps of a known run, if any."""
+    """A property that is violated in an instance of a spec or mutant. `known`: the steps of a known run, if any.
+
+    `settings` change the instance like `--set`. With `enlarge`, it is `enlarged`.
+    """
 
     file: str
     instance: str
     property: str
     known: int | None
+    settings: str = ""
+    enlarge: bool = False
 
     def loaded(self) -> tuple[ir.Spec, ir.InstanceDecl]:
-        if not self.file.endswith(".mutant"):
-            spec = load(self.file).spec
-            return spec, next(decl for decl in spec.instances if decl.name == self.instance)
-        spec = load_source(load_mutant(Path(self.file)).source).spec
-        return spec, enlarged(spec, spec.instances[0])
+        is_mutant = self.file.endswith(".mutant")
+        spec = (load_source(load_mutant(Path(self.file)).source) if is_mutant else load(self.file)).spec
+        decl = next(decl for decl in spec.instances if decl.name == self.instance)
+        decl = with_overrides(spec, decl, dict(each.split("=") for each in self.settings.split()))
+        decl = replace(decl, only=(self.property,), expected=())
+        return spec, enlarged(spec, decl) if self.enlarge else decl
 
 
 def enlarged(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.InstanceDecl:
@@ -74,7 +81,7 @@ def own_bugs() -> Iterator[Bug]:
             yield from (Bug(str(path), decl.name, e.name, None) for e in violations(decl))
     for path in (path for path in MUTANTS if path.stem in DEEP_MUTANTS):
         (decl,) = load_source(load_mutant(path).source).spec.instances
-        yield from (Bug(str(path), decl.name, e.name, e.steps) for e in violations(decl))
+        yield from (Bug(str(path), decl.name, e.name, e.steps, enlarge=True) for e in violations(decl))
 
 
 def violations(decl: ir.InstanceDecl) -> list[ir.ExpectViolated]:
@@ -84,9 +91,8 @@ def violations(decl: ir.InstanceDecl) -> list[ir.ExpectViolated]:
 def listed_bugs(directory: Path) -> Iterator[Bug]:
     with (directory / "bugs.tsv").open(encoding="utf-8") as file:
         for row in csv.DictReader(file, delimiter="\t"):
-            yield Bug(
-                str(directory.resolve() / row["file"]), row["instance"], row["property"], int(row["known_length"])
-            )
+            path, known = (directory / row["file"]).resolve(), int(row["known_length"])
+            yield Bug(str(path), row["instance"], row["property"], known, row.get("set") or "")
 
 
 def cpu() -> float:

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from quorate.native.build import find_compiler
 
-from bench import cases, proofs
+from bench import cases, hunt, proofs
 from bench.__main__ import liveness_configurations
 
 
@@ -27,3 +27,12 @@ def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: P
 @pytest.mark.parametrize("name", proofs.MYPYVY_EXAMPLES)
 def test_the_specs_for_the_comparison_with_mypyvy_are_proved(name: str, tmp_path: Path) -> None:
     proofs.proof(proofs.ROOT, proofs.RELATIONAL / f"{name}.spec", str(tmp_path))  # raises Failed otherwise
+
+
+@pytest.mark.slow
+def test_the_bugs_of_the_hunt_benchmark_fit_the_gallery() -> None:
+    bugs = list(hunt.listed_bugs(hunt.ROOT / "bench" / "bugs"))
+    assert len(bugs) == 8
+    for bug in bugs:
+        spec, decl = bug.loaded()
+        assert bug.property in {p.name for p in spec.properties} and "messages" not in dict(decl.limits)
