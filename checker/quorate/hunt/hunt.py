@@ -92,7 +92,12 @@ def _hunted(
         verdict = verdict_of(question, answer, plan, options, results)
     notes = (*answer.notes, *results.notes, *unchecked_history(spec, decl, question.interpreter.spec))
     verdict = replace(verdict, notes=notes)
-    return verdict if liveness else with_unchecked_liveness(verdict, for_instance(spec, decl))
+    if liveness:
+        return verdict
+    checked = for_instance(spec, decl)
+    if checked.liveness and verdict.assurance is Assurance.SAMPLED and not verdict.violations:
+        verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason="this hunt does not check liveness")
+    return with_unchecked_liveness(verdict, checked)
 
 
 def uncompiled(reason: Unavailable) -> SpecError:

@@ -49,7 +49,7 @@ class Confirmation:
     def confirmed(self, property_: ir.Liveness, clause: ir.LeadsTo, run: FoundRun) -> PropertyResult | None:
         """The violation that a fair run of the instance shows, or None unless it is also fair with longer orders.
 
-        Raises NotARun if it is no such run.
+        Raises NotARun if it is not such a run.
         """
         if clause.form == "always":
             found = self._violated(property_, clause, run)

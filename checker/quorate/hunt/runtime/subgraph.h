@@ -7,7 +7,7 @@
 #ifndef SUBGRAPH_H
 #define SUBGRAPH_H
 
-#define GROUP_BITS 16
+#define GROUP_BITS 18
 
 #include "liveness/fair_search.h"
 #include "novelty.h"
