@@ -25,6 +25,7 @@ from quorate.explore.simulate import WalkProgress
 from quorate.hunt.fair_walker import FairWalker, FairWalking
 from quorate.hunt.rounds import (
     GROWTH_ROUNDS,
+    LEAST_MEMORY,
     MOST_STARTS,
     ROUND_MEMORY,
     STEPS_PER_DROPPED,
@@ -160,8 +161,9 @@ class LivenessHunt:
             self._quarries = self._prepared()
         self.options.budget.check_time()
         left = TURN if self.plan.rounds is None else min(TURN, self.plan.rounds - self.rounds)
-        threads = min(TURN, self.options.threads or machine.cores())
-        memory = min(ROUND_MEMORY, self.options.budget.memory_left // (2 * threads))
+        free = self.options.budget.memory_left // 2  # rounds for safety may still be running
+        threads = max(1, min(TURN, self.options.threads or machine.cores(), free // LEAST_MEMORY))
+        memory = min(ROUND_MEMORY, free // threads)
         rounds = [each for number in range(left) if (each := self._round(self.rounds + number, memory))]
         with ThreadPoolExecutor(threads) as pool:
             try:
