@@ -2,8 +2,8 @@
 
 Times are ratios to T, the CPU time of a plain search of Raft in the same run. Each hunt is a process with one thread,
 which loads the spec, compiles its model, and gives up after T. The bugs are those of `specs/bugs` that expect a hunt,
-and mutants of the gallery in larger instances. A DIRECTORY such as `bench/bugs` has other bugs. Its file `bugs.tsv` lists
-them in the columns `file`, `instance`, `property`, `known_length` and, if the instance is to be changed, `set`.
+and mutants of the gallery in larger instances. A DIRECTORY such as `bench/bugs` has other bugs. Its file `bugs.tsv`
+lists them in the columns `file`, `instance`, `property`, `known_length` and, if the instance is to be changed, `set`.
 """
 
 from __future__ import annotations
