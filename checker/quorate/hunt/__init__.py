@@ -12,8 +12,8 @@ random actions, as in swarm testing (Groce et al., 2012).
 A step is *costly* if it is a fault, counts towards a limit of the instance, or uses up an element of an order outside
 of a handler, such as a new ballot. The *cost* of a run is its number of costly steps, and then its length.
 
-Rounds for `liveness` properties take turns with these (`both`). Such a round continues from rare states with a fair
-scheduler, and gives all states that it has passed to the compiled search for fair runs (`fair_walker`).
+Rounds for `liveness` properties take turns with these (`alternation`). Such a round continues from rare states with
+a fair scheduler, and gives all states that it has passed to the compiled search for fair runs (`fair_walker`).
 
 The length of a round is counted in steps, and the results count in order. So a seed repeats a hunt on any number of
 threads.

@@ -9,7 +9,7 @@ from pathlib import Path
 from quorate.explore.liveness.questions import FoundRun
 from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.strategies import Strategy
-from quorate.hunt.structures import CLasso, CQuarry, CTarget
+from quorate.hunt.structures import CHuntedProperty, CLasso, CTarget
 from quorate.language import ir
 from quorate.native import fair_runs
 from quorate.native.engine import state_of
@@ -50,7 +50,7 @@ class FairWalking(Walking):
         actions, assumed = goals.interpreter.spec.actions, goals.assumed[property_.name]
         words = walker.program.layout.state_words
         observed = fair_runs.observed_bits(goals.interpreter, walker.program).ljust(8 * words, b"\0")
-        quarry = CQuarry(
+        hunted = CHuntedProperty(
             targets=(CTarget * len(self._choices))(*targets),
             observed=(c_uint64 * words).from_buffer_copy(observed),
             fair=bytes(action.fairness is not None for action in actions),
@@ -61,7 +61,7 @@ class FairWalking(Walking):
             first_assumed=_finding(assumed) if assumed else 0,
             assumed_count=assumed.bit_count(),
         )
-        arguments = byref(walker.for_c(strategy)), byref(quarry), self._lassos, most
+        arguments = byref(walker.for_c(strategy)), byref(hunted), self._lassos, most
         super().__init__(walker, task, walker.searches.fair_lassos, *arguments)
 
     def runs(self) -> list[tuple[ir.LeadsTo, FoundRun]]:

@@ -80,7 +80,7 @@ def _hunted(
         question = question_of(spec, decl, options, witnesses, liveness)
         try:
             if liveness:
-                from quorate.hunt.both import with_liveness  # most specs have no liveness properties
+                from quorate.hunt.alternation import with_liveness  # most specs have no liveness properties
 
                 asked = _asked(question, options, witnesses, liveness)
                 answer, results = with_liveness(spec, question, asked, plan, options, progress)

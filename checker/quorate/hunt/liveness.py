@@ -100,7 +100,7 @@ class _Graph:
 
 
 @dataclass
-class _Quarry:
+class _HuntedProperty:
     """The clauses of a property that one graph has. `result`: a violation, or why there is none so far."""
 
     graph: _Graph
@@ -140,25 +140,25 @@ class LivenessHunt:
     def __post_init__(self) -> None:
         self.properties = [p for p in self.spec.liveness if self.decl.only is None or p.name in self.decl.only]
         self._refused: Sequence[PropertyResult] = ()
-        self._quarries: list[_Quarry] | None = None
+        self._hunted: list[_HuntedProperty] | None = None
 
     @property
     def is_over(self) -> bool:
         """Whether no further turn has a round."""
-        return self._quarries is not None and (not self._open() or self.rounds == self.plan.rounds)
+        return self._hunted is not None and (not self._open() or self.rounds == self.plan.rounds)
 
     @property
     def is_idle(self) -> bool:
         """Whether the rounds have long found no new states."""
-        return self._quarries is not None and all(each.idle >= IDLE_ROUNDS for each in self._open())
+        return self._hunted is not None and all(each.idle >= IDLE_ROUNDS for each in self._open())
 
     def take_turn(self) -> None:
         """Run and count some rounds, up to the first violation. Raises one of `STOPS`, but keeps what it has found.
 
         Raises NotARun if the interpreter finds a run that compiled code reports not to be a fair run.
         """
-        if self._quarries is None:
-            self._quarries = self._prepared()
+        if self._hunted is None:
+            self._hunted = self._prepared()
         self.options.budget.check_time()
         left = TURN if self.plan.rounds is None else min(TURN, self.plan.rounds - self.rounds)
         free = self.options.budget.memory_left // 2  # rounds for safety may still be running
@@ -168,21 +168,21 @@ class LivenessHunt:
         with ThreadPoolExecutor(threads) as pool:
             try:
                 futures = [pool.submit(_outcome, walking) for _, walking in rounds]
-                for (quarry, walking), future in zip(rounds, futures, strict=True):
-                    if self._finds(quarry, walking, future):
+                for (hunted, walking), future in zip(rounds, futures, strict=True):
+                    if self._finds(hunted, walking, future):
                         return
                     self._show()
             finally:
                 pool.shutdown(wait=False, cancel_futures=True)
                 for _, walking in rounds:
                     walking.stop()
-        for quarry in self._open():
-            if not quarry.has_looked_beyond and (quarry.rounds >= BEYOND_ROUNDS or quarry.idle >= IDLE_ROUNDS):
-                self._look_beyond(quarry)
+        for hunted in self._open():
+            if not hunted.has_looked_beyond and (hunted.rounds >= BEYOND_ROUNDS or hunted.idle >= IDLE_ROUNDS):
+                self._look_beyond(hunted)
 
     def results(self, unseen: str = "not violated so far") -> LivenessResults:
         """A result for each property. One without a violation is unknown."""
-        others = [*(each.result for each in self._quarries or () if each.result), *self._refused]
+        others = [*(each.result for each in self._hunted or () if each.result), *self._refused]
         found = tuple(
             self.violated.get(p.name) or next((r for r in others if r.name == p.name), unknown(p, unseen))
             for p in self.properties
@@ -193,35 +193,35 @@ class LivenessHunt:
         note = f"the hunt found no fair run that violates {', '.join(hunted)}, which proves nothing"
         return LivenessResults(found, notes=(note,), states=self.states)
 
-    def _prepared(self) -> list[_Quarry]:
+    def _prepared(self) -> list[_HuntedProperty]:
         if refused := unsupported(self.spec, self.decl):
             self._refused = refused
             return []
         _, specs, self._refused = graphs_of(self.spec, self.decl)
         without_end = endless_orders(self.spec)
         graphs = (_Graph(Confirmation.of(each, self.decl, without_end, self.options.budget)) for each in specs)
-        return [_Quarry(graph, property_) for graph in graphs for property_ in graph.interpreter.spec.liveness]
+        return [_HuntedProperty(graph, property_) for graph in graphs for property_ in graph.interpreter.spec.liveness]
 
-    def _open(self) -> list[_Quarry]:
-        return [each for each in self._quarries or () if each.is_hunted and each.property_.name not in self.violated]
+    def _open(self) -> list[_HuntedProperty]:
+        return [each for each in self._hunted or () if each.is_hunted and each.property_.name not in self.violated]
 
-    def _round(self, number: int, memory: int) -> tuple[_Quarry, FairWalking] | None:
+    def _round(self, number: int, memory: int) -> tuple[_HuntedProperty, FairWalking] | None:
         """The round with this number. The properties take turns, as far as they can be hunted."""
         chance = Random(f"liveness {self.plan.seed} {number}")
         while open_ := self._open():
-            quarry = min(open_, key=lambda each: each.rounds)
+            hunted = min(open_, key=lambda each: each.rounds)
             try:
-                if (walking := self._walking(quarry, chance, memory)) is not None:
-                    quarry.rounds += 1
-                    return quarry, walking
+                if (walking := self._walking(hunted, chance, memory)) is not None:
+                    hunted.rounds += 1
+                    return hunted, walking
             except Unavailable as reason:
-                quarry.result = unknown(quarry.property_, f"not checked: a hunt needs compiled code, but {reason}")
-            quarry.is_hunted = False
+                hunted.result = unknown(hunted.property_, f"not checked: a hunt needs compiled code, but {reason}")
+            hunted.is_hunted = False
         return None
 
-    def _walking(self, quarry: _Quarry, chance: Random, memory: int) -> FairWalking | None:
+    def _walking(self, hunted: _HuntedProperty, chance: Random, memory: int) -> FairWalking | None:
         """None if the clauses are about no initial state, or have no choice of their names."""
-        graph, property_, number = quarry.graph, quarry.property_, quarry.rounds
+        graph, property_, number = hunted.graph, hunted.property_, hunted.rounds
         starts = graph.starts(chance)
         if not starts or not any(graph.goals.choices[id(clause)] for clause in property_.clauses):
             return None
@@ -231,9 +231,9 @@ class LivenessHunt:
         facts = walker.facts
         strategy = draw_strategy(choose_views, facts, chance) if choose_views else usual_strategy(facts, chance)
         task = WalkTask(starts, chance.getrandbits(64), steps, memory)
-        return FairWalking(walker, graph.goals, property_, task, strategy, MOST_RUNS if quarry.has_doubts else 1)
+        return FairWalking(walker, graph.goals, property_, task, strategy, MOST_RUNS if hunted.has_doubts else 1)
 
-    def _finds(self, quarry: _Quarry, walking: FairWalking, future: Future[_Outcome]) -> bool:
+    def _finds(self, hunted: _HuntedProperty, walking: FairWalking, future: Future[_Outcome]) -> bool:
         """Wait for a round, and count it. The result is whether it has a violation."""
         try:
             while not wait([future], EVERY).done:
@@ -241,42 +241,42 @@ class LivenessHunt:
                 self._show(walking.counts.states, walking.counts.steps)
         except STOPS:
             walking.stop()
-            self._count(quarry, *future.result())
+            self._count(hunted, *future.result())
             raise
-        return self._count(quarry, *future.result())
+        return self._count(hunted, *future.result())
 
     def _show(self, states: int = 0, steps: int = 0) -> None:
         if self.report is not None:
             counts = max(self.states, states), self.steps + steps, self.depth
             self.report(WalkProgress(*counts, 0, self.clock.seconds, stage="fair runs"))
 
-    def _count(self, quarry: _Quarry, result: WalkResult, runs: Sequence[tuple[ir.LeadsTo, FoundRun]]) -> bool:
+    def _count(self, hunted: _HuntedProperty, result: WalkResult, runs: Sequence[tuple[ir.LeadsTo, FoundRun]]) -> bool:
         if result.ending is SearchEnd.MEMORY and not result.steps:
             raise MemoryError
         self.rounds += 1
         self.states, self.steps = max(self.states, result.states), self.steps + result.steps
         self.depth = max(self.depth, result.depth)
-        for action, taken in zip(quarry.graph.interpreter.spec.actions, result.taken, strict=True):
+        for action, taken in zip(hunted.graph.interpreter.spec.actions, result.taken, strict=True):
             self.taken[action.qualified] += taken
-        quarry.graph.count(result)
-        quarry.idle = quarry.idle + 1 if result.ending is SearchEnd.COMPLETE else 0
-        confirmation = quarry.graph.confirmation
+        hunted.graph.count(result)
+        hunted.idle = hunted.idle + 1 if result.ending is SearchEnd.COMPLETE else 0
+        confirmation = hunted.graph.confirmation
         for clause, run in runs:
             with suppress(Fault):  # a step beside the loop is undefined, which the hunt for safety reports
-                if found := confirmation.confirmed(quarry.property_, clause, run):
+                if found := confirmation.confirmed(hunted.property_, clause, run):
                     self.violated[found.name] = found
                     return True
-                quarry.result = quarry.result or confirmation.doubted(quarry.property_)
-            quarry.has_doubts = True
+                hunted.result = hunted.result or confirmation.doubted(hunted.property_)
+            hunted.has_doubts = True
         return False
 
-    def _look_beyond(self, quarry: _Quarry) -> None:
+    def _look_beyond(self, hunted: _HuntedProperty) -> None:
         self._show()
-        if quarry.property_.clauses[0].form != "always":
-            quarry.result = quarry.graph.confirmation.beyond(quarry.property_) or quarry.result
-        quarry.has_looked_beyond = True
-        if quarry.result is not None and quarry.result.status is Status.VIOLATED:
-            self.violated[quarry.result.name] = quarry.result
+        if hunted.property_.clauses[0].form != "always":
+            hunted.result = hunted.graph.confirmation.beyond(hunted.property_) or hunted.result
+        hunted.has_looked_beyond = True
+        if hunted.result is not None and hunted.result.status is Status.VIOLATED:
+            self.violated[hunted.result.name] = hunted.result
 
 
 def _outcome(walking: FairWalking) -> _Outcome:

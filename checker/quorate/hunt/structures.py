@@ -39,7 +39,7 @@ class CTarget(ctypes.Structure):
     _fields_ = tuple((name, c_uint32) for name in ("premise", "goal", "initial", "again"))
 
 
-class CQuarry(ctypes.Structure):
+class CHuntedProperty(ctypes.Structure):
     _fields_ = (
         ("targets", POINTER(CTarget)),
         ("observed", POINTER(c_uint64)),

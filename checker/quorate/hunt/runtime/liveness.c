@@ -26,7 +26,7 @@ typedef struct {
 /* A vertex in which the goal of a target is pending. */
 typedef struct {
     uint32_t vertex, target;
-} Lead;
+} PendingGoal;
 
 typedef struct {
     Subgraph subgraph;
@@ -34,7 +34,7 @@ typedef struct {
     uint32_t most_lassos;
 
     uint8_t *pending; /* for each target, whether the run to the current state has begun to violate it */
-    VECTOR(Lead) leads;
+    VECTOR(PendingGoal) pending_goals;
     VECTOR(Label) stem;
     HashTable seen;
 } Round;
@@ -43,11 +43,11 @@ typedef struct {
 
 static void update_pending(Round *r, bool first)
 {
-    const Quarry *quarry = r->subgraph.quarry;
-    for (uint32_t i = 0; i < quarry->target_count; i++) {
+    const HuntedProperty *hunted = r->subgraph.hunted;
+    for (uint32_t i = 0; i < hunted->target_count; i++) {
         uint8_t formulas = formulas_at(&r->subgraph, r->subgraph.here, i);
-        bool begun = (r->pending[i] && !first) || (formulas & PREMISE && (first || !quarry->targets[i].initial));
-        r->pending[i] = begun && (quarry->targets[i].again || !(formulas & GOAL));
+        bool begun = (r->pending[i] && !first) || (formulas & PREMISE && (first || !hunted->targets[i].initial));
+        r->pending[i] = begun && (hunted->targets[i].again || !(formulas & GOAL));
     }
 }
 
@@ -84,7 +84,7 @@ static void follow_stem(Round *r, uint64_t first, uint64_t end)
 /* A random target whose goal is pending, or NONE. */
 static uint32_t pending_target(Round *r)
 {
-    uint32_t count = r->subgraph.quarry->target_count, first = below(walk_of(&r->subgraph), count);
+    uint32_t count = r->subgraph.hunted->target_count, first = below(walk_of(&r->subgraph), count);
     for (uint32_t i = 0; i < count; i++)
         if (r->pending[(first + i) % count]) return (first + i) % count;
     return NONE;
@@ -96,8 +96,9 @@ static void go_to_rare_state(Round *r)
     Archive *a = &r->subgraph.novelty.archive;
     Walk *walk = &a->walk;
     const Pool *pool = &a->pools[below(walk, a->views)];
-    uint32_t link = pool->count ? a->entries.items[a->features.items[any_feature(a, pool, chance(walk, 50))].entry].last_link
-                                : below(walk, walk->task->start_count);
+    uint32_t link = pool->count
+        ? a->entries.items[a->features.items[any_feature(a, pool, chance(walk, 50))].entry].last_link
+        : below(walk, walk->task->start_count);
     r->stem.count = 0;
     for (; link >= walk->task->start_count; link = walk->links.items[link].before)
         PUSH(walk, r->stem, walk->links.items[link].label);
@@ -122,7 +123,7 @@ static void lose_messages(Round *r)
     walk->worker.choice = ANY;
     walk->worker.admitted = walk->everyone;
     for (uint32_t action = 0; action < walk->model->actions; action++)
-        for (uint32_t left = r->subgraph.quarry->loses[action] ? SHORT_WALK : 0;
+        for (uint32_t left = r->subgraph.hunted->loses[action] ? SHORT_WALK : 0;
              left && (all || chance(walk, 60)) && walk->model->act(&walk->worker, action); left--)
             step_on(r);
 }
@@ -133,7 +134,7 @@ static void try_to_close(Round *r, uint32_t target)
     uint32_t known = (uint32_t)r->subgraph.vertices.count;
     walk->counts->walks++;
     close_loop(&r->subgraph, target, chance(walk, 5) ? LONG_WALK : SHORT_WALK, &r->seen);
-    if (r->subgraph.here >= known) PUSH(walk, r->leads, (Lead){r->subgraph.here, target});
+    if (r->subgraph.here >= known) PUSH(walk, r->pending_goals, (PendingGoal){r->subgraph.here, target});
 }
 
 static void take_fair_walk(Round *r)
@@ -141,10 +142,10 @@ static void take_fair_walk(Round *r)
     Subgraph *s = &r->subgraph;
     Walk *walk = walk_of(s);
     s->work++;
-    if (r->leads.count && chance(walk, AGAIN_PERCENT)) {
-        Lead lead = r->leads.items[below(walk, r->leads.count)];
-        go_to_vertex(s, lead.vertex);
-        for (uint32_t i = 0; i < s->quarry->target_count; i++) r->pending[i] = i == lead.target;
+    if (r->pending_goals.count && chance(walk, AGAIN_PERCENT)) {
+        PendingGoal earlier = r->pending_goals.items[below(walk, r->pending_goals.count)];
+        go_to_vertex(s, earlier.vertex);
+        for (uint32_t i = 0; i < s->hunted->target_count; i++) r->pending[i] = i == earlier.target;
     } else
         go_to_rare_state(r);
     take_random_steps(r);
@@ -240,7 +241,7 @@ static void bar_loops(Subgraph *s, bool thinning)
 static bool collect_lassos(Round *r)
 {
     Subgraph *s = &r->subgraph;
-    uint32_t targets = s->quarry->target_count, first = below(walk_of(s), targets), count = 0;
+    uint32_t targets = s->hunted->target_count, first = below(walk_of(s), targets), count = 0;
     bool thinning = chance(walk_of(s), 50);
     build_graph(s);
     for (uint32_t i = 0; i < targets; i++)
@@ -261,7 +262,7 @@ static int seek_lassos(Walk *walk)
     Subgraph *s = &r->subgraph;
     if (seek_novelty(walk) == STOPPED_INTERRUPTED) return STOPPED_INTERRUPTED;
     prepare_subgraph(s);
-    r->pending = allocate(walk, s->quarry->target_count);
+    r->pending = allocate(walk, s->hunted->target_count);
     bool idle = false;
     for (uint64_t last_new = 0; !idle && may_work(r, WORK_FACTOR * walk->task->steps, MEMORY_SHARE);) {
         uint64_t before = s->growth;
@@ -273,10 +274,10 @@ static int seek_lassos(Walk *walk)
 }
 
 /* `lassos` are zeroed. Those that get states are results, however the round ends. */
-int fair_lassos(const Task *task, Counts *counts, const Strategy *strategy, const Quarry *quarry, Lasso *lassos,
+int fair_lassos(const Task *task, Counts *counts, const Strategy *strategy, const HuntedProperty *hunted, Lasso *lassos,
                 uint32_t most)
 {
-    Round r = {.subgraph = {.novelty.strategy = strategy, .quarry = quarry}, .lassos = lassos, .most_lassos = most};
+    Round r = {.subgraph = {.novelty.strategy = strategy, .hunted = hunted}, .lassos = lassos, .most_lassos = most};
     int end = perform(walk_of(&r.subgraph), task, counts, seek_lassos);
     free_arrays(&r.subgraph.graph, 0);
     free(r.subgraph.graph.path);

@@ -9,10 +9,10 @@
 #include "subgraph.h"
 
 #define ONLY_FAIR_PERCENT 40 /* of the walks; the others also repeat some steps that need not be taken */
-#define SHUNNING_PERCENT 30  /* of the walks, which put off some steps as long as possible, so that these can starve */
+#define STARVING_PERCENT 30  /* of the walks, which put off some steps as long as possible, so that these can starve */
 #define UNFAIR_MOVES 3       /* the most of one action in a state; it can have too many steps to list them all */
 #define PATIENCE 30          /* repeated steps that end a walk, unless the first one means that it has closed a loop */
-#define SHUNNED (UINT64_C(1) << 63)
+#define STARVED (UINT64_C(1) << 63)
 
 typedef enum { ROUND_ROBIN, LONGEST_WAITING, AT_RANDOM } Policy;
 
@@ -20,7 +20,7 @@ typedef struct {
     Policy policy;
     uint32_t target;
     uint64_t salt, turn; /* `salt` decides the order of the turns, and all else that the walk always does alike */
-    bool only_fair, shunning;
+    bool only_fair, starving;
     HashTable seen; /* the steps of the walk; and for each `id`, when it was last taken */
 } Schedule;
 
@@ -56,18 +56,18 @@ static uint64_t rank_of(Subgraph *s, Schedule *plan, const Move *move)
         break;
     case AT_RANDOM: rank = draw(&walk_of(s)->worker); break;
     }
-    return rank >> 2 | (plan->shunning && turn % 3 == 0 ? SHUNNED : 0);
+    return rank >> 2 | (plan->starving && turn % 3 == 0 ? STARVED : 0);
 }
 
 /* The first move that keeps the target violated, with the vertex `after` it, or NULL. */
 static const Move *next_move(Subgraph *s, Schedule *plan, uint32_t *after)
 {
     bool assumed = formulas_at(s, s->here, plan->target) & ASSUMED;
-    uint8_t avoided = s->quarry->targets[plan->target].again ? 0 : GOAL;
+    uint8_t avoided = s->hunted->targets[plan->target].again ? 0 : GOAL;
     expand_fair_steps(s);
     add_unfair_moves(s, plan, assumed);
     FOR_EACH_ITEM(move, s->moves)
-        move->rank = assumed && s->quarry->excluded[move->label.action] ? UINT64_MAX : rank_of(s, plan, move);
+        move->rank = assumed && s->hunted->excluded[move->label.action] ? UINT64_MAX : rank_of(s, plan, move);
     for (;;) {
         Move *best = NULL;
         FOR_EACH_ITEM(move, s->moves)
@@ -89,7 +89,7 @@ static void close_loop(Subgraph *s, uint32_t target, uint32_t longest, HashTable
     plan.policy = policies[below(walk, sizeof policies / sizeof *policies)];
     plan.salt = draw(&walk->worker);
     plan.only_fair = chance(walk, ONLY_FAIR_PERCENT);
-    plan.shunning = chance(walk, SHUNNING_PERCENT);
+    plan.starving = chance(walk, STARVING_PERCENT);
     if (seen->slots) memset(seen->slots, 0, seen->size * sizeof(Slot));
     uint32_t patience = plan.policy == ROUND_ROBIN ? 1 : PATIENCE, after;
     for (uint32_t length = 1; length <= longest && patience && !*walk->task->stop; length++) {

@@ -25,7 +25,7 @@ typedef struct {
     const uint64_t *observed;                        /* as in `FairGraph` */
     const uint8_t *fair, *strong, *excluded, *loses; /* for each action */
     uint32_t target_count, first_assumed, assumed_count;
-} Quarry;
+} HuntedProperty;
 
 enum { PREMISE = 1, GOAL = 2, ASSUMED = 4 }; /* the formulas of a target that are true in a state */
 
@@ -49,7 +49,7 @@ typedef struct {
 
 typedef struct {
     Novelty novelty; /* first, because it begins with the walk */
-    const Quarry *quarry;
+    const HuntedProperty *hunted;
     FairGraph graph;
     Worker judge; /* evaluates the formulas */
     uint64_t work; /* the computed states */
@@ -75,7 +75,7 @@ HOT const uint64_t *state_at(Subgraph *s, uint32_t vertex) { return s->states.it
 
 HOT uint8_t formulas_at(const Subgraph *s, uint32_t vertex, uint32_t target)
 {
-    return s->formulas.items[(uint64_t)vertex * s->quarry->target_count + target];
+    return s->formulas.items[(uint64_t)vertex * s->hunted->target_count + target];
 }
 
 static bool is_hit(const Worker *w, uint32_t finding)
@@ -88,14 +88,14 @@ static bool is_hit(const Worker *w, uint32_t finding)
 /* If a formula has no value in the state, no violation passes it. */
 static void add_formulas(Subgraph *s, const uint64_t *state)
 {
-    const Quarry *quarry = s->quarry;
+    const HuntedProperty *hunted = s->hunted;
     Worker *w = &s->judge;
     w->state = state;
     w->dropped = 0;
     walk_of(s)->model->check_start(w);
     bool assumed = true, defined = !w->dropped && !is_hit(w, FAULT);
-    for (uint32_t i = 0; i < quarry->assumed_count; i++) assumed &= is_hit(w, quarry->first_assumed + i);
-    for (const Target *t = quarry->targets; t < quarry->targets + quarry->target_count; t++)
+    for (uint32_t i = 0; i < hunted->assumed_count; i++) assumed &= is_hit(w, hunted->first_assumed + i);
+    for (const Target *t = hunted->targets; t < hunted->targets + hunted->target_count; t++)
         PUSH(walk_of(s), s->formulas,
              defined ? PREMISE * is_hit(w, t->premise) | GOAL * is_hit(w, t->goal) | ASSUMED * assumed : GOAL);
 }
@@ -126,7 +126,7 @@ static void prepare_subgraph(Subgraph *s)
     s->judge.hits = allocate(walk, findings * sizeof *s->judge.hits);
     s->judge.wanted = memset(allocate(walk, findings), 1, findings);
     s->judge.goals = UINT64_MAX;
-    s->graph.strong = s->quarry->strong;
+    s->graph.strong = s->hunted->strong;
     s->graph.groups = allocate(walk, GROUPS * sizeof *s->graph.groups);
     for (uint32_t start = 0; start < walk->task->start_count; start++) vertex_of(s, start_state(walk, start));
     s->graph.initial = (uint32_t)s->vertices.count;
@@ -168,7 +168,7 @@ static void visit_fair_step(Worker *w)
 {
     Subgraph *s = (Subgraph *)w;
     uint64_t changed = 0;
-    for (uint32_t i = 0; i < walk_of(s)->words; i++) changed |= (w->state[i] ^ w->next[i]) & s->quarry->observed[i];
+    for (uint32_t i = 0; i < walk_of(s)->words; i++) changed |= (w->state[i] ^ w->next[i]) & s->hunted->observed[i];
     w->faulty |= (w->group & UNDEFINED_GROUP) != 0;
     if (!changed || !w->group) return;
     add_move(s, group_key(w), true);
@@ -194,7 +194,7 @@ static void expand_fair_steps(Subgraph *s)
     w->admitted = walk->everyone;
     w->faulty = false;
     for (uint32_t action = 0; action < walk->model->actions; action++)
-        if (s->quarry->fair[action]) walk->model->act(w, action);
+        if (s->hunted->fair[action]) walk->model->act(w, action);
     w->visit_cut = NULL;
     s->work += walk->model->actions;
     Vertex *vertex = &s->vertices.items[s->here];
@@ -246,11 +246,11 @@ static void build_graph(Subgraph *s)
 static bool has_fair_run(Subgraph *s, uint32_t number)
 {
     FairGraph *g = &s->graph;
-    const Target *t = &s->quarry->targets[number];
+    const Target *t = &s->hunted->targets[number];
     for (uint32_t vertex = 0; vertex < g->states; vertex++)
         g->goals[vertex] = formulas_at(s, vertex, number) & (s->vertices.items[vertex].lasting ? ~0 : ~ASSUMED);
     FairQuestion question = {.begin = PREMISE, .avoid = t->again ? 0 : GOAL, .lasting = ASSUMED, .initial = t->initial,
-                             .excluded = s->quarry->excluded, .missed = t->again ? GOAL : 0};
+                             .excluded = s->hunted->excluded, .missed = t->again ? GOAL : 0};
     return fair_run(g, &question) == FOUND_RUN;
 }
 
