@@ -11,7 +11,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.constructs import groups
-from quorate.language.traverse import bottom_up, free, freshened, substitute, subterms
+from quorate.language.traverse import bottom_up, children, free, freshened, substitute, subterms
 
 _ALWAYS_DEFINED = groups.TOTAL | groups.CONTROL | groups.SENT | groups.IN_TRANSIT
 
@@ -25,6 +25,7 @@ class Analysis:
         self.variables = frozenset(variable.name for variable in spec.variables)
         self._reads: dict[str, frozenset[str]] = {}
         self._total: dict[str, bool] = {}
+        self._defined: dict[int, ir.Expr] = {}  # total expressions by identity, since control paths share their parts
 
     def reads(self, expr: ir.Expr) -> frozenset[str]:
         """The state variables, without constants, on which the value may depend, directly or through definitions."""
@@ -47,7 +48,16 @@ class Analysis:
 
         A lookup in a map counts as partial if its keys contain integers, since a key may be out of range.
         """
-        return all(self.total_root(e) for e in subterms(expr))
+        todo, seen = [expr], {}
+        while todo:
+            here = todo.pop()
+            if id(here) not in self._defined and id(here) not in seen:
+                if not self.total_root(here):
+                    return False
+                seen[id(here)] = here
+                todo += children(here)
+        self._defined |= seen
+        return True
 
     def total_root(self, expr: ir.Expr) -> bool:
         """Whether the expression is defined if its operands are."""

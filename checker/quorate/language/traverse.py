@@ -141,10 +141,22 @@ def everything(part: object) -> Iterator[object]:
         yield (here := todo.pop())
         if isinstance(here, (tuple, list)):
             todo.extend(reversed(here))
+        elif isinstance(here, ir.Declared):
+            yield from _within(here)
         else:
             kind: Any = type(here)
             for name in _contents(kind):
                 todo.append(getattr(here, name))
+
+
+def _within(declaration: Any) -> tuple[object, ...]:
+    """Everything in a declaration. It keeps the result, since versions of a spec share most declarations."""
+    known: tuple[object, ...] | None = getattr(declaration, "_within", None)
+    if known is None:
+        kind: Any = type(declaration)
+        parts = tuple(getattr(declaration, name) for name in reversed(_contents(kind)))
+        known = vars(declaration)["_within"] = tuple(everything(parts))[1:]
+    return known
 
 
 def unused_uids(part: object) -> Iterator[int]:

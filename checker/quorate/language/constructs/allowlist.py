@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import MISSING, fields, is_dataclass
-from functools import cache
+from functools import cache, cached_property
 from typing import Any, NamedTuple
 
 from quorate.language import ir
@@ -39,10 +39,15 @@ class Constructs:
 
     def has_root(self, expr: ir.Expr) -> bool:
         """Whether the class of an expression is in the set, with its operator or kind if it has one."""
-        owner: Any = type(expr)
-        return Form(owner) in self.handled and all(
-            Form(owner, name, getattr(expr, name)) in self.handled for name in _choices(owner)
-        )
+        choices = self._classes.get(type(expr))
+        if not choices:
+            return choices is not None
+        return all((type(expr), name, getattr(expr, name)) in self.handled for name in choices)
+
+    @cached_property
+    def _classes(self) -> Mapping[type, tuple[str, ...]]:
+        """The classes in the set, each with its `_choices`."""
+        return {form.owner: _choices(form.owner) for form in self.handled if form == Form(form.owner)}
 
 
 def named(owners: type | tuple[type, ...], names: str = "", /, *, ignored: str = "", **values: str) -> Constructs:
@@ -114,16 +119,24 @@ def _collected(root: object, ignored: frozenset[Form]) -> dict[Form, Span | None
                 found.setdefault(form, place)
             continue
         span = getattr(part, "span", span)
-        found.setdefault(Form(owner), span)
-        for name in _choices(owner):
-            if Form(owner, name) not in ignored:
-                found.setdefault(Form(owner, name, str(getattr(part, name))), span)
-        for form, default in _contents(owner):
+        whole, choices, contents = _forms(owner, ignored)
+        found.setdefault(whole, span)
+        for name in choices:
+            found.setdefault(Form(owner, name, str(getattr(part, name))), span)
+        for form, default in contents:
             value = getattr(part, form.field)
-            if form not in ignored and (type(value) is not type(default) or value != default):
+            if type(value) is not type(default) or value != default:
                 found.setdefault(form, span)
-                todo.append((value, span))
+                if type(value) not in _PLAIN:
+                    todo.append((value, span))
     return found
+
+
+@cache
+def _forms(owner: Any, ignored: frozenset[Form]) -> tuple[Form, tuple[str, ...], tuple[tuple[Form, object], ...]]:
+    """The form of a class, and those of its `_choices` and `_contents` that are not ignored."""
+    choices = tuple(name for name in _choices(owner) if Form(owner, name) not in ignored)
+    return Form(owner), choices, tuple(each for each in _contents(owner) if each[0] not in ignored)
 
 
 @cache
@@ -133,7 +146,6 @@ def _choices(owner: Any) -> tuple[str, ...]:
     return tuple(name for name, text in annotations.items() if "Literal[" in f"{text} {getattr(ir, text, '')}")
 
 
-@cache
 def _contents(owner: Any) -> tuple[tuple[Form, object], ...]:
     """The other fields of a class with their defaults, the last first, without the position."""
     excluded = ("span", *_choices(owner))

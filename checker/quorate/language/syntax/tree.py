@@ -975,4 +975,4 @@ def walk(tree: object) -> Iterator[Tree]:
             todo.extend(node)
         elif isinstance(node, Tree):
             yield node
-            todo.extend(value for name, value in vars(node).items() if name != "span")
+            todo.extend(vars(node).values())
