@@ -82,7 +82,7 @@ def trace_of_steps(
     used = (*clauses, *(interpreter.spec.actions[action] for action in {each.action for each in taken}))
     world = interpreter.world(start)
     constants = tuple((name, writer.constant(name, value)) for name, value in interpreter.instance.constants(world))
-    shown = tuple(map(writer.state, states))
+    shown = tuple(writer.states(states))
     return Trace(writer.variables, shown, steps, (*constants, *writer.quorums(used)), loop_from)
 
 
@@ -129,6 +129,16 @@ class TraceWriter:
 
     def state(self, state: State) -> tuple[ShownValue, ...]:
         return tuple(to_value(self.domains, variable.type, state[i]) for i, variable in self.shown)
+
+    def states(self, run: Sequence[State]) -> Iterator[tuple[ShownValue, ...]]:
+        """The states of a run. Only the values that a step changes are converted again."""
+        yield (shown := self.state(run[0]))
+        for before, after in pairwise(run):
+            shown = tuple(
+                old if after[i] == before[i] else to_value(self.domains, variable.type, after[i])
+                for (i, variable), old in zip(self.shown, shown, strict=True)
+            )
+            yield shown
 
     def constant(self, name: str, value: Value) -> ShownValue:
         return to_value(self.domains, next(c.type for c in self.spec.constants if c.name == name), value)
