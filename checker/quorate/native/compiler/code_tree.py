@@ -8,10 +8,9 @@ evaluated operand around it.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import field, fields, replace
+from collections.abc import Callable, Sequence
+from dataclasses import field, fields
 from functools import cache, reduce
-from operator import is_
 from typing import Any, TypeAlias, TypeVar
 
 from quorate import bounds
@@ -335,33 +334,42 @@ def entry(wish: str, entries: Sequence[int], index: Term, width: int) -> Bits:
 
 COMPARISONS = frozenset({"==", "!=", "<", "<=", ">", ">="})
 _CONDITIONS = COMPARISONS | {"!", "same_row", "any_bit", "inside_row", "list_has"}
+_RESULT_TYPES = {**dict.fromkeys(_CONDITIONS, BOOL), "row": ROW, SIGNED: SIGNED}
 
 
 def type_of(of: Term) -> str:
     """The C type of a term. An operator computes in the type of its result, and compares with a sign if an operand has
     one."""
     match of:
-        case Name(_, type_) | Constant(_, type_) | Kept(Name(_, type_)):
-            return type_
+        case Name() | Constant():
+            return of.type
+        case Operation():
+            return _result_type(of)
+        case Bits():
+            return BOOL if of.width == 1 else WORD
+        case Select():
+            types = {type_of(each) for each in (of.then, of.otherwise) if not _is_truth_value(each)}
+            return SIGNED if SIGNED in types else BOOL if types <= {BOOL} else WORD
+        case Kept():
+            return of.name.type
         case Table() | Part():
             return ROW
-        case Exists() | Bits(width=1):
+        case Exists():
             return BOOL
-        case Operation("row"):
-            return ROW
-        case Operation(operator) if operator in _CONDITIONS:
-            return BOOL
-        case Operation("int64_t"):
-            return SIGNED
-        case Operation("+" | "-" | "*", operands) if any(type_of(each) == SIGNED for each in operands):
-            return SIGNED
-        case Select(_, then, otherwise):
-            types = {type_of(each) for each in (then, otherwise) if each not in (FALSE, TRUE)}
-            return SIGNED if SIGNED in types else BOOL if types <= {BOOL} else WORD
-        case Block(_, value):
-            return type_of(value)
+        case Block():
+            return type_of(of.value)
         case _:
             return WORD
+
+
+def _result_type(of: Operation) -> str:
+    if of.operator in ("+", "-", "*"):
+        return SIGNED if SIGNED in map(type_of, of.operands) else WORD
+    return _RESULT_TYPES.get(of.operator, WORD)
+
+
+def _is_truth_value(term: Term) -> bool:
+    return isinstance(term, Constant) and term in (FALSE, TRUE)
 
 
 def is_row(of: Term) -> bool:
@@ -392,26 +400,33 @@ def _parts(kind: Any) -> tuple[tuple[str, bool], ...]:
     return tuple((f.name, several[f.type]) for f in fields(kind) if f.type in several)
 
 
-def children(node: Any) -> Iterator[Any]:
+def children(node: Any) -> list[Any]:
     """The immediate children in order of evaluation, without the declared name."""
+    found = []
     for name, several in _parts(node.__class__):
-        part = getattr(node, name)
         if several:
-            yield from part
+            found += getattr(node, name)
         else:
-            yield part
+            found.append(getattr(node, name))
+    return found
 
 
-def inside(node: Any) -> Iterator[Any]:
+_LEAVES: frozenset[Any] = frozenset({Name, Constant})
+
+
+def inside(node: Any) -> list[Any]:
     """The node and all its descendants, parents first. The descendants of each kept value are visited once."""
-    todo, seen = [node], set()
+    found, todo, seen = [], [node], set()
     while todo:
-        yield (here := todo.pop())
-        if isinstance(here, Kept):
+        found.append(here := todo.pop())
+        if here.__class__ in _LEAVES:
+            continue
+        if here.__class__ is Kept:
             if here.name in seen:
                 continue
             seen.add(here.name)
-        todo.extend(reversed([*children(here)]))
+        todo += children(here)[::-1]
+    return found
 
 
 def rebuilt(node: N, change: Callable[[Any], Any]) -> N:
@@ -419,23 +434,31 @@ def rebuilt(node: N, change: Callable[[Any], Any]) -> N:
 
     To replace a statement by any number of statements, `change` returns a tuple.
     """
-    changes = {}
+    copy = node
     for name, several in _parts(node.__class__):
         old = getattr(node, name)
         if old.__class__ is Constant:
             continue
         new = _each(old, change) if several else change(old)
         if new is not old:
-            changes[name] = new
-    return replace(node, **changes) if changes else node
+            if copy is node:  # `dataclasses.replace` takes five times as long
+                copy = object.__new__(node.__class__)
+                vars(copy).update(vars(node))
+            vars(copy)[name] = new
+    return copy
 
 
 def _each(parts: tuple[Any, ...], change: Callable[[Any], Any]) -> tuple[Any, ...]:
     new: list[Any] = []
+    is_same = True
     for part in parts:
         changed = part if part.__class__ is Constant else change(part)
-        new += changed if isinstance(changed, tuple) else (changed,)
-    return parts if len(new) == len(parts) and all(map(is_, new, parts)) else tuple(new)
+        if changed is part:
+            new.append(part)
+        else:
+            is_same = False
+            new += changed if isinstance(changed, tuple) else (changed,)
+    return parts if is_same else tuple(new)
 
 
 _DECLARATIONS: frozenset[Any] = frozenset({Let, Declare, Next, Loop, Exists, Filter})
@@ -448,10 +471,10 @@ def declared(node: Any) -> Name | None:
 
 def may_leave(node: Any) -> bool:
     """Whether the node contains a `Leave` or `Return`, which can also end statements around the node."""
-    return any(isinstance(part, Leave | Return) for part in inside(node))
+    return not {Leave, Return}.isdisjoint(map(type, inside(node)))
 
 
 def free(node: Any) -> frozenset[Name]:
     """The names that occur in the node and are not declared in it."""
-    parts = [*inside(node)]
+    parts = inside(node)
     return frozenset(part for part in parts if isinstance(part, Name)) - {declared(part) for part in parts}

@@ -5,6 +5,7 @@ No result depends on the implicit conversions of C: the operands of each operato
 
 from __future__ import annotations
 
+import struct
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TypeAlias, assert_never
@@ -132,7 +133,9 @@ def _word(value: int) -> str:
 
 
 def _words(bits: int, width: int) -> str:
-    return ", ".join(_word(bits >> at & ((1 << 64) - 1)) for at in range(0, max(1, width), 64))
+    count = (max(1, width) + 63) // 64
+    packed = (bits & ((1 << 64 * count) - 1)).to_bytes(8 * count, "little")
+    return ", ".join(map(_word, struct.unpack(f"<{count}Q", packed)))
 
 
 def _constant(value: int, type_: str) -> str:
@@ -325,12 +328,12 @@ class _Writer:
         match term:
             case c.Name():
                 return self.names[term]
-            case c.Constant(value, type_):
-                return _constant(value, type_)
-            case c.Bound(bound):
-                return str(self.printer.bound(bound))
             case c.Operation():
                 return self.operation(term)
+            case c.Constant():
+                return _constant(term.value, term.type)
+            case c.Bound(bound):
+                return str(self.printer.bound(bound))
             case c.Bits(of, at, width) if c.is_row(of):
                 base, start = self.place(of)
                 return _load(base, _sum(start, self.text(at)), width)

@@ -15,6 +15,8 @@ from quorate.language import types as ty
 from quorate.native.compiler import shapes as sh
 from quorate.support.frozen import frozen
 
+_RECENT = 256
+
 
 class TooLong(ValueError):
     """A value has more items than its list has room for."""
@@ -27,6 +29,20 @@ class Field:
     name: str
     shape: sh.Shape
     at: int
+
+    def value(self, state: int) -> Value:
+        """The value of the field in a packed state. Recent values are kept, since most steps change few fields."""
+        code = _cut(state, self.at, sh.bits(self.shape))
+        value = self._recent.get(code)
+        if value is None:
+            if len(self._recent) >= _RECENT:
+                self._recent.clear()
+            value = self._recent[code] = decode(self.shape, code)
+        return value
+
+    @cached_property
+    def _recent(self) -> dict[int, Value]:
+        return {}
 
 
 @frozen
@@ -59,7 +75,7 @@ class Layout:
     def decode(self, packed: bytes) -> tuple[Value, ...]:
         """The values of all fields, in order."""
         number = int.from_bytes(packed, "little")
-        return tuple(decode(field.shape, _cut(number, field.at, sh.bits(field.shape))) for field in self.fields)
+        return tuple(field.value(number) for field in self.fields)
 
     def encode(self, values: Iterable[Value]) -> bytes:
         """The inverse of `decode`. Raises TooLong if a list is too short for a value."""

@@ -44,7 +44,7 @@ class _Folding:
     """
 
     values: dict[c.Name, c.Term] = field(default_factory=dict)
-    longer: dict[c.Term, c.Term] = field(default_factory=dict)
+    longer: dict[c.Name, c.Term] = field(default_factory=dict)
     variables: set[c.Name] = field(default_factory=set)
     facts: KnownConditions = field(default_factory=dict)
 
@@ -53,6 +53,8 @@ class _Folding:
         match node:
             case c.Name():
                 return self.values.get(node, node)
+            case c.Operation() | c.Bits():
+                return self.decided(simplified(c.rebuilt(node, self.fold)))
             case c.Kept(name) if name in self.values:
                 return self.values[name]
             case c.Kept(name):
@@ -127,17 +129,16 @@ class _Folding:
     def key(self, operator: str, left: c.Term, right: c.Term) -> tuple[c.Term, bool]:
         """The key of a comparison in `facts`, and whether it is the comparison itself or its negation."""
         same = operator in ("==", "<", "<=")
-        left = self.longer.get(left, left)
+        left = self.longer.get(left, left) if isinstance(left, c.Name) else left
         return c.operation(operator if same else _OPPOSITE[operator], left, right), same
 
     def decided(self, node: Any) -> Any:
         """The node, or a constant if it is a comparison with a known outcome."""
-        match node:
-            case c.Operation(operator, (left, right)) if self.facts and operator in _COMPARED:
-                key, same = self.key(operator, left, right)
-                return c.Constant(int(self.facts[key] is same)) if key in self.facts else node
-            case _:
-                return node
+        if not self.facts or not isinstance(node, c.Operation) or node.operator not in _COMPARED:
+            return node
+        key, same = self.key(node.operator, *node.operands)
+        known = self.facts.get(key)
+        return node if known is None else c.Constant(int(known is same))
 
 
 def simplified(node: c.Term) -> c.Term:
@@ -153,16 +154,8 @@ def simplified(node: c.Term) -> c.Term:
 
 def _simpler(node: c.Term) -> c.Term:
     match node:
-        case c.Operation(_, (_, c.Constant(value))):
-            return _with_constant(node, node.operands[0], value)
-        case c.Operation("+" | "*" | "|" as operator, (c.Constant() as constant, other)):
-            return simplified(c.operation(operator, other, constant))
-        case c.Operation("+", (left, c.Operation("+", (right, c.Constant() as constant)))):
-            return simplified(simplified(left + right) + constant)
-        case c.Operation(_, (operand,)):
-            return _unary(node, operand)
         case c.Operation():
-            return node
+            return _operation(node)
         case c.Bits():
             return _bits(node)
         case c.Select():
@@ -179,6 +172,20 @@ def _simpler(node: c.Term) -> c.Term:
             return c.Constant((1 << end) - 1)
         case c.Filter(_, c.Members(of), c.Constant(1)):
             return of
+        case _:
+            return node
+
+
+def _operation(node: c.Operation) -> c.Term:
+    match node.operands:
+        case (left, c.Constant() as constant):
+            return _with_constant(node, left, constant.value)
+        case (c.Constant() as constant, other) if node.operator in ("+", "*", "|"):
+            return simplified(c.operation(node.operator, other, constant))
+        case (left, c.Operation("+", (right, c.Constant() as constant))) if node.operator == "+":
+            return simplified(simplified(left + right) + constant)
+        case (operand,):
+            return _unary(node, operand)
         case _:
             return node
 
@@ -229,6 +236,8 @@ def _unary(node: c.Operation, operand: c.Term) -> c.Term:
 
 
 def _bits(node: c.Bits) -> c.Term:
+    if isinstance(node.of, c.Name):  # the most frequent case
+        return node
     match node:
         case c.Bits(c.Constant() | c.Table(), c.Constant(at)) if at < 0:  # a test of the range excludes this branch
             return c.ZERO

@@ -46,6 +46,8 @@ class _Hoisting:
             case c.Name():
                 self.seen.used.append(node)
                 return node
+            case c.Operation() | c.Bits():
+                return c.rebuilt(node, self.change)
             case c.Kept(name):
                 if name not in self.done:
                     self.done[name] = self.inside(node)

@@ -39,6 +39,10 @@ class _Masks:
 
     def change(self, node: Any) -> Any:
         match node:
+            case c.Name():
+                return node
+            case c.Operation() | c.Bits():
+                return c.rebuilt(node, self.change)
             case c.Exists() | c.Filter() | c.Loop():
                 self.depth += 1
                 self.levels[node.name] = self.depth
@@ -152,7 +156,7 @@ def _without_names(lets: c.Body, value: c.Term) -> c.Term:
 
 
 def _mentions(term: c.Term, name: c.Name) -> bool:
-    return any(part is name for part in c.inside(term))
+    return id(name) in map(id, c.inside(term))
 
 
 def mask_of(condition: c.Term, name: c.Name, size: int, *, guarded: bool = False) -> c.Term | None:

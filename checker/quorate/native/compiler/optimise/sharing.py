@@ -33,6 +33,10 @@ class _Sharing:
 
     def change(self, node: Any) -> Any:
         match node:
+            case c.Name():
+                return node
+            case c.Operation() | c.Bits():
+                return simplified(c.rebuilt(node, self.change))
             case c.Let(name, c.Kept()) if name in self.known:
                 return ()
             case c.Let(name, c.Kept(kept, value)) if name is kept:
