@@ -65,7 +65,7 @@ class _LeftOut:
         """None are needed if all initial states of the world agree on what is read, and the search has one of them."""
         spec = self.outside.spec
         alike = all(v.initial is not None for v in spec.variables if v.name in self.read)
-        if alike and self.inside.initial_patterns(world):
+        if alike and any(self.inside.initial_solutions(world)):
             return []
         try:
             return self.outside.initial_patterns(world)

@@ -25,6 +25,7 @@ LEAST_WORK_UNITS = 300_000
 STEPS_PER_WORK = 2_000
 """A long search gets one more unit of work for this many of its steps."""
 
+_STARTS = 200  # random initial states, if they are not listed
 _LONGEST = 200  # steps of a run
 _IDLE_RUNS = 3  # in a row without a new state
 
@@ -87,9 +88,7 @@ class SampledSteps:
 
     @cached_property
     def _patterns(self) -> Sequence[State]:
-        interpreter = self.problem.interpreter
-        worlds = (interpreter.initial_patterns(world) for world in range(len(interpreter.instance.worlds)))
-        return [each for some in worlds if some and all(interpreter.machine(some[0]).pools(some[0])) for each in some]
+        return self.problem.interpreter.some_patterns(_STARTS, self.chance)
 
     def reach(self, state: State) -> bool:
         """Add a reachable state. Returns whether it is new."""

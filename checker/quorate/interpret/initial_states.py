@@ -4,7 +4,8 @@ Variables are split into *cells*: the entries of maps and the fields of records.
 through `forall`. An equation or a membership gives its values to a place. Any other conjunct is tested as soon as the
 cells that it reads have values, and only these are enumerated for it.
 
-Native code gets the solutions as a table, and enumerates the variables that no formula reads.
+Native code gets the solutions as a table. It enumerates the variables that no formula reads, and takes the last steps
+of the plan itself if they have many candidates.
 """
 
 from __future__ import annotations
@@ -12,36 +13,42 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
+from functools import cache
 
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import MOST_VALUES, Domains, Value
 from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.initial_sequences import SequenceSearch
+from quorate.interpret.initial_solutions import Solutions
+from quorate.interpret.initial_steps import (
+    Conjunct,
+    Enumerate,
+    Filter,
+    Place,
+    Solve,
+    Step,
+    Tries,
+    Values,
+    run,
+    tried,
+    value_at,
+    with_value,
+)
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
-from quorate.language.traverse import children, free
-from quorate.source import Diagnostic, Span, SpecError
+from quorate.language.traverse import children, free, unused_uids
 from quorate.support.frozen import frozen
 
-MOST_TRIES = 4 * MOST_VALUES
-"""The search ends with an error after it has tried this many values."""
+FEW_SEQUENCES = 1_000
+"""A type with more sequences is enumerated item by item, unless they can be longer than `LONGEST`."""
 
-Values: TypeAlias = tuple[Value, ...]
-"""A state in which some cells are still None."""
+LONGEST = 64
 
-Place: TypeAlias = tuple[int, ...]
-"""The number of a variable, then the positions of an entry or field in it."""
+MOST_DEFERRED = 200
+"""The most steps that are left for later. Each is a part of the compiled program."""
 
-Step: TypeAlias = Callable[[Values], Iterable[Values]]
-
-
-@frozen
-class _Conjunct:
-    """A formula, with the values of its free names."""
-
-    formula: ir.Expr
-    names: Env
+_SCALARS = (ty.Bool, ty.Range, ty.Sort, ty.Order, ty.Enum, ty.Quorum)
 
 
 @frozen
@@ -67,80 +74,68 @@ class InitialPredicate:
     choices: Callable[[ir.Binder], Eval]
     start: Values
     unknown: dict[str, int]
-    tries: int = 0
 
-    def solutions(self) -> list[Values]:
+    def solutions(self) -> Solutions:
         """Raises Fault if a formula is undefined, and SpecError (Q0508) if there are too many values to try."""
         spec, start = self.analysis.spec, self.start
         for number in self.unknown.values():
-            start = _with(start, (number,), self._blank(spec.variables[number].type))
+            start = with_value(start, (number,), self._blank(spec.variables[number].type))
         cells = {cell for number in self.unknown.values() for cell in self._cells((number,))}
-        conjuncts = [part for formula in spec.initially for part in self._split(formula, {})]
-        found = list(itertools.islice(self._run(self._plan(conjuncts, set(), cells), start), MOST_VALUES + 1))
-        if len(found) > MOST_VALUES:
-            raise self._too_many(f"more than {MOST_VALUES:,} states satisfy `initially`")
-        return found
+        conjuncts = [part for formula in spec.initially for part in self.split(formula, {})]
+        plan = self._plan(conjuncts, set(), cells)
+        last = itertools.takewhile(self._is_deferrable, reversed(plan[-MOST_DEFERRED:]))
+        return Solutions(plan, start, spec.initially[0].span, len(list(last)))
 
-    def _run(self, steps: Sequence[Step], start: Values) -> Iterator[Values]:
-        path: list[Iterator[Values]] = [iter((start,))]
-        while path:
-            values = next(path[-1], None)
-            if values is None:
-                path.pop()
-            elif len(path) > len(steps):
-                yield values
-            else:
-                path.append(iter(steps[len(path) - 1](values)))
-
-    def _too_many(self, what: str) -> SpecError:
-        hint = "choose smaller sizes, or write equations first: `x == …`, `x in {…}`, `forall n in Node: x[n] == …`"
-        message = f"{what}, too many to enumerate"
-        return SpecError([Diagnostic("Q0508", message, self.analysis.spec.initially[0].span, hint)])
+    def _is_deferrable(self, step: Step) -> bool:
+        """Whether the step cannot fail, and is a test or a plain loop for a variable or an entry of a map."""
+        if not isinstance(step, Enumerate):
+            return isinstance(step, Filter) and step.is_total
+        item = step.type.item if isinstance(step.type, ty.Option | ty.Set) else step.type
+        around = (self._type(step.place[:end]) for end in range(1, len(step.place)))
+        return isinstance(item, _SCALARS) and all(isinstance(each, ty.Map) for each in around)
 
     # --- conjuncts ----------------------------------------------------------------------------------
 
-    def _split(self, formula: ir.Expr, names: Env, calls: frozenset[str] = frozenset()) -> list[_Conjunct]:
+    def split(self, formula: ir.Expr, names: Env, calls: frozenset[str] = frozenset()) -> list[Conjunct]:
         """The conjuncts in order of evaluation. `calls` are the definitions that are being unfolded."""
         try:
             match formula:
                 case ir.And(items=items):
-                    return [part for item in items for part in self._split(item, names, calls)]
+                    return [part for item in items for part in self.split(item, names, calls)]
                 case ir.Quantified("forall", binders, where, body) if self._has_fixed_domains(binders):
                     body = body if where is None else ir.Binary("=>", where, body, type=body.type, span=body.span)
-                    return [
-                        part for inner in self._bindings(binders, names) for part in self._split(body, inner, calls)
-                    ]
-                case ir.Binary("=>", left, right) if self._is_fixed(left):
-                    return self._split(right, names, calls) if self._value(left, names) else []
-                case ir.If(condition, then, otherwise) if self._is_fixed(condition):
-                    return self._split(then if self._value(condition, names) else otherwise, names, calls)
-                case ir.Call(name, arguments) if name not in calls and all(map(self._is_fixed, arguments)):
+                    return [part for inner in self._bindings(binders, names) for part in self.split(body, inner, calls)]
+                case ir.Binary("=>", left, right) if self.is_fixed(left):
+                    return self.split(right, names, calls) if self.value(left, names) else []
+                case ir.If(condition, then, otherwise) if self.is_fixed(condition):
+                    return self.split(then if self.value(condition, names) else otherwise, names, calls)
+                case ir.Call(name, arguments) if name not in calls and all(map(self.is_fixed, arguments)):
                     definition = self.analysis.definitions[name]
                     pairs = zip(definition.parameters, arguments, strict=True)
-                    inner = {binder.uid: self._value(argument, names) for binder, argument in pairs}
-                    return self._split(definition.body, inner, calls | {name})
+                    inner = {binder.uid: self.value(argument, names) for binder, argument in pairs}
+                    return self.split(definition.body, inner, calls | {name})
         except Fault:
             pass  # an earlier conjunct may prevent the evaluation
-        return [_Conjunct(formula, names)]
+        return [Conjunct(formula, names)]
 
-    def _alternatives(self, conjunct: _Conjunct) -> list[_Conjunct] | None:
+    def _alternatives(self, conjunct: Conjunct) -> list[Conjunct] | None:
         """The parts of a disjunction, if they can be solved separately."""
         match conjunct.formula:
             case ir.Or(items=items) if self.analysis.total(conjunct.formula):
-                return [_Conjunct(item, conjunct.names) for item in items]
+                return [Conjunct(item, conjunct.names) for item in items]
             case ir.Quantified("exists", binders, where, body) if self._has_fixed_domains(binders):
                 if self.analysis.total(conjunct.formula):
                     body = body if where is None else ir.And((where, body), type=body.type, span=body.span)
-                    return [_Conjunct(body, inner) for inner in self._bindings(binders, conjunct.names)]
+                    return [Conjunct(body, inner) for inner in self._bindings(binders, conjunct.names)]
         return None
 
-    def _is_fixed(self, expr: ir.Expr) -> bool:
+    def is_fixed(self, expr: ir.Expr) -> bool:
         return self.analysis.reads(expr).isdisjoint(self.unknown)
 
     def _has_fixed_domains(self, binders: Iterable[ir.Binder]) -> bool:
-        return all(binder.domain is None or self._is_fixed(binder.domain) for binder in binders)
+        return all(binder.domain is None or self.is_fixed(binder.domain) for binder in binders)
 
-    def _value(self, expr: ir.Expr, names: Env) -> Value:
+    def value(self, expr: ir.Expr, names: Env) -> Value:
         return self.clause(expr)(self.start, dict(names))
 
     def _bindings(self, binders: Sequence[ir.Binder], names: Env) -> list[Env]:
@@ -175,40 +170,41 @@ class InitialPredicate:
         parts = self._parts(self._type(place))
         return [place] if parts is None else [cell for i in range(len(parts)) for cell in self._cells((*place, i))]
 
-    def _place(self, expr: ir.Expr, names: Env) -> Place | None:
+    def place(self, expr: ir.Expr, names: Env) -> Place | None:
         """The part of an unknown variable that the expression denotes, if it is always the same."""
         match expr:
             case ir.Read(name) if name in self.unknown:
                 return (self.unknown[name],)
-            case ir.FieldOf(operand, field) if (whole := self._place(operand, names)) is not None:
+            case ir.FieldOf(operand, field) if (whole := self.place(operand, names)) is not None:
                 if self._parts(self._type(whole)) is not None:
                     return (*whole, self.analysis.field_names(operand.type).index(field))
-            case ir.At(operand, key) if (whole := self._place(operand, names)) is not None:
+            case ir.At(operand, key) if (whole := self.place(operand, names)) is not None:
                 type_ = self._type(whole)
-                if isinstance(type_, ty.Map) and self._is_fixed(key) and free(key) <= names.keys():
+                if isinstance(type_, ty.Map) and self.is_fixed(key) and free(key) <= names.keys():
                     try:
-                        position = self.domains.position(type_.key, key.span)(self._value(key, names))
+                        position = self.domains.position(type_.key, key.span)(self.value(key, names))
                     except Fault:
                         return None
                     return None if position is None else (*whole, position)
         return None
 
-    def _reads(self, expr: ir.Expr, names: Env) -> set[Place]:
+    def reads(self, expr: ir.Expr, names: Env) -> set[Place]:
         """The cells on which the value may depend."""
-        if (place := self._place(expr, names)) is not None:
+        if (place := self.place(expr, names)) is not None:
             return set(self._cells(place))
         called = self.analysis.definition_reads(expr.name) if isinstance(expr, ir.Call) else frozenset()
         inside = {cell for name in called & self.unknown.keys() for cell in self._cells((self.unknown[name],))}
-        return inside.union(*(self._reads(child, names) for child in children(expr)))
+        return inside.union(*(self.reads(child, names) for child in children(expr)))
 
     # --- steps --------------------------------------------------------------------------------------
 
-    def _plan(self, conjuncts: Sequence[_Conjunct], known: set[Place], wanted: set[Place]) -> list[Step]:
+    def _plan(self, conjuncts: Sequence[Conjunct], known: set[Place], wanted: set[Place]) -> list[Step]:
         """Steps that satisfy the conjuncts, and give values to the `wanted` cells. `known` grows with each step."""
         steps: list[Step] = []
-        todo = [(each, self._reads(each.formula, each.names), self.analysis.total(each.formula)) for each in conjuncts]
+        todo = [(each, self.reads(each.formula, each.names), self.analysis.total(each.formula)) for each in conjuncts]
+        solved: list[tuple[Conjunct, set[Place], list[Step]]] = []
 
-        def is_ready(conjunct: _Conjunct, reads: set[Place]) -> bool:
+        def is_ready(conjunct: Conjunct, reads: set[Place]) -> bool:
             source = self._source(conjunct, known)
             return (reads if source is None else source.reads) <= known
 
@@ -216,31 +212,49 @@ class InitialPredicate:
             movable = itertools.takewhile(lambda item: item[2], todo)  # one that may be undefined keeps its position
             position = next((i for i, (each, reads, _) in enumerate(movable) if is_ready(each, reads)), 0)
             conjunct, reads, _ = todo.pop(position)
-            steps += self._solving(conjunct, reads, known)
+            solved.append((conjunct, set(known), self._solving(conjunct, reads, known)))
             known |= reads
-        return steps + self._enumerating(wanted - known)
+        for position, (_, before, own) in enumerate(solved):
+            for step in own:
+                if isinstance(step, Enumerate):
+                    steps.append(self._pruned(step, (each for each, _, _ in solved[position:]), before))
+                    before.add(step.place)
+                else:
+                    steps.append(step)
+        return steps + [self._pruned(step, (), known) for step in self._enumerating(wanted - known)]
 
-    def _solving(self, conjunct: _Conjunct, reads: set[Place], known: set[Place]) -> list[Step]:
+    def _pruned(self, step: Enumerate, later: Iterable[Conjunct], known: set[Place]) -> Step:
+        """The step, or one that leaves out sequences that the `later` conjuncts reject. Raises SpecError (Q0508)."""
+        type_, spec = step.type, self.analysis.spec
+        size = self.domains.size
+        if isinstance(type_, ty.Seq) and size(type_) > FEW_SEQUENCES and size(type_.item) <= MOST_VALUES:
+            items, longest = self.domains.values(type_.item, spec.initially[0].span), self.domains.longest(type_)
+            search = SequenceSearch(self, step.place, items, longest, [*later], set(known), unused_uids(spec))
+            if longest <= LONGEST and search.prunes():
+                return Solve(search.after)
+        step.values()  # too many are an error, also if the step is never reached
+        return step
+
+    def _solving(self, conjunct: Conjunct, reads: set[Place], known: set[Place]) -> list[Step]:
         formula, names = conjunct.formula, conjunct.names
         if (source := self._source(conjunct, known)) is not None:
             return [*self._enumerating(source.reads - known), self._taking(source, names, known)]
         if not reads <= known and (alternatives := self._alternatives(conjunct)) is not None:
-            plans = [self._plan(self._split(each.formula, each.names), set(known), reads) for each in alternatives]
-            return [lambda values: dict.fromkeys(found for plan in plans for found in self._run(plan, values))]
-        holds = self.clause(formula)
-        return [*self._enumerating(reads - known), lambda values: (values,) if holds(values, dict(names)) else ()]
+            plans = [self._plan(self.split(each.formula, each.names), set(known), reads) for each in alternatives]
+            return [Solve(lambda values, tries: dict.fromkeys(x for plan in plans for x in run(plan, values, tries)))]
+        return [*self._enumerating(reads - known), Filter(conjunct, self.clause(formula), self.analysis.total(formula))]
 
-    def _source(self, conjunct: _Conjunct, known: set[Place]) -> _Source | None:
+    def _source(self, conjunct: Conjunct, known: set[Place]) -> _Source | None:
         """The conjunct as the source of the values of a place that is not known yet, if it is one."""
         formula, names = conjunct.formula, conjunct.names
         if not isinstance(formula, ir.Binary) or formula.operator not in ("==", "in", "subset"):
             return None
         sides = [(formula.left, formula.right), (formula.right, formula.left)][: 1 + (formula.operator == "==")]
         for target, values in sides:
-            place, wanted = self._place(target, names), ty.Set(target.type) if formula.operator == "in" else target.type
+            place, wanted = self.place(target, names), ty.Set(target.type) if formula.operator == "in" else target.type
             quorums = formula.operator == "subset" and isinstance(wanted, ty.Quorum)
             if place is not None and not quorums and ty.erased(wanted) == ty.erased(values.type):
-                missing, reads = set(self._cells(place)) - known, self._reads(values, names)
+                missing, reads = set(self._cells(place)) - known, self.reads(values, names)
                 if missing and missing.isdisjoint(reads):
                     return _Source(place, formula.operator, values, reads)
         return None
@@ -259,35 +273,17 @@ class InitialPredicate:
                 return items
             return (frozenset(some) for size in range(len(items) + 1) for some in itertools.combinations(items, size))
 
-        def step(values: Values) -> Iterator[Values]:
-            for more in self._tried(values, place, candidates(evaluate(values, dict(names)))):
-                fits = outside is None or outside(_at(more, place)) is None
-                if fits and all(_at(more, cell) == _at(values, cell) for cell in kept):
+        def step(values: Values, tries: Tries) -> Iterator[Values]:
+            for more in tried(values, place, candidates(evaluate(values, dict(names))), tries):
+                fits = outside is None or outside(value_at(more, place)) is None
+                if fits and all(value_at(more, cell) == value_at(values, cell) for cell in kept):
                     yield more
 
-        return step
+        return Solve(step)
 
-    def _enumerating(self, cells: set[Place]) -> list[Step]:
-        def each_value(cell: Place, span: Span) -> Step:
-            candidates = self.domains.values(self._type(cell), span)
-            return lambda values: self._tried(values, cell, candidates)
+    def _enumerating(self, cells: set[Place]) -> list[Enumerate]:
+        def each_value(cell: Place) -> Enumerate:
+            type_, span = self._type(cell), self.analysis.spec.variables[cell[0]].span
+            return Enumerate(cell, type_, cache(lambda: self.domains.values(type_, span)))
 
-        return [each_value(cell, self.analysis.spec.variables[cell[0]].span) for cell in sorted(cells)]
-
-    def _tried(self, values: Values, place: Place, candidates: Iterable[Value]) -> Iterator[Values]:
-        for candidate in candidates:
-            self.tries += 1
-            if self.tries > MOST_TRIES:
-                raise self._too_many(f"`initially` has more than {MOST_TRIES:,} candidates")
-            yield _with(values, place, candidate)
-
-
-def _at(whole: Value, place: Place) -> Value:
-    for position in place:
-        whole = whole[position]
-    return whole
-
-
-def _with(whole: Values, place: Place, value: Value) -> Values:
-    first = place[0]
-    return (*whole[:first], _with(whole[first], place[1:], value) if len(place) > 1 else value, *whole[first + 1 :])
+        return [each_value(cell) for cell in sorted(cells)]

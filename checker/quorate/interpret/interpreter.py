@@ -20,6 +20,7 @@ from quorate.interpret.evaluate import OLD, PICKS, Evaluator
 from quorate.interpret.evaluation_errors import CutOff, Fault
 from quorate.interpret.execute import CompiledBody, Executor, Straight, ends, range_fault
 from quorate.interpret.expansion import Expansion
+from quorate.interpret.initial_solutions import Solutions
 from quorate.interpret.initial_states import InitialPredicate
 from quorate.interpret.instance import Instance
 from quorate.language import ir
@@ -112,9 +113,18 @@ class Interpreter:
         states = list(itertools.islice(self.initial(), most + 1))
         return states if len(states) <= most else None
 
+    def initial_solutions(self, world: int) -> Solutions:
+        """See `Machine.solutions`."""
+        return self._machines[world].solutions(world)
+
     def initial_patterns(self, world: int) -> list[State]:
-        """See `Machine.patterns`."""
-        return self._machines[world].patterns(world)
+        """All `initial_solutions`. Raises SpecError."""
+        return self.initial_solutions(world).listed
+
+    def some_patterns(self, count: int, chance: random.Random) -> list[State]:
+        """The `Solutions.some` of each world that has initial states."""
+        worlds = (self.initial_solutions(world).some(count, chance) for world in range(len(self._machines)))
+        return [each for some in worlds if some and all(self.machine(some[0]).pools(some[0])) for each in some]
 
     def initial_values(self, world: int) -> State:
         """See `Machine.given`."""
@@ -122,8 +132,7 @@ class Interpreter:
 
     def some_initial(self, count: int, chance: random.Random) -> list[State]:
         """Random initial states, of which some can be equal."""
-        patterns = [pattern for world in range(len(self._machines)) for pattern in self.initial_patterns(world)]
-        chosen = chance.choices([each for each in patterns if all(self.machine(each).pools(each))], k=count)
+        chosen = chance.choices(self.some_patterns(count, chance), k=count)
         return [(*map(chance.choice, self.machine(each).pools(each)), each[-1]) for each in chosen]
 
     def expand(self, state: State) -> Expansion:
@@ -232,7 +241,7 @@ class Machine:
         self._actions = [self._enter(decl, self.bodies[i], i) for i, decl in enumerate(self.spec.actions)]
         self._clauses: dict[int, tuple[ir.Expr, Eval]] = {}
         self._choices: dict[int, tuple[ir.Binder, Eval]] = {}
-        self._patterns: dict[int, list[State]] = {}
+        self._solutions: dict[int, Solutions] = {}
         self._free = free_variables(spec)
         self._own = frozenset(i for i, decl in enumerate(spec.actions) if decl.prevents_deadlock)
         self._last_nodes = frozenset(map(EndOf, node_orders(spec)))
@@ -258,23 +267,24 @@ class Machine:
         return all(self.clause(formula)(state, {}) for formula in self.spec.initially)
 
     def initial(self, world: int) -> Iterator[State]:
-        for pattern in self.patterns(world):
+        for pattern in self.solutions(world):
             for values in itertools.product(*self.pools(pattern)):
                 yield (*values, world)
 
-    def patterns(self, world: int) -> list[State]:
+    def solutions(self, world: int) -> Solutions:
         """The initial states of a world, with None for the `free_variables`. Raises SpecError."""
-        if world not in self._patterns:
+        if world not in self._solutions:
             given = self.given(world)
-            self._patterns[world] = self._solved(given) if self.spec.initially else [given]
-        return self._patterns[world]
+            found = self._solved(given) if self.spec.initially else Solutions((), given, self.spec.span)
+            self._solutions[world] = found
+        return self._solutions[world]
 
     def pools(self, pattern: State) -> list[Sequence[Value]]:
         """For each variable, its values in the initial states with this pattern."""
         pairs = zip(self.spec.variables, pattern, strict=False)
         return [self.domains.values(v.type, v.span) if v.name in self._free else (value,) for v, value in pairs]
 
-    def _solved(self, given: State) -> list[State]:
+    def _solved(self, given: State) -> Solutions:
         unknown = {v.name: i for i, v in enumerate(self.spec.variables) if v.initial is None}
         unknown = {name: i for name, i in unknown.items() if name not in self._free}
         predicate = InitialPredicate(self.domains, Analysis(self.spec), self.clause, self.choices, given, unknown)

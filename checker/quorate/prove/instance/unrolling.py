@@ -206,7 +206,7 @@ class Unrolling:
         if not all(map(self.e.analysis.total, self.spec.initially)):
             undefined = t.and_(self._starts(()), t.not_(self.defined(self.spec.initially, 0)))
             if self.check.model([self.literal(undefined)]) is not None:
-                self.interpreter.initial_patterns(self.world)
+                self.interpreter.initial_solutions(self.world)
         return self._starts(self.spec.initially)
 
     def _starts(self, initially: Sequence[ir.Expr]) -> Term:

@@ -1,50 +1,129 @@
-"""The function for all initial states: a table from the interpreter, and all possible values of the free variables."""
+"""The function for all initial states: a table from the interpreter, and loops over the values that it leaves open."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 
+from quorate.interpret.domains import Value
+from quorate.interpret.initial_steps import Enumerate, Filter, Step, with_value
 from quorate.interpret.interpreter import Interpreter, State, free_variables
+from quorate.language import ir
+from quorate.language.traverse import subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
-from quorate.native.compiler.lower.choices import all_values, nested
+from quorate.native.compiler.lower.choices import Opening, all_values, nested
+from quorate.native.compiler.lower.context import Escape
 from quorate.native.compiler.lower.encoding import WORLD, Encoding
-from quorate.native.compiler.lower.values import THE_WORKER, put
+from quorate.native.compiler.lower.expressions import ExpressionLowering
+from quorate.native.compiler.lower.values import OVERFLOW, THE_WORKER, lookup, put
 from quorate.native.compiler.state_packing import TooLong, encode
+
+MOST_LOOPS = 32
+"""For the steps of one plan. Each loop has a copy of the state on the stack, and these may have `MOST_BYTES`."""
+
+MOST_BYTES = 256 << 10
 
 
 def initial_function(encoding: Encoding, interpreter: Interpreter) -> c.Function:
     """The C function `initial_states`. Raises SpecError if an initial value is undefined."""
-    free, step = free_variables(interpreter.spec), 64 * encoding.layout.state_words
-    patterns = (
-        each for world in range(len(interpreter.instance.worlds)) for each in interpreter.initial_patterns(world)
-    )
     try:
-        worlds = [_packed(encoding, interpreter, pattern, free).to_bytes(step // 8, "little") for pattern in patterns]
+        body = _loops(encoding, interpreter)
     except TooLong:
-        return c.Function("initial_states", "void", (THE_WORKER,), (c.Do(c.operation("overflow", THE_WORKER)),))
-    table = c.Table("worlds", int.from_bytes(b"".join(worlds), "little"), step * len(worlds))
+        body = OVERFLOW
+    return c.Function("initial_states", "void", (THE_WORKER,), body)
+
+
+def _loops(encoding: Encoding, interpreter: Interpreter) -> c.Body:
+    """One loop for each world with remaining steps, and one for the listed solutions of the worlds between these."""
+    listed: list[State] = []
+    loops: list[c.Statement] = []
+    for world in range(len(interpreter.instance.worlds)):
+        solutions = interpreter.initial_solutions(world)
+        with suppress(sh.Unsupported):
+            if solutions.rest:
+                loop = _loop(encoding, interpreter, solutions.beginnings, solutions.rest)
+                loops += [_loop(encoding, interpreter, listed), loop] if listed else [loop]
+                listed = []
+                continue
+        listed += solutions.listed
+    return (*loops, _loop(encoding, interpreter, listed)) if listed or not loops else tuple(loops)
+
+
+def _loop(encoding: Encoding, interpreter: Interpreter, beginnings: list[State], rest: Sequence[Step] = ()) -> c.Loop:
+    """The loop that emits the results of the steps from each beginning, with all values of the free variables."""
+    free, width = free_variables(interpreter.spec), 64 * encoding.layout.state_words
+    cells = [step for step in rest if isinstance(step, Enumerate)]
+    if len(cells) > MOST_LOOPS or len(cells) * encoding.layout.state_bytes > MOST_BYTES:
+        raise sh.Unsupported("`initially` needs too many loops")
+    for cell in cells:
+        beginnings = [with_value(each, cell.place, cell.values()[0]) for each in beginnings]
+    rows = (number.to_bytes(width // 8, "little") for number in _packed(encoding, interpreter, beginnings, free))
+    table = c.Table("worlds", int.from_bytes(b"".join(rows), "little"), width * len(beginnings))
     world, state = c.Name("world", c.WORD), c.Name("n", c.STATE)
+    body = (c.Next(state, c.Part(table, world * width)), *_steps(encoding, rest, state, free))
+    return c.Loop(world, c.Range(c.ZERO, c.Constant(len(beginnings))), body)
+
+
+def _steps(encoding: Encoding, steps: Sequence[Step], state: c.Name, free: frozenset[str]) -> c.Body:
+    """The statements for the steps. Each loop has a new state, since the optimisations assume that reads are stable."""
+    variables = encoding.instance.spec.variables
+    levels: list[tuple[list[Opening], c.Body]] = []
+    for step in steps:
+        if isinstance(step, Enumerate):
+            field = encoding.layout.by_name[variables[step.place[0]].name]
+            at, shape = _entry(field.at, field.shape, step.place[1:])
+            openings, value = all_values(shape, field.name)
+            before, state = state, c.Name("n", c.STATE)
+            levels.append((openings, (c.Next(state, before), put(state, at, value, blank=False))))
+        else:
+            assert isinstance(step, Filter)
+            levels.append(([c.When(_condition(encoding, step, state), ())], ()))
     body: c.Body = (c.Do(c.operation("emit_initial", THE_WORKER, state)),)
-    open_fields = [encoding.layout.by_name[v.name] for v in interpreter.spec.variables if v.name in free]
+    open_fields = [encoding.layout.by_name[v.name] for v in variables if v.name in free]
     for at, shape, name in reversed([part for f in open_fields for part in _parts(f.at, f.shape, f.name)]):
         openings, value = all_values(shape, name)
         body = nested(openings, (put(state, at, value, blank=False), *body))
-    each = c.Loop(world, c.Range(c.ZERO, c.Constant(len(worlds))), (c.Next(state, c.Part(table, world * step)), *body))
-    return c.Function("initial_states", "void", (THE_WORKER,), (each,))
+    for openings, first in reversed(levels):
+        body = nested(openings, (*first, *body))
+    return body
 
 
-def _packed(encoding: Encoding, interpreter: Interpreter, pattern: State, free: frozenset[str]) -> int:
-    """An initial state as a number. The free variables are zero in it."""
-    number = 0
-    for variable, value in zip(interpreter.spec.variables, pattern, strict=False):
-        if variable.name not in free:
-            field = encoding.layout.by_name[variable.name]
-            number |= encode(field.shape, value) << field.at
-    if WORLD in encoding.layout.by_name:
-        field = encoding.layout.by_name[WORLD]
-        number |= encode(field.shape, interpreter.world(pattern)) << field.at
-    return number
+def _entry(at: int, shape: sh.Shape, positions: Sequence[int]) -> tuple[int, sh.Shape]:
+    """The first bit and the shape of an entry of nested maps. The codes of its keys and values must have no gaps."""
+    for position in positions:
+        if not isinstance(shape, sh.Mapping) or not sh.is_dense(shape.key):
+            raise sh.Unsupported("the position of an entry is not its code")
+        at, shape = at + position * sh.bits(shape.value), shape.value
+    if not sh.is_dense(shape):
+        raise sh.Unsupported("some codes are no values")
+    return at, shape
+
+
+def _condition(encoding: Encoding, step: Filter, state: c.Name) -> c.Term:
+    """The test of a step. Raises Unsupported if compiled code can fail to evaluate it."""
+    formula, names = step.conjunct.formula, step.conjunct.names
+    lower = ExpressionLowering(encoding, Escape((c.Leave(),), lambda bound: (c.Leave(),)), state)
+    for local in subterms(formula):
+        if isinstance(local, ir.Local) and local.uid in names:
+            shape = encoding.fitting(local.type, [names[local.uid]])
+            lower.names[local.uid] = lookup(local.name, shape, [encode(shape, names[local.uid])], c.ZERO)
+    condition = lower.condition(formula)
+    if c.may_leave(condition):
+        raise sh.Unsupported("a formula of `initially` has a check")
+    return condition
+
+
+def _packed(encoding: Encoding, interpreter: Interpreter, patterns: list[State], free: frozenset[str]) -> list[int]:
+    """Initial states as numbers. The free variables are zero in them."""
+    names = [variable.name for variable in interpreter.spec.variables] + [WORLD] * (WORLD in encoding.layout.by_name)
+    numbers = [0] * len(patterns)
+    for position, name in enumerate(names):
+        if name not in free:
+            field, column = encoding.layout.by_name[name], [pattern[position] for pattern in patterns]
+            codes: dict[Value, int] = {value: encode(field.shape, value) << field.at for value in set(column)}
+            numbers = [number | codes[value] for number, value in zip(numbers, column, strict=True)]
+    return numbers
 
 
 def _parts(at: int, shape: sh.Shape, name: str) -> Iterator[tuple[int, sh.Shape, str]]:

@@ -1,0 +1,120 @@
+"""The results of a plan for `initially`: a list if there are few candidates, and otherwise computed on demand.
+
+Only steps that cannot fail are left for later. So an undefined formula is an error before any search starts.
+"""
+
+from __future__ import annotations
+
+import itertools
+import math
+import random
+import threading
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from functools import cached_property
+
+from quorate.interpret.domains import MOST_VALUES
+from quorate.interpret.initial_steps import Enumerate, Filter, OutOfTries, Step, Tries, Values, run, with_value
+from quorate.source import Diagnostic, Span, SpecError
+
+MOST_TRIES = 4 * MOST_VALUES
+"""The search ends with an error after it has tried this many values for a list, or for the next solution."""
+
+FEW_TRIES = 10_000
+"""Solutions that need at most this many tries are listed at once."""
+
+MOST_CANDIDATES = 10**8
+"""The most candidates for which steps are left for later."""
+
+_DRAWS = 20  # for each random solution that is wanted
+
+
+class Solutions:
+    """The solutions in one world: the results of the steps `rest` from each of the `beginnings`.
+
+    `rest` is a suffix of the plan, of at most `deferrable` steps that are `Enumerate` or a total `Filter`. If it is
+    empty, the beginnings are the solutions. The constructor raises Fault, and all methods can raise SpecError (Q0508).
+    """
+
+    def __init__(self, plan: Sequence[Step], start: Values, span: Span, deferrable: int = 0) -> None:
+        self._plan, self._start, self._span = plan, start, span
+        self.beginnings, self.rest = self._divided(len(plan) - deferrable)
+        self._found: list[Values] = []
+        self._more: Iterator[Values] | None = None
+        self._lock = threading.Lock()
+
+    def __iter__(self) -> Iterator[Values]:
+        return self._on_demand() if self.rest else iter(self.beginnings)
+
+    @cached_property
+    def listed(self) -> list[Values]:
+        """All solutions."""
+        return self._results(self._plan, MOST_VALUES) if self.rest else self.beginnings
+
+    def some(self, count: int, chance: random.Random) -> list[Values]:
+        """All solutions if they are listed. Otherwise up to `count` random ones, and at least one if there is one."""
+        if not self.rest:
+            return self.beginnings
+        drawn = (self._drawn(chance) for _ in range(_DRAWS * count))
+        return [*itertools.islice(filter(None, drawn), count)] or [*itertools.islice(self, 1)]
+
+    def _divided(self, first: int) -> tuple[list[Values], Sequence[Step]]:
+        """The beginnings and the remaining steps, if those from position `first` on can be left for later."""
+        rest = [*itertools.dropwhile(lambda step: isinstance(step, Filter), self._plan[first:])]
+        if rest:
+            with suppress(OutOfTries):
+                return list(run(self._plan, self._start, Tries(FEW_TRIES))), ()
+            candidates = math.prod(len(step.values()) for step in rest if isinstance(step, Enumerate))
+            if candidates <= MOST_CANDIDATES:
+                beginnings = self._results(self._plan[: -len(rest)], MOST_TRIES)
+                if 0 < candidates * len(beginnings) <= MOST_CANDIDATES:
+                    return beginnings, rest
+        return self._results(self._plan, MOST_VALUES), ()
+
+    def _results(self, plan: Sequence[Step], most: int) -> list[Values]:
+        try:
+            found = list(itertools.islice(run(plan, self._start, Tries(MOST_TRIES)), most + 1))
+        except OutOfTries:
+            raise self._out_of_tries() from None
+        if len(found) > most:
+            raise self._too_many(f"more than {most:,} states satisfy `initially`")
+        return found
+
+    def _drawn(self, chance: random.Random) -> Values | None:
+        """A random candidate, if it is a solution."""
+        values = chance.choice(self.beginnings)
+        for step in self.rest:
+            if isinstance(step, Enumerate):
+                values = with_value(values, step.place, chance.choice(step.values()))
+            elif not (isinstance(step, Filter) and step.accepts(values)):
+                return None
+        return values
+
+    def _on_demand(self) -> Iterator[Values]:
+        for position in itertools.count():
+            with self._lock:
+                if position == len(self._found):
+                    # An exception ends a generator, which would then seem to be complete. So it is kept only without.
+                    more, self._more = self._more or itertools.islice(self._searched(), position, None), None
+                    self._found += itertools.islice(more, 1)
+                    self._more = more
+                if position == len(self._found):
+                    return
+            yield self._found[position]
+
+    def _searched(self) -> Iterator[Values]:
+        tries = Tries(MOST_TRIES)
+        try:
+            for beginning in self.beginnings:
+                for solution in run(self.rest, beginning, tries):
+                    tries.left = MOST_TRIES
+                    yield solution
+        except OutOfTries:
+            raise self._out_of_tries() from None
+
+    def _out_of_tries(self) -> SpecError:
+        return self._too_many(f"`initially` has more than {MOST_TRIES:,} candidates")
+
+    def _too_many(self, what: str) -> SpecError:
+        hint = "choose smaller sizes, or write equations first: `x == …`, `x in {…}`, `forall n in Node: x[n] == …`"
+        return SpecError([Diagnostic("Q0508", f"{what}, too many to enumerate", self._span, hint)])
