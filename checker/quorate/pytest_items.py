@@ -131,10 +131,13 @@ def _names(spec: ir.Spec, job: Job) -> dict[str, int]:
     finds_deadlocks = Preserves.DEADLOCKS in engine(decl.engine or "auto").preserves
     if not decl.allow_deadlock and (finds_deadlocks if decl.only is None else "Deadlock" in decl.only):
         lines["Deadlock"] = decl.span.line
-    if decl.is_hunted:  # a hunt decides only what it looks for
+    if decl.is_hunted or job.limits.hunt:  # a hunt decides only what it looks for
         sought = {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)}
-        sought |= {p.name for p in spec.properties if p.kind == "reachable" and p.name in (decl.only or ())}
+        named = decl.only or () if decl.is_hunted else ()
+        sought |= {p.name for p in spec.properties if p.kind == "reachable" and p.name in named}
         lines = {name: line for name, line in lines.items() if name in sought}
+    if job.limits.hunt:
+        decl = replace(decl, expected=tuple(e for e in decl.expected if isinstance(e, ir.ExpectViolated)))
     for each in expectations(decl, (), 0, False):
         lines[f"expect {each.text}"] = each.place.line if each.place is not None else decl.span.line
     return {**lines, WHOLE: decl.span.line}

@@ -11,11 +11,11 @@ from dataclasses import replace
 from quorate.ci.job_events import Crash, Interrupted, JobAnswer, Overrun
 from quorate.ci.jobs import Job
 from quorate.ci.plan import from_root
-from quorate.ci.settings import ProjectSettings, matches
+from quorate.ci.settings import JobLimits, ProjectSettings, matches
 from quorate.report.findings import findings
 from quorate.report.results import Report, Result, invalid
 from quorate.source import Diagnostic, Severity, SpecError
-from quorate.verdict import Expectation, Outcome, Verdict
+from quorate.verdict import Assurance, Expectation, Outcome, Verdict
 
 
 def result_of(settings: ProjectSettings, job: Job, answer: JobAnswer, *, cached: bool = False) -> Result:
@@ -51,14 +51,24 @@ def _assessed(settings: ProjectSettings, job: Job, result: Result, verdict: Verd
     # A known violation is treated as expected. All other properties must still hold.
     rest = tuple(Expectation(f"violated {name}", True, about=name) for name in known)
     outcome = replace(verdict, expectations=(*verdict.expectations, *rest)).outcome
-    if outcome is Outcome.PASSED and verdict.depth_bound is not None and job.limits.assurance != "bounded":
-        message = f"bounded to depth {verdict.depth_bound}, but the settings require {job.limits.assurance}"
+    if outcome is Outcome.PASSED and (lack := _lack(job.limits, verdict)):
+        message = f"{lack}, but the settings require {job.limits.assurance}"
         return replace(result, outcome=Outcome.WEAK, known=known, message=message)
     if known and outcome is Outcome.PASSED:
         return replace(result, outcome=Outcome.KNOWN, known=known)
     undecided = known and outcome in (Outcome.BUDGET, Outcome.UNKNOWN)
     message = "some properties were not decided, apart from the known violation" if undecided else ""
     return replace(result, outcome=outcome, known=known, message=message)
+
+
+def _lack(limits: JobLimits, verdict: Verdict) -> str:
+    """How a verdict that passes is weaker than required, or an empty text."""
+    if limits.assurance == "sampled":
+        return ""
+    if limits.hunt and verdict.assurance is Assurance.SAMPLED:
+        return "sampled by a hunt"
+    is_bounded = verdict.depth_bound is not None and limits.assurance != "bounded"
+    return f"bounded to depth {verdict.depth_bound}" if is_bounded else ""
 
 
 def skipped(job: Job) -> Result:

@@ -17,13 +17,15 @@ from quorate.verdict import Place
 class Outline:
     """The instances of a spec with their positions, and whether it has lemmas or proofs.
 
-    `sources` has the names and digests of the spec and all specs that it extends.
+    `sources` has the names and digests of the spec and all specs that it extends. `hunted` names the instances that
+    expect a violation `by hunt`.
     """
 
     sources: tuple[tuple[str, str], ...]
     instances: tuple[tuple[str, Place], ...]
     proves: bool
     warnings: tuple[Diagnostic, ...] = field(default=(), compare=False)
+    hunted: tuple[str, ...] = ()
 
     @property
     def digest(self) -> str:
@@ -36,12 +38,13 @@ class Outline:
         return all(digest_of(name) == value for name, value in self.sources)
 
     def to_json(self) -> Any:
-        return [self.sources, [[name, asdict(place)] for name, place in self.instances], self.proves]
+        return [self.sources, [[name, asdict(place)] for name, place in self.instances], self.proves, self.hunted]
 
     @staticmethod
     def from_json(data: Any) -> Outline:
-        sources, instances, proves = data
-        return Outline(tuple(map(tuple, sources)), tuple((name, Place(**at)) for name, at in instances), proves)
+        sources, instances, proves, hunted = data
+        places = tuple((name, Place(**at)) for name, at in instances)
+        return Outline(tuple(map(tuple, sources)), places, proves, hunted=tuple(hunted))
 
 
 @frozen

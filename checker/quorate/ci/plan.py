@@ -9,6 +9,7 @@ import os
 import sys
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Literal
 
@@ -91,8 +92,9 @@ def _jobs(settings: ProjectSettings, file: str, outline: Outline, cache: Verdict
 
     def job(name: str, kind: Literal["instance", "proof"], place: Place | None = None) -> Job:
         limits = settings.limits_of(path, name)
+        limits = limits if kind == "instance" and name not in outline.hunted else replace(limits, hunt=0)
         known = settings.known_in(path, name)
-        key = cache.key("verdict", file, kind, name, limits.depth, known, outline.digest)
+        key = cache.key("verdict", file, kind, name, limits.depth, limits.hunt, known, outline.digest)
         skipped = any(matches(pattern, path, name) for pattern in settings.skip)
         return Job(file, name, kind, limits, outline, key, known=known, place=place, skipped=skipped)
 
@@ -134,6 +136,7 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
         ),
         spec.has_proof,
         loaded.warnings,
+        tuple(d.name for d in spec.instances if d.is_hunted),
     )
     if not outline.warnings:  # warnings must be reported each time, and are not cached
         cache.write(key, outline.to_json())

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from fnmatch import fnmatchcase
 
 from quorate.ci.jobs import Job
@@ -46,6 +47,10 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
     decl = find_instance(spec, job.name)
     depth = None if decl.is_hunted else limits.depth  # the settings give one depth for many instances
     options = Options(depth, Budget(limits.timeout, limits.memory), known=_known(spec, job), threads=threads)
+    if limits.hunt:
+        from quorate.hunt.sampled import sample
+
+        return sample(spec, decl, limits.hunt, replace(options, depth=None), progress)
     return check_instance(spec, decl, options, progress)
 
 

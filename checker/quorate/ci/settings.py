@@ -18,7 +18,7 @@ from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.support.units import bytes_of, seconds_of
 
-Required = Literal["bounded", "exhaustive", "proved"]
+Required = Literal["sampled", "bounded", "exhaustive", "proved"]
 
 FILES = ("quorate.toml", "pyproject.toml")
 
@@ -27,14 +27,16 @@ FILES = ("quorate.toml", "pyproject.toml")
 class JobLimits:
     """Limits and requirements for an instance or proof.
 
-    `timeout` is in seconds, `memory` in bytes, `depth` in steps. With a `depth`, the verdict is bounded. `assurance` is
-    the required assurance of an instance; `proved` also requires a proof of the spec.
+    `timeout` is in seconds, `memory` in bytes, `depth` in steps. With a `depth`, the verdict is bounded. With `hunt`,
+    the instance is not explored, but hunted in for so many rounds. `assurance` is the required assurance of an
+    instance; `proved` also requires a proof of the spec.
     """
 
     timeout: float = 600.0
     memory: int | None = None
     depth: int | None = None
     assurance: Required = "exhaustive"
+    hunt: int = 0
 
 
 @frozen
@@ -205,6 +207,12 @@ def _depth(value: object) -> int:
     return value
 
 
+def _rounds(value: object) -> int:
+    if not isinstance(value, int) or isinstance(value, bool) or value < 0:
+        raise ValueError(f"{value!r} is not a number of rounds, such as 20")
+    return value
+
+
 def _assurance(value: object) -> str:
     if value not in get_args(Required):
         raise ValueError(f"{value!r} is not one of {', '.join(get_args(Required))}")
@@ -216,5 +224,6 @@ _LIMITS: dict[str, Callable[[Any], Any]] = {
     "memory": lambda value: bytes_of(_text(value)),
     "depth": _depth,
     "assurance": _assurance,
+    "hunt": _rounds,
 }
 assert set(_LIMITS) == {f.name for f in fields(JobLimits)}

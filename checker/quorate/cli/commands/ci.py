@@ -25,7 +25,7 @@ from quorate.support.machine import cores
 @click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit for each instance, such as 2G.")
 @click.option(
     "--assurance",
-    type=click.Choice(["bounded", "exhaustive", "proved"]),
+    type=click.Choice(["sampled", "bounded", "exhaustive", "proved"]),
     help="Required assurance of each verdict; `proved` requires a proof of each spec.",
 )
 @click.option("--fail-fast", is_flag=True, help="Stop after the first failure.")
