@@ -18,7 +18,7 @@ from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 from quorate.support.machine import cores
-from quorate.verdict import Trace, Verdict
+from quorate.verdict import Outcome, Trace, Verdict
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
@@ -184,12 +184,14 @@ class Spec:
         jobs: int | None = None,
         only: Sequence[str] = (),
         suggest: bool = False,
+        hunt: bool = True,
     ) -> Verdict:
         """Proves the invariants, lemmas and step properties for every size.
 
         `timeout` is the time for each obligation, `total` for all of them, in seconds. With `only`, it tries the
         obligations that match these patterns, and proves no property. `suggest` proposes lemmas and rankings for a
-        proof that fails. Raises SpecError if the spec uses constructs that proofs do not support.
+        proof that fails. `hunt` first looks for a run that violates a property that is not proved. Raises SpecError if
+        the spec uses constructs that proofs do not support.
         """
         from quorate.engines import engine
         from quorate.prove.prove import prove
@@ -200,10 +202,15 @@ class Spec:
             timeout, total=Budget(total), seed=seed, jobs=jobs or cores(), only=patterns, engine=engine("auto")
         )
         if suggest:
-            from quorate.infer.suggest import prove_with_suggestions
+            from quorate.infer.suggest import suggesting, with_suggestions
 
-            return prove_with_suggestions(self.typed, options)
-        return prove(self.typed, options)
+            options = suggesting(options)
+        verdict = prove(self.typed, options)
+        if hunt and not patterns and verdict.outcome is Outcome.UNKNOWN:
+            from quorate.hunt.suspects import with_hunt
+
+            verdict = with_hunt(self.typed, verdict, options.total, options.jobs)
+        return with_suggestions(self.typed, verdict, options) if suggest else verdict
 
     def repair(
         self,
@@ -214,19 +221,20 @@ class Spec:
         jobs: int | None = None,
         candidates: Sequence[str] = (),
         progress: Callable[[RepairProgress], None] | None = None,
+        hunt: bool = True,
     ) -> ProofRepair:
         """Searches for the lemmas that the proof lacks, and proves the spec with them. It changes no file.
 
         `total` is the time for the whole search, `timeout` for each obligation, in seconds. To continue a search that
-        was cut short, pass its `candidates`. `progress` can end the search by raising KeyboardInterrupt. Raises
-        SpecError like `prove`.
+        was cut short, pass its `candidates`. `progress` can end the search by raising KeyboardInterrupt. `hunt` and
+        SpecError are as in `prove`.
         """
         from quorate.infer.answers import find_lemmas
         from quorate.prove.solver.discharge import ProofOptions
 
         options = ProofOptions(timeout, seed=seed, jobs=jobs or cores())
         known = (candidates,) if isinstance(candidates, str) else candidates
-        return find_lemmas(self.typed, options, total, known, progress or (lambda _: None))
+        return find_lemmas(self.typed, options, total, known, progress or (lambda _: None), hunt=hunt)
 
     infer = repair
 

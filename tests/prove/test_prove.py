@@ -16,7 +16,7 @@ import z3
 from processes import ends, runs
 from proving import SPECS, failed, spec, verdict, without_lemma
 from quorate.explain import page
-from quorate.infer.suggest import prove_with_suggestions
+from quorate.infer.suggest import suggesting, with_suggestions
 from quorate.language.load import load
 from quorate.prove.obligations import plan
 from quorate.prove.prove import growing, prove
@@ -429,7 +429,8 @@ def test_missing_reachable_is_noted() -> None:
 def test_suggested_lemma_is_true_and_completes_the_proof() -> None:
     text = (SPECS / "paxos.spec").read_text(encoding="utf-8")
     lost = "SilentPromiseMeansNoVote"
-    found = prove_with_suggestions(spec(without_lemma(text, lost)), ProofOptions(cache=False))
+    weaker, options = spec(without_lemma(text, lost)), suggesting(ProofOptions(cache=False))
+    found = with_suggestions(weaker, prove(weaker, options), options)
     proposed = [s for o in found.obligations if o.failure is not None for s in o.failure.suggestions]
     assert proposed
     clauses = "".join(f"    {line}\n" for line in proposed)

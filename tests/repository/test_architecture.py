@@ -35,7 +35,7 @@ MAY_IMPORT = {
     "engines": SEMANTICS | {"explore", "native", "reduction", "prove"},
     "checking": SEMANTICS | {"explore", "engines", "native", "hunt", "steering"},
     "prove": SEMANTICS | {"explore"},
-    "infer": SEMANTICS | {"explore", "engines", "native", "reduction", "prove", "formatting"},
+    "infer": SEMANTICS | {"explore", "engines", "native", "reduction", "hunt", "prove", "formatting"},
     "conform": SEMANTICS | {"explore"},
     "scenarios": SEMANTICS | {"explore", "conform", "prove"},
     "export": SEMANTICS,

@@ -16,13 +16,13 @@ from quorate.language.load import Loaded
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, interrupted, of_verdict, unknown
 from quorate.report.text.proof import answer, dot, report
-from quorate.report.text.style import sentence
+from quorate.report.text.style import seconds, sentence
 from quorate.report.text.trace import View
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
 from quorate.support.machine import cores
 from quorate.support.resource_limits import ResourceGuard
-from quorate.verdict import Outcome, Verdict
+from quorate.verdict import Assurance, Outcome, Verdict
 
 if TYPE_CHECKING:
     from quorate.prove.solver.discharge import ProofOptions
@@ -46,7 +46,7 @@ def proof_options(
         budget=Budget(suggest=10.0 if suggest else 0.0),
         failures=VerdictCache.default() if others["cache"] and not profile else None,
         engine=engine("auto"),
-        **others,
+        **{name: value for name, value in others.items() if name != "hunt"},
     )
 
 
@@ -105,12 +105,22 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
             line.note(now.latest)
             line(now.decided, now.obligations)
 
-        if request.instance is None and request.solver["suggest"]:
-            from quorate.infer.suggest import prove_with_suggestions
+        def hunting(_: object) -> None:
+            limits.renew()
+            if line.due(elapsed := line.clock.seconds):
+                line.show(f"not all are proved; hunting for a violation, {seconds(elapsed)}", elapsed)
 
-            verdict = prove_with_suggestions(loaded.spec, options, progress)
-        elif request.instance is None:
+        if request.instance is None:
             verdict = prove(loaded.spec, options, progress)
+            if request.solver["hunt"] and not options.only and verdict.assurance is Assurance.INCONCLUSIVE:
+                from quorate.hunt.suspects import with_hunt
+
+                with options.profile.phase("exploration"):
+                    verdict = with_hunt(loaded.spec, verdict, options.total, options.jobs, hunting)
+            if request.solver["suggest"]:
+                from quorate.infer.suggest import with_suggestions
+
+                verdict = with_suggestions(loaded.spec, verdict, options, progress)
         else:
             from quorate.interpret.instance import find_instance
             from quorate.prove.instance.induction import prove_instance

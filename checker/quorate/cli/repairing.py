@@ -120,7 +120,8 @@ class _FileSearch:
         spec, total = self.loaded.spec, self.request.total or _TOTAL
         options = proof_options(**{"smt2": None, "suggest": False, "profile": False, **self.request.solver})
         with _SearchLine(self.console, spec.name) as line, ResourceGuard(total, tick=line.refresh):
-            return find_lemmas(spec, options, total, (stored or b"").decode().splitlines(), line)
+            candidates = (stored or b"").decode().splitlines()
+            return find_lemmas(spec, options, total, candidates, line, hunt=self.request.solver["hunt"])
 
     def finish(self, found: ProofRepair, printed: bool) -> Result:
         """Writes the repair if that is requested, and prints it. The result is about the file as it is then."""

@@ -29,12 +29,14 @@ def find_lemmas(
     total: float | None,
     candidates: Sequence[str] = (),
     progress: Callable[[RepairProgress], None] = lambda _: None,
+    *,
+    hunt: bool = False,
 ) -> ProofRepair:
     """Search for at most `total` seconds, starting from the `candidates` of an earlier search.
 
-    An interrupt ends the search with what it has found. Raises SpecError like `prove`.
+    An interrupt ends the search with what it has found. For `hunt`, see `RepairOptions`. Raises SpecError like `prove`.
     """
-    found = repair(spec, RepairOptions(options, total, _formulas(spec, candidates)), progress)
+    found = repair(spec, RepairOptions(options, total, _formulas(spec, candidates), hunt), progress)
     result = ProofRepair(
         _with_false(_as_it_is(spec, found), found.false),
         spec.source.text,

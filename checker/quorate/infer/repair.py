@@ -126,6 +126,7 @@ class _Session:
         if not (failing := self.verifier.failing(base, ProofEffort.QUICK)):
             return
         self.explore(failing, _STATES_BEFORE)
+        self.verifier.hunt(failing)
         goals, profile = Goals(planned(base.spec if base else self.spec)), self.options.profile
         search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.working(search, goal))
         with closing(search):

@@ -24,6 +24,8 @@ class RepairOptions:
     """The limit on the elapsed seconds of all work."""
     known: tuple[ir.Expr, ...] = ()
     """Clauses to try first, such as the `unproved` ones of an earlier search."""
+    hunt: bool = False
+    """Whether a short hunt for a violation, also in a larger instance, comes before the search."""
 
 
 @frozen

@@ -19,7 +19,7 @@ from quorate.infer.search.strengthening import Attempt, Strengthening
 from quorate.infer.text.formulas import clause_texts
 from quorate.language import ir
 from quorate.prove.obligations import Obligation
-from quorate.prove.prove import ProofProgress, planned, prove
+from quorate.prove.prove import ProofProgress, planned
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.support.budget import STOPS, cause_of
 from quorate.verdict import ObligationResult, Verdict
@@ -28,12 +28,18 @@ _SECONDS = 10.0  # for one obligation, unless the budget has another limit
 _LIMITS = Attempt(effort=0, counterexamples=30, most_failures=0)
 
 
-def prove_with_suggestions(
-    spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgress], None] = lambda _: None
+def suggesting(options: ProofOptions) -> ProofOptions:
+    """The options with time for suggestions. With these, `prove` suggests rankings."""
+    return replace(options, budget=replace(options.budget, suggest=options.budget.suggest or _SECONDS))
+
+
+def with_suggestions(
+    spec: ir.Spec, verdict: Verdict, options: ProofOptions, progress: Callable[[ProofProgress], None] = lambda _: None
 ) -> Verdict:
-    """Like `prove`, with suggestions for rankings, and for counterexamples to induction that may be unreachable."""
-    options = replace(options, budget=replace(options.budget, suggest=options.budget.suggest or _SECONDS))
-    verdict = prove(spec, options, progress)
+    """The verdict of a proof, with lemmas for the counterexamples to induction that may be unreachable.
+
+    The options must be `suggesting`.
+    """
     wanted = {o.name for o in verdict.obligations if _lacks_a_lemma(o)}
     if not wanted or verdict.cut:
         return verdict

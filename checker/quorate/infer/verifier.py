@@ -7,6 +7,7 @@ from dataclasses import replace
 from enum import Enum, auto
 from typing import cast
 
+from quorate.hunt.suspects import refutation, suspects
 from quorate.infer.results import RepairOptions
 from quorate.infer.search.fallbacks import Additions
 from quorate.infer.text.patch import Patch, Premises, patched
@@ -47,6 +48,7 @@ class Verifier:
         self.options = replace(options.proof, total=limits.Budget(options.total))
         self.hints = HintCache(directory() if options.proof.cache else None)
         self.runs = RunFinder(spec, self.tick)
+        self.may_hunt, self.hunted = options.hunt, set[str]()
         self.false: dict[str, PropertyResult] = {}
         """The lemmas of the spec that a run violates."""
         self.dropped: list[Premises] = []
@@ -89,6 +91,16 @@ class Verifier:
     def explore(self, failing: Sequence[ObligationResult], states: int) -> None:
         if (found := self.runs.violation({o.property for o in failing}, self.false, states)) is not None:
             self._note_violations(found)
+
+    def hunt(self, failing: Sequence[ObligationResult]) -> None:
+        """Hunt for a violation of the properties of these obligations, if the options ask for it. Once for each."""
+        names = [name for name in suspects(self.spec, failing) if name not in {*self.hunted, *self.false}]
+        if self.may_hunt and names:
+            options = self.options
+            found = refutation(self.spec, names, options.seed, options.total, options.jobs, lambda _: self.tick())
+            if found is not None:
+                self._note_violations(found)
+            self.hunted.update(names)
 
     def make_inductive(self, name: str) -> None:
         """Give up the `proof` that derives a property from others."""

@@ -38,6 +38,7 @@ solver_options = _together(
         "--jobs", type=click.IntRange(1, 256), metavar="N", help="Number of solver processes; default: all cores."
     ),
     click.option("--cache/--no-cache", default=True, help="Reuse earlier proofs."),
+    click.option("--hunt/--no-hunt", default=True, help="Hunt briefly for a violation if an obligation fails."),
 )
 search_options = _together(
     click.option("--write", is_flag=True, help="Add the lemmas that are found to the file."),

@@ -1,0 +1,142 @@
+"""The hunt after a failed proof, and the hunt that `ci` makes in an instance that should be correct."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from functools import cache
+
+import pytest
+import quorate
+from quorate.hunt import suspects
+from quorate.native.build import find_compiler
+from quorate.prove.prove import prove
+from quorate.prove.solver.budget import Budget as ProofBudget
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.support.budget import UNLIMITED, Budget
+from quorate.verdict import Outcome
+
+from tests.hunt.test_hunted_instances import UNEXPECTED, command  # noqa: F401 (a fixture)
+
+pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
+
+# Each counter gives out different tickets, but two counters give out the same ones.
+TICKETS = """\
+spec Tickets
+sort Counter
+sort Client
+order Ticket from zero
+
+state last: Map[Counter, Ticket] = [k in Counter -> zero]
+state held: Map[Client, Ticket] = [c in Client -> zero]
+
+action serve(k in Counter, c in Client)
+    last[k] := last[k].next
+    held[c] := last[k]
+
+invariant Different
+    forall a in Client, b in Client: a != b and held[a] != zero => held[a] != held[b]
+
+instance small
+    Counter = 1
+    Client = 2
+    Ticket = 3
+"""
+ONE = "assume forall a in Counter, b in Counter: a == b"
+
+
+@cache
+def failed_proof() -> quorate.Verdict:
+    """A verdict with an open obligation of `Different`. Without the assumption, the prover finds the run by itself."""
+    return prove(quorate.loads(TICKETS + ONE).typed, ProofOptions(explore=0.0, budget=ProofBudget(0.0, 0.0), jobs=1))
+
+
+def hunted(text: str, budget: Budget = UNLIMITED) -> quorate.Verdict:
+    return suspects.with_hunt(quorate.loads(text).typed, failed_proof(), budget, threads=1)
+
+
+def test_a_run_with_one_more_element_is_found_without_a_compiler(monkeypatch):
+    monkeypatch.setattr(suspects, "hunt", None)
+    verdict = hunted(TICKETS)
+    assert [(p.name, len(p.trace.steps)) for p in verdict.violations] == [("Different", 2)]
+    assert dict(verdict.sizes) == {"Counter": "2", "Client": "2", "Ticket": "3"}
+    assert "-i small --set=Counter=2" in verdict.notes[0] and ONE in verdict.notes[1]
+
+
+def test_an_instance_that_the_assumptions_exclude_is_not_hunted_in():
+    assert hunted(TICKETS + ONE).outcome is Outcome.UNKNOWN
+
+
+def test_a_spec_without_instances_is_hunted_in():
+    assert hunted(TICKETS.partition("instance")[0]).outcome is Outcome.VIOLATED
+
+
+def test_a_hunt_without_time_is_reported_as_cut_short():
+    assert hunted(TICKETS, Budget(0.0)).outcome is Outcome.BUDGET
+
+
+def test_a_successful_proof_does_not_hunt(monkeypatch):
+    monkeypatch.setattr(suspects, "refutation", None)
+    text = TICKETS.replace("a != b and held[a] != zero => held[a] != held[b]", "a == b => held[a] == held[b]")
+    assert quorate.loads(text).prove(jobs=1).outcome is Outcome.PASSED
+
+
+# The counters open only after a long code, so no short search finds the run.
+LOCKED = TICKETS.replace("    last[k] :=", "    require right == 25\n    last[k] :=").replace(
+    "invariant",
+    """state right: 0..25 = 0
+state noise: 0..1000000 = 0
+
+action press(key in 0..3)
+    require right < 25 and noise < 500000
+    right := if key == 3 then right + 1 else 0
+    noise := if key == 0 then 2 * noise + 1 else if key == 1 then 2 * noise else noise
+
+invariant""",
+)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("verb", ["prove", "infer"])
+def test_the_commands_show_a_deep_run_in_a_larger_instance(command, verb):  # noqa: F811
+    code, out = command(LOCKED, verb, "safe.spec", "--jobs=1")
+    assert code == 1 and "Different is violated after 27 steps" in out and ONE in out
+
+
+@pytest.mark.slow
+def test_the_hunt_can_be_turned_off(command, monkeypatch):  # noqa: F811
+    monkeypatch.setattr(suspects, "refutation", None)
+    code, out = command(TICKETS + ONE, "prove", "safe.spec", "--jobs=1", "--no-hunt")
+    assert code == 4 and "counterexample to induction" in out
+
+
+CORRECT = UNEXPECTED + "    check Bounded\n"
+SAMPLED = 'hunt = 2\nassurance = "sampled"'
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("text", "settings", "code", "said"),
+    [
+        (CORRECT, SAMPLED, 0, "no violation in the sample"),
+        (CORRECT, "hunt = 2", 4, "sampled by a hunt, but the settings require exhaustive"),
+        (CORRECT, 'hunt = 100000\nassurance = "sampled"\ntimeout = 1', 4, "out of time"),
+        (UNEXPECTED, SAMPLED, 1, "violated: Closed"),
+        (CORRECT, 'hunt = "1m"', 2, ""),
+    ],
+    ids=["passes", "weak", "late", "violated", "wrong"],
+)
+def test_ci_hunts_in_an_instance_that_should_be_correct(command, tmp_path, text, settings, code, said):  # noqa: F811
+    (tmp_path / "quorate.toml").write_text(settings)
+    found, out = command(text, "ci", "--jobs=1")
+    assert found == code and said in out and "holds" not in out
+
+
+@pytest.mark.slow
+def test_pytest_has_one_test_for_a_sampled_instance(tmp_path):
+    (tmp_path / "safe.spec").write_text(CORRECT + "    expect states 5\n")
+    (tmp_path / "quorate.toml").write_text(SAMPLED)
+    arguments = [sys.executable, "-m", "pytest", "safe.spec"]
+    assert (
+        "= 1 passed in" in subprocess.run(arguments, cwd=tmp_path, capture_output=True, text=True, timeout=600).stdout
+    )
