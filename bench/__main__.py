@@ -22,6 +22,7 @@ from quorate.support.machine import cores
 
 from bench import cases, tools
 from bench.measure import Failed, Sample, medians, run
+from bench.tlc import tlc_command
 
 Row = tuple[str, Sample | str]
 Configuration = Callable[[Path], Iterator[Sample]]
@@ -43,9 +44,12 @@ def search_configurations(case: cases.Case, baseline: Path | None) -> Iterator[t
             yield f"before, {name}", partial(configuration, checkout=baseline)
 
 
-def command_configurations(case: cases.Case) -> Iterator[tuple[str, Configuration]]:
+def command_configurations(case: cases.Case, jar: Path | None) -> Iterator[tuple[str, Configuration]]:
     """The time from the text of a model to the verdict."""
-    yield "SPIN", partial(tools.spin_command, case)
+    if case.peers is not None:
+        yield "SPIN", partial(tools.spin_command, case)
+    if jar is not None:
+        yield "TLC, 1 worker, all properties", partial(tlc_command, case, jar)
     yield "Quorate, 1 thread, all properties", partial(tools.quorate_command, case)
 
 
@@ -69,17 +73,20 @@ def rows(configurations: Iterable[tuple[str, Configuration]], runs: int) -> Iter
         yield name, samples_or_failure if isinstance(samples_or_failure, str) else medians(samples_or_failure)
 
 
-def tables(case: cases.Case, runs: int, rumur: bool, baseline: Path | None) -> Iterator[tuple[str, list[Row]]]:
+def tables(
+    case: cases.Case, runs: int, rumur: bool, baseline: Path | None, jar: Path | None
+) -> Iterator[tuple[str, list[Row]]]:
     """The titles and rows of the tables of a case."""
     if case.liveness:
         yield case.name, list(rows(liveness_configurations(case), runs))
         return
-    searches = list(rows(search_configurations(case, baseline), runs))
+    searches = list(rows(search_configurations(case, baseline), runs)) if case.search else []
     if rumur and case.peers is not None and case.peers.murphi is not None:
         searches += rows([("Rumur, 1 thread, one run", partial(tools.rumur, case, 1))], 1)
-    yield case.name, searches
+    if searches:
+        yield case.name, searches
     if case.whole_command:
-        yield f"{case.name}, whole command", list(rows(command_configurations(case), runs))
+        yield f"{case.name}, whole command", list(rows(command_configurations(case, jar), runs))
 
 
 def _folder(scratch: Path, name: str) -> Path:
@@ -126,13 +133,16 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=3, help="number of runs; the output has the medians (default: 3)")
     parser.add_argument("--case", action="append", help="run only cases whose names contain this text; repeatable")
     parser.add_argument("--baseline", type=lambda text: Path(text).resolve(), help="another checkout to compare with")
+    parser.add_argument(
+        "--tlc", type=lambda text: Path(text).resolve(), metavar="JAR", help="also run TLC beside each whole command"
+    )
     options = parser.parse_args()
     print(f"{platform.machine()}, {cores()} cores, medians of {options.runs} runs")
     print(f"start: {start(options.runs):.2f} CPU s\n", flush=True)
     for case in cases.SMALL if options.small else cases.FULL:
         if options.case and not any(part.lower() in case.name.lower() for part in options.case):
             continue
-        for title, measured in tables(case, options.runs, options.rumur, options.baseline):
+        for title, measured in tables(case, options.runs, options.rumur, options.baseline, options.tlc):
             print(*table(title, measured), "", sep="\n", flush=True)
 
 

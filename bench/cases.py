@@ -1,4 +1,4 @@
-"""The benchmark cases: instances of the specs in `specs/`, and models of the same state graphs for other tools.
+"""The benchmark cases: instances of specs, and models of the same state graphs for other tools.
 
 Each case lists the properties that the other tools also check, so that all tools do the same work in each state.
 """
@@ -29,7 +29,8 @@ class Case:
 
     `properties` has the properties of the spec to check; None means those that the instance names. `states` is the
     number of states without symmetry reduction, which every tool must find. `liveness`: the properties are liveness
-    properties. `whole_command`: also measure the time from the text of the model to the verdict.
+    properties. `whole_command`: also measure the time from the text of the model to the verdict. `search`: measure the
+    search alone.
     """
 
     name: str
@@ -41,6 +42,7 @@ class Case:
     states: int
     liveness: bool = False
     whole_command: bool = False
+    search: bool = True
 
     @property
     def murphi_text(self) -> str:
@@ -95,6 +97,12 @@ def _peterson(processes: int, states: int) -> Case:
     )
 
 
+def _initial(name: str, spec: str, instance: str, states: int) -> Case:
+    """A case in which most of the work is to find the initial states."""
+    path = ROOT / "bench" / "initial" / f"{spec}.spec"
+    return Case(f"{name} initial states", path, instance, {}, None, None, states, whole_command=True, search=False)
+
+
 SMALL = (_paxos(3, 2, 2, 3_921), _two_phase_commit(5, 8_832), _raft("two_servers", 26_090), _peterson(3, 1_428))
 """These cases take one or two seconds. They test the benchmark itself, and are too small for comparing speeds."""
 
@@ -104,6 +112,8 @@ FULL = (
     _two_phase_commit(9, 10_340_352),
     _raft("three_servers_at_length", 22_461_344),
     _peterson(4, 326_640),
+    _initial("many", "tank", "thousand", 501_500),
+    _initial("filtered", "majority", "eight", 15_010),
 )
 """The arguments are the numbers of acceptors, ballots and values; the number of resource managers; an instance; the
 number of processes.

@@ -1,0 +1,54 @@
+"""TLC on the modules that `quorate export` writes.
+
+TLC looks up a host for its statistics. So it runs only in a new network namespace, which has no route.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from quorate.export.tla import export
+from quorate.interpret.instance import selected_instances
+from quorate.language.load import load
+
+from bench.cases import Case
+from bench.measure import Failed, Sample, run
+
+JAVA_FLAGS = ("-XX:+UseParallelGC", "-Xmx2g")
+"""The garbage collector that TLC recommends."""
+
+
+def tlc_command(case: Case, jar: Path, scratch: Path) -> Iterator[Sample]:
+    """All of TLC with all properties and one worker, from the start of Java. The export is not timed.
+
+    If the properties need several modules, the times are their sums. The first one has the states of the instance.
+    """
+    if not jar.is_file():
+        raise Failed(f"`{jar}` is not a file")
+    java = [*without_network(), "java", *JAVA_FLAGS, f"-Djava.io.tmpdir={scratch}", "-cp", str(jar), "tlc2.TLC"]
+    spec = load(case.spec).spec
+    decls = selected_instances(spec, [case.instance], {name: str(size) for name, size in case.sizes.items()})
+    modules = export(spec, decls)
+    for module in modules:
+        (scratch / f"{module.name}.tla").write_text(module.text, encoding="utf-8")
+        (configuration,) = module.configurations.values()
+        (scratch / f"{module.name}.cfg").write_text(configuration, encoding="utf-8")
+    while True:
+        runs = [run([*java, "-workers", "1", "-noGenerateSpecTE", "-cleanup", each.name], scratch) for each in modules]
+        counts = re.findall(r"(\d+) states generated (\d+) distinct states", runs[0].output.replace(",", ""))
+        if not counts or int(counts[-1][1]) != case.states:
+            raise Failed(f"did not find {case.states:,} states")
+        cpu, wall = sum(each.cpu for each in runs), sum(each.wall for each in runs)
+        yield Sample(case.states, int(counts[-1][0]), cpu, wall, max(each.memory for each in runs), 0.0)
+
+
+def without_network() -> list[str]:
+    """The words before a command that give it a new network namespace. Raises Failed if there are none."""
+    for words in (["unshare", "--net"], ["unshare", "--net", "--user", "--map-root-user"]):
+        with suppress(Failed):
+            run([*words, "true"])
+            return words
+    raise Failed("not run: it needs a network namespace, and `unshare --net` fails")
