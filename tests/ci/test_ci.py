@@ -246,7 +246,7 @@ def test_a_skipped_spec_is_not_a_success(project: Project) -> None:
         ("timeot = '5m'\n", "there is no setting `timeot`"),
         ("timeout = 'soon'\n", "`timeout`: `soon` is not a time"),
         ("memory = 7\n", "`memory`: 7 is not a non-empty string"),
-        ("assurance = 'some'\n", "`assurance`: 'some' is not one of bounded, exhaustive, proved"),
+        ("assurance = 'some'\n", "`assurance`: 'some' is not one of sampled, bounded, exhaustive, proved"),
         ("paths = 'specs'\n", "`paths`: 'specs' is not a list of strings"),
         ("deny-warnings = 1\n", "`deny-warnings`: 1 is neither `true` nor `false`"),
         ("[[override]]\ntimeout = 3\n", "each `override` needs `match`"),
