@@ -21,7 +21,7 @@ from quorate.language.traverse import bottom_up, children, free
 
 
 class Formulas(Protocol):
-    """What the solver knows about expressions; see `InitialPredicate`."""
+    """The methods of the solver for expressions; see `InitialPredicate`."""
 
     @property
     def analysis(self) -> Analysis: ...
