@@ -132,3 +132,15 @@ def test_an_interrupt_does_not_end_the_initial_states(monkeypatch) -> None:
         patch.setattr(initial_solutions.Tries, "spend", interrupt)
         list(interpreter.initial())
     assert [state[:2] for state in islice(interpreter.initial(), 5)] == [(0, y) for y in range(5)]
+
+
+def test_an_argument_outside_of_its_range_keeps_its_value() -> None:
+    text = """
+sort Node
+record Limit(base: 0..3, extra: 0..3)
+state x: 0..120 = any
+state y: 0..120 = any
+define below(l in Limit) = x + y <= 236 + l.base + l.extra
+initially below(Limit(0, 4))
+"""
+    assert verdict_of(text + INSTANCE, engine("native")).census.states == 121 * 121

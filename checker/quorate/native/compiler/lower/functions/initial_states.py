@@ -106,6 +106,8 @@ def _condition(encoding: Encoding, step: Filter, state: c.Name) -> c.Term:
     lower = ExpressionLowering(encoding, Escape((c.Leave(),), lambda bound: (c.Leave(),)), state)
     for local in subterms(formula):
         if isinstance(local, ir.Local) and local.uid in names:
+            if (outside := encoding.domains.outside(local.type)) and outside(names[local.uid]):
+                raise sh.Unsupported("a name in `initially` has an integer outside of its range")
             shape = encoding.fitting(local.type, [names[local.uid]])
             lower.names[local.uid] = lookup(local.name, shape, [encode(shape, names[local.uid])], c.ZERO)
     condition = lower.condition(formula)
