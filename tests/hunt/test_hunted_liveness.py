@@ -13,6 +13,7 @@ from quorate.hunt import fair_walker
 from quorate.hunt.hunt import hunt
 from quorate.hunt.liveness import LivenessHunt
 from quorate.hunt.rounds import Hunt
+from quorate.hunt.sampled import sample
 from quorate.native import build
 from quorate.support.budget import Budget
 from quorate.verdict import Outcome, Status
@@ -278,3 +279,32 @@ def test_a_limit_or_an_interrupt_leaves_the_properties_open():
 def test_the_search_compiles_without_warnings():
     command = [*build.find_compiler().command, "-Wall", "-Wextra", "-Werror", "-fsyntax-only", f"-I{build.SOURCES}"]
     subprocess.run([*command, fair_walker.FairWalker.RUNTIME], check=True)
+
+
+STAIRS = """
+state x: 0..2 = 0
+action up
+    fair
+    require x < 2
+    x := x + 1
+liveness First
+    {goal}
+liveness Second
+    eventually x == 2
+instance one
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize(
+    ("goal", "outcome"),
+    [("eventually x == 1", Outcome.PASSED), ("always eventually 2 / (2 - x) > 0", Outcome.UNKNOWN)],
+)
+def test_a_sample_passes_only_if_its_liveness_formulas_are_defined(goal, outcome):
+    spec = spec_of(STAIRS.format(goal=goal))
+    assert sample(spec, first(spec), 1, Options()).outcome is outcome
+
+
+def test_a_sample_has_its_rounds_for_each_property():
+    spec = spec_of(STAIRS.format(goal="eventually x == 1").replace("eventually x == 2", "always eventually x == 0"))
+    assert violated(sample(spec, first(spec), 1, Options())) == {"Second"}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ctypes
-from ctypes import byref, c_uint64
+from ctypes import byref, c_uint32, c_uint64, pointer
 from pathlib import Path
 
 from quorate.explore.liveness.questions import FoundRun
@@ -43,6 +43,7 @@ class FairWalking(Walking):
     ) -> None:
         self._choices = [(clause, each) for clause in property_.clauses for each in goals.choices[id(clause)]]
         self._lassos = (CLasso * most)()
+        self._undefined = c_uint32()
         targets = (
             CTarget(_finding(each.premise), _finding(each.goal), c.premise is None, c.form == "eventually always")
             for c, each in self._choices
@@ -57,12 +58,18 @@ class FairWalking(Walking):
             strong=bytes(fair_runs.strong_actions(goals.interpreter)),
             excluded=bytes(action.qualified in property_.excluded for action in actions),
             loses=bytes(action.kind == "lose" for action in actions),
+            undefined=pointer(self._undefined),
             target_count=len(self._choices),
             first_assumed=_finding(assumed) if assumed else 0,
             assumed_count=assumed.bit_count(),
         )
         arguments = byref(walker.for_c(strategy)), byref(hunted), self._lassos, most
         super().__init__(walker, task, walker.searches.fair_lassos, *arguments)
+
+    @property
+    def is_undefined(self) -> bool:
+        """Whether the round has passed a state in which a formula of the graph has no value."""
+        return bool(self._undefined.value)
 
     def runs(self) -> list[tuple[ir.LeadsTo, FoundRun]]:
         """The runs that the search has found, each with the clause that it violates. Call it once, after `run`."""

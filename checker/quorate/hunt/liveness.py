@@ -61,6 +61,11 @@ BEYOND_ROUNDS = 12
 MOST_RUNS = 16
 """The runs of a round, after one was not confirmed. They keep such runs from hiding the others."""
 
+UNSEEN = "not violated so far"
+"""The message for a property that was hunted without any finding."""
+
+_UNDEFINED = "not checked in all states: a liveness formula is undefined in one. `quorate check` shows the run to it"
+
 _Outcome: TypeAlias = tuple[WalkResult, list[tuple[ir.LeadsTo, FoundRun]]]
 
 
@@ -145,7 +150,13 @@ class LivenessHunt:
     @property
     def is_over(self) -> bool:
         """Whether no further turn has a round."""
-        return self._hunted is not None and (not self._open() or self.rounds == self.plan.rounds)
+        return self._hunted is not None and (not self._open() or self._rounds_left <= 0)
+
+    @property
+    def _rounds_left(self) -> int:
+        """Those of the next turn. A plan gives the rounds for each property."""
+        most = None if self.plan.rounds is None else self.plan.rounds * len(self._hunted or ())
+        return TURN if most is None else min(TURN, most - self.rounds)
 
     @property
     def is_idle(self) -> bool:
@@ -160,11 +171,10 @@ class LivenessHunt:
         if self._hunted is None:
             self._hunted = self._prepared()
         self.options.budget.check_time()
-        left = TURN if self.plan.rounds is None else min(TURN, self.plan.rounds - self.rounds)
         free = self.options.budget.memory_left // 2  # rounds for safety may still be running
         threads = max(1, min(TURN, self.options.threads or machine.cores(), free // LEAST_MEMORY))
         memory = min(ROUND_MEMORY, free // threads)
-        rounds = [each for number in range(left) if (each := self._round(self.rounds + number, memory))]
+        rounds = [each for number in range(self._rounds_left) if (each := self._round(self.rounds + number, memory))]
         with ThreadPoolExecutor(threads) as pool:
             try:
                 futures = [pool.submit(_outcome, walking) for _, walking in rounds]
@@ -180,11 +190,11 @@ class LivenessHunt:
             if not hunted.has_looked_beyond and (hunted.rounds >= BEYOND_ROUNDS or hunted.idle >= IDLE_ROUNDS):
                 self._look_beyond(hunted)
 
-    def results(self, unseen: str = "not violated so far") -> LivenessResults:
+    def results(self) -> LivenessResults:
         """A result for each property. One without a violation is unknown."""
         others = [*(each.result for each in self._hunted or () if each.result), *self._refused]
         found = tuple(
-            self.violated.get(p.name) or next((r for r in others if r.name == p.name), unknown(p, unseen))
+            self.violated.get(p.name) or next((r for r in others if r.name == p.name), unknown(p, UNSEEN))
             for p in self.properties
         )
         hunted = dict.fromkeys(each.property_.name for each in self._open() if each.rounds)
@@ -243,6 +253,8 @@ class LivenessHunt:
             walking.stop()
             self._count(hunted, *future.result())
             raise
+        if walking.is_undefined:
+            hunted.result = hunted.result or unknown(hunted.property_, _UNDEFINED)
         return self._count(hunted, *future.result())
 
     def _show(self, states: int = 0, steps: int = 0) -> None:

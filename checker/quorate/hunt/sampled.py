@@ -7,16 +7,22 @@ from dataclasses import replace
 from quorate.explore.problem import Options
 from quorate.explore.progress import OnProgress
 from quorate.hunt.hunt import hunt
+from quorate.hunt.liveness import UNSEEN
 from quorate.hunt.rounds import Hunt
 from quorate.language import ir
 from quorate.support.plurals import count
-from quorate.verdict import Assurance, Verdict
+from quorate.verdict import Assurance, Status, Verdict
 
 
 def sample(spec: ir.Spec, decl: ir.InstanceDecl, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
-    """The verdict of a hunt with this many rounds, and always the same seed. It is inconclusive if it is cut short."""
+    """The verdict of a hunt with this many rounds, and always the same seed.
+
+    It is inconclusive if it is cut short, or has a doubt about a liveness property or could not check one.
+    """
     verdict = hunt(spec, decl, Hunt(rounds=rounds), options, progress)
     if verdict.cut not in ("", "states") or any(p.name not in options.known for p in verdict.failures):
+        return verdict
+    if any(p.kind == "liveness" and p.status is Status.UNKNOWN and p.message != UNSEEN for p in verdict.properties):
         return verdict
     note = f"a hunt of at most {count(rounds, 'round')} proves nothing about the states that it has not seen"
     return replace(verdict, assurance=Assurance.SAMPLED, reason="", cut="", notes=(*verdict.notes, note))

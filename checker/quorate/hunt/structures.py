@@ -44,6 +44,7 @@ class CHuntedProperty(ctypes.Structure):
         ("targets", POINTER(CTarget)),
         ("observed", POINTER(c_uint64)),
         *((name, c_char_p) for name in ("fair", "strong", "excluded", "loses")),
+        ("undefined", POINTER(c_uint32)),
         *((name, c_uint32) for name in ("target_count", "first_assumed", "assumed_count")),
     )
 

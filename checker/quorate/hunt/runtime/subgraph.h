@@ -24,6 +24,7 @@ typedef struct {
     const Target *targets;
     const uint64_t *observed;                        /* as in `FairGraph` */
     const uint8_t *fair, *strong, *excluded, *loses; /* for each action */
+    uint32_t *undefined;                             /* set if a formula or a `fair where` has no value in a state */
     uint32_t target_count, first_assumed, assumed_count;
 } HuntedProperty;
 
@@ -94,6 +95,7 @@ static void add_formulas(Subgraph *s, const uint64_t *state)
     w->dropped = 0;
     walk_of(s)->model->check_start(w);
     bool assumed = true, defined = !w->dropped && !is_hit(w, FAULT);
+    *hunted->undefined |= is_hit(w, FAULT);
     for (uint32_t i = 0; i < hunted->assumed_count; i++) assumed &= is_hit(w, hunted->first_assumed + i);
     for (const Target *t = hunted->targets; t < hunted->targets + hunted->target_count; t++)
         PUSH(walk_of(s), s->formulas,
@@ -169,7 +171,7 @@ static void visit_fair_step(Worker *w)
     Subgraph *s = (Subgraph *)w;
     uint64_t changed = 0;
     for (uint32_t i = 0; i < walk_of(s)->words; i++) changed |= (w->state[i] ^ w->next[i]) & s->hunted->observed[i];
-    w->faulty |= (w->group & UNDEFINED_GROUP) != 0;
+    if (w->group & UNDEFINED_GROUP) *s->hunted->undefined = w->faulty = true;
     if (!changed || !w->group) return;
     add_move(s, group_key(w), true);
     if (!s->vertices.items[s->here].expanded) add_arc(s, hash_state(walk_of(s), w->next) | 1, w->label.action);
