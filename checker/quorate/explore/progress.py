@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import TypeAlias
 
 from quorate.support.frozen import frozen
+from quorate.verdict import Status
 
 
 @frozen
@@ -36,8 +37,21 @@ class Growth:
 
 
 @frozen
+class Decision:
+    """The status of a property, and the engine that has decided it."""
+
+    name: str
+    status: Status
+    engine: str
+
+
+@frozen
 class Progress:
-    """The progress of a running search. `stage` says where a steered search is. `warning` is to be shown once."""
+    """The progress of a running search. `stage` says where a steered search is. `warning` is to be shown once.
+
+    `found`: the positions in `Problem.subjects` of the findings so far, if the engine tells them. When several engines
+    take turns, `decided` has their results so far, and `open` the names of the other properties.
+    """
 
     states: int
     transitions: int
@@ -48,6 +62,9 @@ class Progress:
     stage: str = ""
     growth: Growth | None = None
     warning: str = ""
+    found: tuple[int, ...] = ()
+    decided: tuple[Decision, ...] = ()
+    open: tuple[str, ...] = ()
 
 
 OnProgress: TypeAlias = Callable[[Progress], None] | None

@@ -26,7 +26,7 @@ from quorate.native.kernels import TooManyItems, compiling, rooms
 from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
 from quorate.native.symmetric_runs import unfold
 from quorate.support import machine
-from quorate.support.budget import STOPS, Stopwatch
+from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.support.machine import memory_used
 
 ALLOWED = Allowlist(
@@ -119,17 +119,24 @@ class SearchWatch:
     clock: Stopwatch
     better: Work | None
     compilation: Compilation | None = None
+    paused: float = 0.0
+    """The seconds in which the search has waited for `progress`."""
 
     def report(self, search: Search) -> None:
         counts = search.counts()
-        if self.progress is not None:
+        if self.progress is not None and not search.stopped:
             waiting, seconds = counts.states - counts.expanded, self.clock.seconds
-            now = Progress(counts.states, counts.transitions, counts.depth, waiting, seconds)
-            self.progress(replace(now, growth=Growth(search.levels(LEVELS), counts.seconds, counts.bytes)))
+            now = Progress(counts.states, counts.transitions, counts.depth, waiting, seconds, found=search.found())
+            try:
+                search.pause(True)  # the callback may give the processors to another engine
+                self.progress(replace(now, growth=Growth(search.levels(LEVELS), counts.seconds, counts.bytes)))
+            finally:
+                search.pause(False)
+                self.paused += self.clock.seconds - seconds
 
     def look(self, search: Search) -> None:
         self.report(search)
-        if self.better is not None and search.counts().seconds > _patience(len(self.better.source)):
+        if self.better is not None and search.counts().seconds - self.paused > _patience(len(self.better.source)):
             with suppress(BuildError):  # the current code is also correct, only slower
                 self.compilation = Compilation(self.better)
             self.better = None
@@ -164,7 +171,10 @@ def _search(
     try:
         outcome = search.run(lambda: watch.look(search), EVERY)
         if outcome in (SearchEnd.TIME, SearchEnd.MEMORY):
-            watch.report(search)  # for the forecast, also if there was no report yet
+            try:
+                watch.report(search)  # for the forecast, also if there was no report yet
+            except STOPS as stop:
+                search.stopped = cause_of(stop)
         if outcome is SearchEnd.CAPACITY:
             return nothing(problem, End(search.stopped)) if search.stopped else None
         return answer_of(problem, program, library, search, End(search.stopped) if search.stopped else outcome.end)

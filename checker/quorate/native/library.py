@@ -250,6 +250,15 @@ class Search:
     def _stop(self, why: Cause) -> None:
         self.stopped = why
         self._c.search_stop(self._search)
+        self.pause(False)
+
+    def pause(self, paused: bool) -> None:
+        """Make the threads of the search wait, or let them go on."""
+        self._c.search_pause(self._search, ctypes.c_bool(paused))
+
+    def found(self) -> tuple[int, ...]:
+        """The numbers of the findings in the complete levels. Can be called at any time."""
+        return tuple(number for number in range(self._shape.findings) if self.finding(number))
 
     @property
     def handle(self) -> ctypes.c_void_p:

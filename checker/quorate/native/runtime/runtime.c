@@ -12,6 +12,7 @@
 #include <stdlib.h>
 
 #define WORTH_WAKING 2e-4 /* levels with more seconds of work than this use several threads */
+#define PAUSE_NANOSECONDS 2000000
 #define DEFAULT_SLOTS (UINT64_C(1) << 16)
 #define BEFORE_INITIAL UINT32_MAX /* the depth before the initial states are stored, which have depth 0 */
 
@@ -94,6 +95,7 @@ static void work(Worker *w)
            && (first = __atomic_fetch_add(&search->cursor, chunk, __ATOMIC_RELAXED)) < search->level_end) {
         uint64_t end = first + chunk < search->level_end ? first + chunk : search->level_end;
         __atomic_load_n(&search->code, __ATOMIC_ACQUIRE)->expand_range(w, first, end);
+        while (__atomic_load_n(&search->paused, __ATOMIC_RELAXED)) nanosleep(&(struct timespec){0, PAUSE_NANOSECONDS}, NULL);
         look_at_clock(search);
     }
     __atomic_load_n(&search->code, __ATOMIC_ACQUIRE)->flush(w);
@@ -308,6 +310,11 @@ bool search_adopt(Search *search, const Kernel *other)
 void search_stop(Search *search)
 {
     halt(search, STOPPED_INTERRUPTED);
+}
+
+void search_pause(Search *search, bool paused)
+{
+    __atomic_store_n(&search->paused, paused, __ATOMIC_RELAXED);
 }
 
 void search_progress(const Search *search, Progress *progress)

@@ -59,6 +59,7 @@ typedef struct {
 Search *search_new(const Kernel *kernel, const Options *options); /* NULL: out of memory */
 Ending search_run(Search *search);                               /* once; blocks until the search ends */
 void search_stop(Search *search);                                 /* from any thread or signal handler */
+void search_pause(Search *search, bool paused);                   /* from any thread; it cannot end in a pause */
 void search_progress(const Search *search, Progress *progress);
 /* Write the sizes of the last complete levels, at most `room`, in order. Returns their number. */
 uint32_t search_levels(Search *search, uint64_t *sizes, uint32_t room);

@@ -133,6 +133,7 @@ struct Search {
     uint64_t cursor __attribute__((aligned(CACHE_LINE))); /* next state to expand */
     uint64_t used __attribute__((aligned(CACHE_LINE)));   /* entries that workers have allocated */
     uint32_t stopped;      /* 1: workers must end the search */
+    uint32_t paused;       /* 1: workers must wait before they take more states */
     uint32_t growing;      /* 1: workers must meet to grow the table */
     uint32_t outcome;
     uint64_t rehashed;     /* next entry to insert into the enlarged table */
