@@ -117,6 +117,7 @@ instance bug
     fixed = false
     crashes <= 0
     expect violated LeaderLasts
+    expect states 211
 
 # Without a broken link, the same design keeps its leader.
 instance all_links

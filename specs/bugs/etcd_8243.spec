@@ -82,6 +82,7 @@ instance bug
     crashes <= 1
     allow deadlock
     expect violated SomeServerLeads
+    expect states 101470 up to symmetry
 
 instance repaired
     Server = 3

@@ -74,6 +74,7 @@ instance bug
     fixed = false
     allow deadlock
     expect violated FollowerCatchesUp
+    expect states 390
 
 instance repaired
     Leader = 1
