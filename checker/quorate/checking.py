@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import cache
 from typing import TYPE_CHECKING
 
 from quorate import engines
-from quorate.explore.answer import Answer, End
+from quorate.explore.answer import Answer
 from quorate.explore.check import check
 from quorate.explore.engine import Engine
 from quorate.explore.forecast import Forecast, command_line
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress, Progress
 from quorate.language import ir
+from quorate.portfolio.policy import Policy, needs_plain_search
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Verdict
@@ -23,8 +23,7 @@ if TYPE_CHECKING:
     from quorate.native.disk.storage import Storage
     from quorate.steering.route import Route
 
-SLOW = 2.0
-"""The seconds of a plain search after which the reduced one is suggested, if only the deadlock check prevents it."""
+POLICY = Policy()
 
 
 @frozen
@@ -49,8 +48,9 @@ def check_instance(
 ) -> Verdict:
     """The verdict of a steered search if there is a `route`, and otherwise of a search of the whole instance.
 
-    An instance that expects a violation `by hunt` is hunted instead, unless an option requires a search. Raises
-    SpecError if the instance cannot be explored in this way.
+    Unless an option or the instance requires a certain engine, an instance that expects a violation `by hunt` is
+    hunted, and in any other the engines take turns. Without `may_hunt`, neither happens. Raises SpecError if the
+    instance cannot be explored in this way.
     """
     chosen = engines.engine(engine)
     if storage is not None:
@@ -66,6 +66,10 @@ def check_instance(
         from quorate.hunt.hunt import as_expected
 
         return as_expected(spec, decl, options, progress)
+    if may_hunt and engine == "auto" and decl.engine in (None, "auto") and not needs_plain_search(decl, options):
+        from quorate.portfolio.turns import take_turns
+
+        return take_turns(spec, decl, options, progress, chosen, POLICY)
     return check(spec, decl, options, progress, engine=advised)
 
 
@@ -77,38 +81,20 @@ def unsteerable(option: str) -> SpecError:
 
 @frozen
 class SearchAdviser:
-    """Searches with an engine, and recommends a better command for a long search: a hunt, or the reduced search."""
+    """Searches with an engine, and recommends a hunt if the search will not finish."""
 
     engine: Engine
     spec: ir.Spec
     invocation: Invocation
 
     def explore(self, problem: Problem, options: Options, progress: OnProgress) -> Answer:
-        forecast = Forecast(options, self._command("hunt"))
-
-        @cache
-        def reduce() -> str:
-            return self._to_reduce(problem, options)
+        command = command_line("hunt", self.spec, self.invocation.instance, self.invocation.arguments)
+        forecast = Forecast(options, command)
 
         def report(now: Progress) -> None:
             warning = forecast.warning_after(now)
             if progress is not None:
-                is_slow = now.growth is not None and now.growth.seconds > SLOW
-                progress(replace(now, warning=warning or (reduce() if is_slow else "") or now.warning))
+                progress(replace(now, warning=warning or now.warning))
 
         answer = self.engine.answer(problem, options, report)
-        ran_out = answer.end in (End.TIME, End.MEMORY) and answer.engine == "native"
-        notes = (reduce() if ran_out else "", forecast.note(answer))
-        return replace(answer, notes=(*answer.notes, *filter(None, notes)))
-
-    def _to_reduce(self, problem: Problem, options: Options) -> str:
-        """The advice to use the reduced search. It is empty unless only the deadlock check prevents that search."""
-        if self.engine.name != "auto" or not problem.deadlock:
-            return ""
-        if not engines.gains_by_reduction(replace(problem, deadlock=False), options):
-            return ""
-        command = self._command("check", "--engine", "reduced")
-        return f"only the deadlock check prevents a reduced search. To check all else with fewer states, run: {command}"
-
-    def _command(self, name: str, *more: str) -> str:
-        return command_line(name, self.spec, self.invocation.instance, [*self.invocation.arguments, *more])
+        return replace(answer, notes=(*answer.notes, *filter(None, [forecast.note(answer)])))

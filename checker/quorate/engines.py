@@ -34,9 +34,6 @@ MOST_TRIAL_OPERATIONS = 10_000_000
 """The number of operations, about one second of work, that the interpreter may spend on properties before the search
 starts again in compiled code."""
 
-MOMENT = 1_000_000
-"""The states, a few seconds of work, after which `auto` gives up a plain search in favour of the reduced one."""
-
 MANY = 100
 """The most choices that `work` counts for a bound name. Larger domains are those of messages, few of which are sent."""
 
@@ -71,10 +68,9 @@ class Automatic:
     1. The interpreter begins, since it finishes a small search before a compiler would. It does not if an earlier
        search of the instance, as in a steered series, has `compiled` it.
     2. The plain search in compiled code follows.
-    3. If that is not over in a moment and the reduced search gives all that was asked for, this takes over.
-    4. If there is no compiled code, the interpreter does the whole search.
+    3. If there is no compiled code, the interpreter does the whole search.
 
-    No choice depends on time, so each is reproducible.
+    No choice depends on time, so each is reproducible. `quorate.portfolio` lets other engines take turns with it.
     """
 
     compiled: Interpreter | None = None
@@ -84,7 +80,7 @@ class Automatic:
         if named != "auto" and (named != "reduced" or _is_whole(problem, options)):
             return engine(named).answer(problem, options, progress)
         trial = () if problem.interpreter is self.compiled else (_TRIAL,)
-        answer = _in_turn("auto", (*trial, _COMPILED, INTERPRETER), problem, options, progress)
+        answer = _in_turn("auto", (*trial, _NATIVE, INTERPRETER), problem, options, progress)
         self.compiled = problem.interpreter if answer.engine == _NATIVE.name else None
         return answer
 
@@ -138,34 +134,6 @@ def _in_turn(name: str, engines: Sequence[Engine], problem: Problem, options: Op
 def _is_whole(problem: Problem, options: Options) -> bool:
     """Whether the search is meant to cover all reachable states: it has no depth, and is not steered."""
     return options.depth is None and not problem.starts and problem.target is None
-
-
-def gains_by_reduction(problem: Problem, options: Options) -> bool:
-    """Whether the reduced search gives all that was asked for, and will probably be faster for a large instance.
-
-    A wider network or the loss of a limit could make it far slower, or leave a property undecided.
-    """
-    plain = options.symmetry is False or options.hash_compact or options.states is not None
-    if plain or not _is_whole(problem, options) or not _REDUCED.suits(problem, options):
-        return False
-    from quorate.reduction.split import is_promising
-    from quorate.reduction.widening import differences, with_repeated_lies
-
-    return not differences(problem) and is_promising(with_repeated_lies(problem))
-
-
-def _compiled(problem: Problem, options: Options, progress: OnProgress) -> Answer:
-    """The answer of the plain search if it is over in a moment or nothing else will do, or else of the reduced one."""
-    if not gains_by_reduction(problem, options):
-        return _native(problem, options, progress)
-    first = _native(problem, replace(options, states=MOMENT), progress)
-    if first.end is not End.STATES:
-        return first
-    try:
-        answer = _REDUCED.answer(problem, options, progress)
-    except Unavailable:
-        answer = _native(problem, options, progress)
-    return replace(answer, seconds=first.seconds + answer.seconds)
 
 
 def _reduced(problem: Problem, options: Options, progress: OnProgress) -> Answer:
@@ -225,7 +193,6 @@ def _has_few_states(steps: FairSteps) -> bool:
 
 _TRIAL = replace(INTERPRETER, explore=_trial)
 _NATIVE = Engine("native", _native, Preserves.EVERYTHING, Accepts.EVERYTHING, _fair_runs)
-_COMPILED = replace(_NATIVE, explore=_compiled)
 _REDUCED = Engine("reduced", _reduced, Preserves.NOTHING, Accepts.SYMMETRY)
 
 

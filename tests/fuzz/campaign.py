@@ -23,6 +23,7 @@ from tests.fuzz.checks import (
     interruption,
     liveness,
     meaning,
+    portfolio,
     reduction,
     refinement,
     renaming,
@@ -173,6 +174,7 @@ KINDS = {
     "arguments": (arguments_text, PARTIAL),
     "mappings": (mappings_text, MAPPINGS),
     "combined": (combined_text, COMBINED),
+    "turns": (portfolio.turns_text, {portfolio.turns_agree: 1}),
     "mutated": (mutated_text, MUTATED),
     "hunted": (hunted_liveness.hunted_text, {hunted_liveness.hunted_runs_are_fair: 1}),
 }

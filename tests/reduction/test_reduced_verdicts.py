@@ -3,18 +3,12 @@
 from __future__ import annotations
 
 import json
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
 import quorate
-from quorate import engines
-from quorate.checking import Invocation, SearchAdviser
 from quorate.cli import run
 from quorate.explore.answer import End
-from quorate.explore.check import check
-from quorate.explore.problem import Options
-from quorate.explore.progress import Growth, Progress
 from quorate.native.build import find_compiler
 from quorate.native.engine import nothing
 from quorate.report.formats.json import read_document
@@ -204,43 +198,6 @@ def test_an_instance_selects_its_engine(tmp_path: Path, capsys: pytest.CaptureFi
     assert spec.check(engine="interpreter", depth=2).engine == spec.check(depth=2).engine == "interpreter"
     code, output = printed(text, tmp_path, capsys, "ci", "--no-cache")
     assert code == 0 and "reduced states" in output
-
-
-@pytest.fixture
-def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(engines, "SMALL", 10)
-    monkeypatch.setattr(engines, "MOMENT", 20)
-
-
-@pytest.mark.usefixtures("impatient")
-@pytest.mark.parametrize(
-    ("line", "options", "chosen"),
-    [
-        ("allow deadlock", {}, "reduced"),
-        ("", {"deadlock": False}, "reduced"),
-        ("", {}, "native"),
-        ("allow deadlock", {"depth": 5}, "native"),
-        ("allow deadlock\n    expect violated VotersFollow after 3 steps", {}, "native"),
-    ],
-)
-def test_auto_reduces_a_large_search_only_if_nothing_is_lost(line: str, options: dict, chosen: str) -> None:
-    assert quorate.loads(f"{VOTING}    {line}\n").check(**options).engine == chosen
-
-
-@pytest.mark.parametrize(("line", "advised"), [("", True), ("messages <= 9", False), ("expect states 5", False)])
-def test_the_command_is_suggested_if_only_the_deadlock_check_is_in_the_way(line: str, advised: bool) -> None:
-    def slow(problem, options, progress):
-        progress(Progress(10, 10, 1, 1, 3.0, growth=Growth((1, 9), 3.0, 0)))
-        return engines.INTERPRETER.answer(problem, replace(options, states=5))
-
-    spec, reports = quorate.loads(f"{VOTING}    {line}\n", "voting.spec").typed, []
-    engine = replace(engines.engine("auto"), explore=slow)
-    engine = replace(engine, explore=SearchAdviser(engine, spec, Invocation("three", ["--set", "Term=2"])).explore)
-    assert (
-        check(spec, spec.instances[0], Options(), reports.append, engine=engine).assurance is not Assurance.EXHAUSTIVE
-    )
-    command = "run: quorate check voting.spec -i three --set Term=2 --engine reduced"
-    assert reports[0].warning.endswith(command) is advised
 
 
 ONCE = """spec Once

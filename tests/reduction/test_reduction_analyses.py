@@ -8,7 +8,7 @@ import pytest
 from quorate.explore.problem import Options, Problem, problem
 from quorate.reduction.locality import locality
 from quorate.reduction.polarity import Cause, exact_kinds, uses_of_sent
-from quorate.reduction.split import is_promising, obstacles, split
+from quorate.reduction.split import obstacles, split
 from quorate.reduction.widening import with_repeated_lies, with_smaller_ghosts
 
 from tests.explore.exploring import interpreter_of
@@ -153,7 +153,6 @@ def test_an_obstacle_is_named_with_its_place_and_a_remedy() -> None:
         "`Node.round` is not reduced: `copy` uses it at a second node (t.spec:19). To reduce it, let the nodes "
         "exchange a message",
     ]
-    assert not is_promising(asked) and is_promising(problem_with(""))
 
 
 DEED = """

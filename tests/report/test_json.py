@@ -19,6 +19,7 @@ from quorate.verdict import (
     BagValue,
     Census,
     Clause,
+    Contribution,
     Diagnosis,
     Expectation,
     InductionFailure,
@@ -117,6 +118,7 @@ def everything() -> Verdict:
         77,         (obligation,), ProofGraph((("P", ("Q",)),), ("R",)), ("a note",), "time", steered=True,
         size_limit="one node",
         validation=Validation(9, 8, 2, ("on M",), 4, 3, 1),
+        contributions=(Contribution("hunt", ("P",), census, 5),),
     )  # fmt: skip
 
 

@@ -33,7 +33,8 @@ MAY_IMPORT = {
     "hunt": SEMANTICS | {"explore", "native", "steering"},
     "reduction": SEMANTICS | {"explore", "native", "hunt"},
     "engines": SEMANTICS | {"explore", "native", "reduction", "prove"},
-    "checking": SEMANTICS | {"explore", "engines", "native", "hunt", "steering"},
+    "portfolio": SEMANTICS | {"explore", "engines", "hunt"},
+    "checking": SEMANTICS | {"explore", "engines", "portfolio", "native", "hunt", "steering"},
     "prove": SEMANTICS | {"explore"},
     "infer": SEMANTICS | {"explore", "engines", "native", "reduction", "hunt", "prove", "formatting"},
     "conform": SEMANTICS | {"explore"},
@@ -176,6 +177,7 @@ ALLOWED_IO = (
     "cli",
     "__main__",
     "prove/solver/process/worker.py",  # a separate process, which returns results through its stdout
+    "portfolio/child.py",  # the same
 )
 
 

@@ -25,17 +25,6 @@ def split(problem: Problem) -> Split:
     return Split(places.local, places.owners, tuple(dict.fromkeys(observed)))
 
 
-def is_promising(problem: Problem) -> bool:
-    """Whether the reduced search is likely to be faster than the plain one, which is faster for each state.
-
-    It is if handlers receive most kinds of messages, no step makes these exact, and all fields of roles are local.
-    """
-    spec = problem.interpreter.spec
-    reduced = {action.message for action in spec.actions if action.handles} - exact_kinds(uses_of_sent(spec, ())).keys()
-    shared = any(access.variable.role is not None for access in locality.locality(spec).foreign)
-    return 2 * len(reduced) > len(spec.messages) and not shared
-
-
 _FIELD = "let a handler store what the step needs in a field of its node"
 _APART = "check this property in an instance of its own"
 _ADVICE = {

@@ -28,6 +28,9 @@ _HOME = Path(__file__).resolve().parents[2]
 
 _INSTALLED = ("site-packages", "dist-packages")
 
+_group: int | None = 0
+"""The process group of a child: 0 for a new one, or None for that of this process."""
+
 
 def module(name: str, *arguments: str) -> list[str]:
     """The command line that runs a Python module."""
@@ -45,7 +48,7 @@ def start(
     """Start a program in its own process group, which `end` kills. Raises OSError."""
     return subprocess.Popen(
         command, stdin=stdin, stdout=stdout, stderr=stderr, encoding="utf-8", errors="surrogateescape", cwd=directory,
-        env={**os.environ, **_variables()}, process_group=0,
+        env={**os.environ, **_variables()}, process_group=_group,
     )  # fmt: skip
 
 
@@ -54,7 +57,14 @@ def end(process: Process) -> None:
     if process.poll() is None:
         with suppress(OSError):
             os.killpg(process.pid, signal.SIGKILL)
+        process.kill()  # it may have no group of its own
         process.wait()
+
+
+def keep_children_in_group() -> None:
+    """Start all further programs in the group of this process, whose parent suspends and ends the whole group."""
+    global _group
+    _group = None
 
 
 def run(

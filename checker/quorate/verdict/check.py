@@ -81,8 +81,21 @@ class Expectation:
 
 
 @frozen
+class Contribution:
+    """One of several searches that took turns: the properties that it `decided`, and what it covered.
+
+    A random search has a `seed`.
+    """
+
+    engine: str
+    decided: tuple[str, ...]
+    census: Census
+    seed: int | None = None
+
+
+@frozen
 class Verdict:
-    """The result of one engine for one instance of a spec.
+    """The result for one instance of a spec.
 
     `assurance` is the scope. `reason` explains an inconclusive verdict, and `depth_bound` is the depth of a bounded
     one. `sizes` are the sizes and limits of the instance, as pairs of texts in order of declaration. Proofs have
@@ -90,6 +103,9 @@ class Verdict:
     early. A `steered` search started from a saved run or passed through waypoints, so its runs may not be shortest.
     `size_limit` says how the assumptions of a proof keep a sort or an order tiny, if they do.
     A proof that calls a property proved has a `validation`.
+
+    If several engines took turns, there are `contributions`. Then `engine`, `census` and `seed` are those of the search
+    that covered all states, or else of one that found a violation, or else of the plain search.
     """
 
     spec: str
@@ -111,6 +127,12 @@ class Verdict:
     steered: bool = False
     size_limit: str = ""
     validation: Validation | None = None
+    contributions: tuple[Contribution, ...] = ()
+
+    def source(self, result: PropertyResult) -> Contribution:
+        """The search that decided a property. For an open one, it is the search that the verdict describes."""
+        own = Contribution(self.engine, (), self.census, self.seed)
+        return next((each for each in self.contributions if result.name in each.decided), own)
 
     @property
     def violations(self) -> tuple[PropertyResult, ...]:

@@ -27,8 +27,8 @@ if TYPE_CHECKING:
     "--engine",
     type=click.Choice(["auto", "interpreter", "native", "reduced", "bmc"]),
     default="auto",
-    help="auto: as the instance says, or else the fastest that loses nothing; reduced: far fewer states, but no "
-    "deadlocks or liveness; bmc: bounded model checking of --depth steps with a solver.",
+    help="auto: as the instance says, or else the engines take turns; native: only the plain search; reduced: far "
+    "fewer states, but no deadlocks or liveness; bmc: bounded model checking of --depth steps with a solver.",
 )
 @click.option("--depth", type=click.IntRange(0), metavar="N", help="Explore only runs of at most N steps.")
 @click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G.")
@@ -64,9 +64,9 @@ def command(
 ) -> Exit:
     """Explore every reachable state of the instances of each FILE, by default of the specs in this directory.
 
-    Prints a verdict for each instance, with a shortest counterexample if a property is violated. A search that is
-    steered by --from, --via or --waypoints covers only some states, and its counterexample can be longer. So can that
-    of a reduced search.
+    Prints a verdict for each instance, with a counterexample if a property is violated. It is a shortest one, unless
+    the verdict says otherwise. If the plain search takes long, the reduced search and a hunt take turns with it. A
+    search that is steered by --from, --via or --waypoints covers only some states.
     """
     from quorate.checking import check_instance, unsteerable
     from quorate.engines import engine as by_name

@@ -6,6 +6,7 @@ Short runs show no progress, and do not import the library for it.
 from __future__ import annotations
 
 import sys
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Self
 
 from quorate.report.text.style import printable, seconds
@@ -13,7 +14,7 @@ from quorate.support.budget import Stopwatch
 
 if TYPE_CHECKING:
     from quorate.cli.output.console import Console
-    from quorate.explore.progress import DiskProgress, Progress
+    from quorate.explore.progress import Decision, DiskProgress, Progress
     from quorate.verdict import ObligationResult
 
 FIRST_PLAIN, EVERY_PLAIN = 2.0, 5.0
@@ -46,6 +47,17 @@ def sentence(progress: Progress, memory: int) -> str:
     ]
     parts += [f"{memory / (1 << 20):,.0f} MiB"] if memory else []
     return ", ".join(parts + ([_on_disk(progress.disk)] if progress.disk else []))
+
+
+def announcement(news: Sequence[Decision], open_: Sequence[str]) -> str:
+    """The properties that have just been decided, and those that are left, on one line."""
+    from quorate.report.text.exploration import some_names
+
+    groups: dict[str, list[str]] = {}
+    for each in news:
+        groups.setdefault(f"{each.status.value} (engine {each.engine})", []).append(each.name)
+    left = {"still open": open_} if open_ else {}
+    return "; ".join(f"{what}: {some_names(names)}" for what, names in {**groups, **left}.items())
 
 
 def _on_disk(disk: DiskProgress) -> str:
@@ -110,8 +122,12 @@ class SearchProgress(ProgressLine):
     """The progress callback of a search."""
 
     warned = ""
+    announced: frozenset[str] = frozenset()
 
     def __call__(self, progress: Progress) -> None:
+        if news := [each for each in progress.decided if each.name not in self.announced]:
+            self.announced |= {each.name for each in news}
+            self.say(announcement(news, progress.open))
         if progress.warning not in ("", self.warned):
             self.warned = progress.warning
             self.say(progress.warning)

@@ -5,17 +5,18 @@ Every "holds" states its scope.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from quorate.bounds import Bound, Constraint, Limit, stored_bound
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import TIED, Cell, Look, Tone, printable, seconds, sentence, table, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
 from quorate.support.plurals import count
-from quorate.verdict import Assurance, Clause, Expectation, Place, PropertyResult, Status, Verdict
+from quorate.verdict import Assurance, Clause, Contribution, Expectation, Place, PropertyResult, Status, Verdict
 
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
 _LIMITS = ("crashes", "timeouts", "partitions", "messages")
+_MOST_NAMES = 6
 
 PART_OF_A_PROOF: Cell = ("the selected obligations hold: this is not a proof of the spec", "warn")
 
@@ -29,13 +30,13 @@ def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, witness: fro
     traced = [p for p in verdict.properties if p in against or (p.name in witness and p.trace)]
     blocks = [render_result(p, verdict, look, view) for p in traced] or [_title(verdict, look)]
     blocks.append(sentence(answer(verdict), look))
-    if any(p not in traced for p in verdict.properties):
+    if verdict.contributions or any(p not in traced for p in verdict.properties):
         blocks.append(_properties(verdict, look))
     counted = verdict.census.actions and verdict.census.states and not verdict.census.reduced
     if counted and (view.full or verdict.assurance is not Assurance.VIOLATED):
         blocks.append(_actions(verdict, look))
     blocks.append("\n".join(_remarks(verdict, look)))
-    blocks.append(look.paint(_numbers(verdict), "soft"))
+    blocks.append("\n".join(look.paint(line, "soft") for line in _numbers(verdict)))
     return "\n\n".join(block for block in blocks if block)
 
 
@@ -56,8 +57,9 @@ def instance(verdict: Verdict) -> str:
 
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
-    how = "steered" if verdict.steered else "random" if verdict.seed is not None else ""
-    how = "reduced" if verdict.census.reduced else how
+    how = " or ".join(
+        dict.fromkeys(filter(None, (_manner(p, verdict) for p in verdict.failures or verdict.violations)))
+    )
     longer = f"; the search is {how}, so a shorter run may exist" if how else ""
     if verdict.failures:
         return f"violated: {_listed(verdict.failures)}{longer}", "bad"
@@ -72,6 +74,8 @@ def answer(verdict: Verdict) -> Cell:
     match verdict.assurance:
         case Assurance.VIOLATED:
             return found + longer, "good"
+        case Assurance.INCONCLUSIVE if _is_partly_decided(verdict):
+            return f"inconclusive: {verdict.reason}; {expected}not decided: {_undecided(verdict)}", "warn"
         case Assurance.INCONCLUSIVE:
             return f"inconclusive: {verdict.reason or 'no reason given'}; {no_other} {_so_far(verdict)}", "warn"
         case Assurance.SAMPLED:
@@ -87,6 +91,30 @@ def answer(verdict: Verdict) -> Cell:
             return "holds: proved for every size", "good"
         case Assurance.SELECTED:
             return PART_OF_A_PROOF
+
+
+def _manner(result: PropertyResult, verdict: Verdict) -> str:
+    """Why the run of a result need not be a shortest one, or else nothing."""
+    source = verdict.source(result)
+    if source.census.reduced:
+        return "reduced"
+    return "steered" if verdict.steered else "random" if source.seed is not None else ""
+
+
+def _is_partly_decided(verdict: Verdict) -> bool:
+    """Whether engines took turns, and one of them has shown that a property holds or is violated."""
+    shown = any(p.status is Status.HOLDS for p in verdict.properties) or verdict.violations
+    return bool(verdict.contributions and shown)
+
+
+def _undecided(verdict: Verdict) -> str:
+    return some_names([p.name for p in verdict.properties if p.status is Status.UNKNOWN])
+
+
+def some_names(names: Sequence[str]) -> str:
+    """A list of properties that is short enough for a sentence."""
+    listed = ", ".join(map(printable, names[:_MOST_NAMES]))
+    return listed + f" and {len(names) - _MOST_NAMES} more" * (len(names) > _MOST_NAMES)
 
 
 def _whole(verdict: Verdict) -> str:
@@ -195,7 +223,7 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
     match result.status, result.kind:
         case Status.REACHED, _:
             return f"{result.name} is reached {when}"
-        case Status.UNREACHED, _ if verdict.census.reduced:
+        case Status.UNREACHED, _ if verdict.source(result).census.reduced:
             return f"{result.name} is unreachable: no reachable state is a witness"
         case Status.UNREACHED, _:
             return f"{result.name} is unreachable: none of the {_states(verdict)} is a witness"
@@ -283,7 +311,9 @@ def _properties(verdict: Verdict, look: Look) -> str:
             continue
         text, tone = status_cell(p, verdict)
         kind = "" if p.kind == "deadlock" else p.kind
-        rows.append([(printable(p.name), "plain"), (kind, "soft"), (text, tone)])
+        by = "" if p.status is Status.UNKNOWN else f"engine {printable(verdict.source(p).engine)}"
+        source: list[Cell] = [(by, "soft")] if verdict.contributions else []
+        rows.append([(printable(p.name), "plain"), (kind, "soft"), *source, (text, tone)])
     return table(rows, look)
 
 
@@ -294,7 +324,7 @@ def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
     match result.status:
         case Status.VIOLATED:
             return f"violated {_when(result)}".rstrip() + tail, bad
-        case Status.UNREACHED if verdict.census.reduced:
+        case Status.UNREACHED if verdict.source(result).census.reduced:
             return f"no witness in any reachable state{tail}", bad
         case Status.UNREACHED:
             return f"no witness in all {count(verdict.census.states, 'state')}{tail}", bad
@@ -312,8 +342,8 @@ def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
 
 def _extent(result: PropertyResult, verdict: Verdict) -> str:
     """The scope in which a property holds."""
-    census = verdict.census
-    match verdict.assurance:
+    census = verdict.source(result).census
+    match Assurance.EXHAUSTIVE if verdict.contributions else verdict.assurance:
         case Assurance.PROVED:
             return "proved for every size"
         case Assurance.INDUCTIVE:
@@ -391,14 +421,21 @@ def _expectation(expectation: Expectation) -> str:
     return f"expect {expectation.text.removeprefix('expect ')}: {what}{found}"
 
 
-def _numbers(verdict: Verdict) -> str:
-    census, parts = verdict.census, [f"engine {verdict.engine}"]
+def _numbers(verdict: Verdict) -> list[str]:
+    """A line for each search. The last one has the time of all."""
+    searches = verdict.contributions or [Contribution(verdict.engine, (), verdict.census, verdict.seed)]
+    *others, last = ("  " + printable(", ".join(_counts(each))) for each in searches)
+    time = seconds(verdict.seconds)
+    return [*others, last, f"  {time} in all"] if others else [f"{last}, {time}"]
+
+
+def _counts(search: Contribution) -> Iterator[str]:
+    census = search.census
+    yield f"engine {search.engine}"
     if census.reduced:
-        parts.append(count(census.states, "reduced state"))
+        yield count(census.states, "reduced state")
     elif census.states:
-        parts.append("at least " * (verdict.engine == "hunt") + count(census.states, "state"))
-        parts.append(count(census.transitions, "step"))
-    if verdict.seed is not None:
-        parts.append(f"seed {verdict.seed}")
-    parts.append(seconds(verdict.seconds))
-    return "  " + printable(", ".join(parts))
+        yield "at least " * (search.engine == "hunt") + count(census.states, "state")
+        yield count(census.transitions, "step")
+    if search.seed is not None:
+        yield f"seed {search.seed}"

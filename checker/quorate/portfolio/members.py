@@ -1,0 +1,69 @@
+"""The engines that take turns with the plain search, and the questions that they get."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from quorate.engines import engine
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.explore.progress import OnProgress
+from quorate.language import ir
+from quorate.support.frozen import frozen
+from quorate.verdict import Status, Verdict
+
+
+@frozen
+class Member:
+    """An engine of the portfolio. Only the `statuses` that it can establish are believed.
+
+    Each of the `stages` has the kinds of properties for one question. A stage begins when those before it are decided.
+    """
+
+    name: str
+    solve: Callable[[ir.Spec, ir.InstanceDecl, Options, OnProgress], Verdict]
+    stages: tuple[frozenset[str], ...]
+    statuses: frozenset[Status]
+
+    @property
+    def is_exhaustive(self) -> bool:
+        """Whether it can show that a property holds. Otherwise it may go on forever."""
+        return Status.HOLDS in self.statuses
+
+
+@frozen
+class Question:
+    """The properties of an instance that a member must decide. It stops at the first violation, to report it."""
+
+    member: Member
+    spec: ir.Spec
+    decl: ir.InstanceDecl
+    names: tuple[str, ...]
+    options: Options
+
+    def answer(self, progress: OnProgress) -> Verdict:
+        """Raises SpecError if the member cannot work on this instance."""
+        decl = replace(self.decl, only=self.names, expected=(), implied_deadlock=False)
+        options = replace(self.options, stop_at_first=True, known=frozenset())
+        return self.member.solve(self.spec, decl, options, progress)
+
+
+def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
+    return check(spec, decl, options, progress, engine=engine("reduced"))
+
+
+def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
+    from quorate.hunt.hunt import hunt
+    from quorate.hunt.rounds import Hunt
+
+    return hunt(spec, decl, Hunt(), options, progress)
+
+
+_CLAIMS = frozenset({"invariant", "step", "reachable"})
+_FINDINGS = frozenset({Status.VIOLATED, Status.REACHED})
+
+REDUCED = Member("reduced", _reduce, (_CLAIMS, _CLAIMS | {"lemma"}), _FINDINGS | {Status.HOLDS, Status.UNREACHED})
+"""Lemmas come last, because they often read the sent messages, which prevents the reduction of those."""
+
+HUNT = Member("hunt", _hunt, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS)

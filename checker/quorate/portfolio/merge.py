@@ -1,0 +1,143 @@
+"""The verdict of a portfolio. Each result in it is taken whole from the verdict of one engine."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+
+from quorate.explore.capabilities import Preserves
+from quorate.explore.expectations import expectations
+from quorate.explore.problem import Options
+from quorate.interpret.replay import place
+from quorate.language import ir
+from quorate.portfolio.members import Member
+from quorate.verdict import Assurance, Contribution, Cut, PropertyResult, Status, Verdict
+
+_ERRORS = ("undefined", "range")
+_UNIVERSAL = (Status.HOLDS, Status.UNREACHED)
+
+
+class Contradiction(Exception):
+    """Two engines have different results for a property, which means that one of them has a bug."""
+
+
+def wanted(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tuple[PropertyResult, ...]:
+    """The properties that an instance checks, all undecided, in the order of a verdict."""
+
+    def undecided(claim: ir.Property | ir.Liveness) -> PropertyResult:
+        return PropertyResult(claim.name, claim.kind, Status.UNKNOWN, place(claim.span))
+
+    safety = (undecided(p) for p in spec.properties if p.kind in ("invariant", "lemma", "step", "reachable"))
+    deadlock = [PropertyResult("Deadlock", "deadlock", Status.UNKNOWN)] * (options.deadlock and not decl.allow_deadlock)
+    everything = (*safety, *deadlock, *map(undecided, spec.liveness))
+    return tuple(p for p in everything if decl.only is None or p.name in decl.only)
+
+
+@dataclass
+class Results:
+    """The verdicts of the members so far. The plain search, which ends last or not at all, is added by `merged`."""
+
+    decl: ir.InstanceDecl
+    options: Options
+    wanted: tuple[PropertyResult, ...]
+    parts: list[Verdict] = field(default_factory=list)
+
+    def add(self, member: Member, verdict: Verdict) -> None:
+        """Keep what the member can establish, and the runs that may violate a property."""
+        believed = tuple(p for p in verdict.properties if p.status in member.statuses or p in verdict.doubts)
+        assurance = verdict.assurance if member.is_exhaustive else Assurance.SAMPLED
+        self.parts.append(replace(verdict, properties=believed, assurance=assurance))
+
+    @property
+    def decided(self) -> dict[str, tuple[PropertyResult, Verdict]]:
+        """The result of each property that is decided, with the verdict that it is from."""
+        return _decided(self.parts)
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether there is a violation that ends the check."""
+        if not self.options.stop_at_first:
+            return False
+        excused = {(name, status) for name in self.options.known for status in (Status.VIOLATED, Status.UNREACHED)}
+        for each in self.decl.expected:
+            if isinstance(each, ir.ExpectViolated | ir.ExpectUnreachable):
+                excused.add((each.name, Status.VIOLATED if isinstance(each, ir.ExpectViolated) else Status.UNREACHED))
+        violations = (p for part in self.parts for p in part.violations)
+        return any(p.kind in _ERRORS or (p.name, p.status) not in excused for p in violations)
+
+    @property
+    def is_conclusive(self) -> bool:
+        """Whether there is a violation or a complete search. Witnesses alone do not exclude an undefined operation."""
+        return any(part.violations or _is_complete(part) for part in self.parts)
+
+    def merged(self, plain: Verdict, cut: Cut, reason: str, seconds: float) -> Verdict:
+        """The verdict of all engines. `cut` and `reason` say why the work ended, in case that something is open.
+
+        It is that of the plain search alone if no member has a verdict, or if it has ended by itself and none adds
+        anything.
+        """
+        whole = replace(self, parts=[*self.parts, plain])
+        taken = whole._taken(plain)
+        if not (plain.cut and self.parts) and all(part is plain or part is None for _, part in taken):
+            return replace(plain, seconds=seconds, cut=cut, reason=plain.reason and reason)
+        results = tuple(result for result, _ in taken)
+        shares = [(part, tuple(p.name for p, source in taken if source is part)) for part in (plain, *self.parts)]
+        used = [part for part, names in shares if names]
+        has_error = any(p.kind in _ERRORS for p in results)
+        complete = [part for part in whole.parts if _is_complete(part) and not has_error]
+        lead = (complete or [part for part in used if part.violations] or [plain])[-1]
+        is_decided = whole.is_conclusive and all(p.name in whole.decided for p in self.wanted)
+        verdict = replace(
+            lead,
+            assurance=Assurance.INCONCLUSIVE,
+            reason=reason,
+            cut="" if (is_decided or whole.has_failed) and cut != "interrupted" else cut,
+            properties=results,
+            expectations=expectations(self.decl, results, 0, True, Preserves.NOTHING),
+            seconds=seconds,
+            notes=tuple(dict.fromkeys(note for part in (plain, *used, lead) for note in part.notes)),
+            contributions=tuple(
+                Contribution(part.engine, names, part.census, part.seed)
+                for part, names in shares
+                if names or part.cut or part is lead
+            ),
+        )
+        if verdict.failures or (is_decided and not complete):
+            return replace(verdict, assurance=Assurance.VIOLATED, reason="")
+        return replace(verdict, assurance=Assurance.EXHAUSTIVE, reason="") if is_decided else verdict
+
+    def _taken(self, plain: Verdict) -> list[tuple[PropertyResult, Verdict | None]]:
+        """The result for each property and for an undefined operation, with the verdict that says something of it."""
+        errors = [(p, part) for part in self.parts for p in part.properties if p.kind in _ERRORS][-1:]
+        known: dict[str, tuple[PropertyResult, Verdict | None]] = {
+            **{p.name: (p, None) for p in (*self.wanted, *plain.properties) if p.status is Status.UNKNOWN},
+            **{p.name: (p, part) for part in self.parts for p in part.doubts},
+            # No engine explores the states after an undefined step.
+            **{name: each for name, each in self.decided.items() if not errors or each[0].status not in _UNIVERSAL},
+        }
+        return [*(known[p.name] for p in self.wanted), *errors]
+
+
+def _is_complete(part: Verdict) -> bool:
+    """Whether the search has covered every reachable state."""
+    return part.assurance is Assurance.EXHAUSTIVE or any(p.status in _UNIVERSAL for p in part.properties)
+
+
+def _decided(parts: Sequence[Verdict]) -> dict[str, tuple[PropertyResult, Verdict]]:
+    """The shortest run wins, or else the later verdict: that of the plain search, or one about more properties."""
+    found: dict[str, tuple[PropertyResult, Verdict]] = {}
+    for part in parts:
+        for result in (p for p in part.properties if p.status is not Status.UNKNOWN and p.kind not in _ERRORS):
+            before, other = found.get(result.name, (result, part))
+            if before.status is not result.status:
+                raise Contradiction(
+                    f"the engines `{other.engine}` and `{part.engine}` differ on `{result.name}` in `{part.spec}`, "
+                    f"instance `{part.instance}`. Use `--engine interpreter`"
+                )
+            if _steps(result) <= _steps(before):
+                found[result.name] = result, part
+    return found
+
+
+def _steps(result: PropertyResult) -> int:
+    return len(result.trace.steps) if result.trace and result.kind != "liveness" else 0

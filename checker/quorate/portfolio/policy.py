@@ -1,0 +1,56 @@
+"""When the members of the portfolio run, and for how long.
+
+1. The plain search begins alone. If it is over in a `moment`, its verdict is the whole answer.
+2. Then the members share a `fraction` of the time that the plain search will take in all, by a low estimate from its
+   progress. So they cost little if it wins, and get most of the time if it is far from its end.
+3. The member that has had the least time is next.
+4. The members use the memory that the plain search does not need yet. If it is short, the largest one must wait until
+   the plain search has ended.
+5. If the plain search runs out of memory, the members go on. A hunt does not end by itself, so at last it gets as much
+   time as all other engines have had.
+6. All engines stop when every property is decided, or at the first unexpected violation.
+"""
+
+from __future__ import annotations
+
+from math import exp, log
+
+from quorate.explore.problem import Options
+from quorate.explore.progress import Progress
+from quorate.language import ir
+from quorate.portfolio.members import HUNT, REDUCED, Member
+from quorate.support.frozen import frozen
+
+
+@frozen
+class Policy:
+    members: tuple[Member, ...] = (REDUCED, HUNT)
+    moment: float = 2.0
+    """The seconds of the plain search before the first turn. They count only as far as it has had a processor."""
+    fraction: float = 0.2
+    most: float = 4.0
+    """The members together never get more than this multiple of the time of the plain search."""
+    turn: float = 0.25
+    """The most seconds of one turn."""
+    grace: float = 5.0
+    """The seconds in which the members can report their findings, after an interrupt or at the time limit."""
+    least_memory: int = 100 << 20
+    """The bytes that must be free for a member to begin."""
+
+    def share(self, now: Progress) -> float:
+        """The seconds that the members may have for each second of a plain search that has come this far.
+
+        The estimate is that the search keeps its present growth until it is a quarter deeper, and then ends.
+        """
+        growth = max(1, now.states) / max(1, now.states - now.frontier)
+        return min(self.most, self.fraction * exp(min(log(growth) * now.depth / 4, 10)))
+
+
+def needs_plain_search(decl: ir.InstanceDecl, options: Options) -> bool:
+    """Whether the instance or an option asks for something that only the plain search gives."""
+    counts = any(
+        isinstance(each, ir.ExpectStates) or (isinstance(each, ir.ExpectViolated) and each.steps is not None)
+        for each in decl.expected
+    )
+    bounded = options.depth is not None or options.states is not None
+    return counts or bounded or options.symmetry is False or options.hash_compact

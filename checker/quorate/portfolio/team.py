@@ -1,0 +1,128 @@
+"""The members of a portfolio at work: their questions, their turns and their memory."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass, field, replace
+
+from quorate.language import ir
+from quorate.portfolio.attempt import Attempt, NoVerdict
+from quorate.portfolio.members import Member, Question
+from quorate.portfolio.merge import Results
+from quorate.portfolio.policy import Policy
+from quorate.support.budget import Budget, Stopwatch
+from quorate.verdict import Status, Verdict
+
+
+@dataclass(eq=False)
+class Seat:
+    """A member with the `seconds` that it has had, and its current attempt on some `names`."""
+
+    member: Member
+    seconds: float = 0.0
+    attempt: Attempt | None = None
+    names: tuple[str, ...] = ()
+    has_given_up: bool = False
+    lacks_memory: bool = False
+
+    @property
+    def memory(self) -> int:
+        return 0 if self.attempt is None else self.attempt.pulse.memory
+
+    def close(self) -> None:
+        attempt, self.attempt = self.attempt, None
+        if attempt is not None:
+            attempt.close()
+
+
+@dataclass
+class Team:
+    """The members, which add their verdicts to `results`. `notes` has their errors. Call `close` at the end."""
+
+    spec: ir.Spec
+    results: Results
+    policy: Policy
+    notes: list[str] = field(default_factory=list)
+
+    def __post_init__(self) -> None:
+        self.seats = [Seat(member) for member in self.policy.members]
+
+    @property
+    def seconds(self) -> float:
+        return sum(seat.seconds for seat in self.seats)
+
+    def ready(self, open_: Collection[str]) -> list[Seat]:
+        """The members that can work on these properties, with the next one first. Other attempts are ended."""
+        free = self.results.options.budget.memory_left
+        for seat in sorted(self.seats, key=lambda each: (each.attempt is None, each.memory)):
+            if seat.attempt is not None and not any(name in open_ for name in seat.names):
+                seat.close()
+            if (self.policy.least_memory if seat.attempt is None else seat.memory) > free:
+                seat.close()
+                seat.lacks_memory = True
+            free -= seat.memory
+        able = (seat for seat in self.seats if not seat.has_given_up and not seat.lacks_memory)
+        return sorted((seat for seat in able if self._question(seat.member, open_)), key=lambda seat: seat.seconds)
+
+    def give_turn(self, seat: Seat, open_: Collection[str], seconds: float) -> None:
+        """Let a member that is `ready` run for at most these seconds."""
+        clock = Stopwatch()
+        try:
+            if seat.attempt is None:
+                seat.names, options = self._question(seat.member, open_), self.results.options
+                options = replace(options, budget=Budget(memory=options.budget.memory_left))
+                seat.attempt = Attempt(Question(seat.member, self.spec, self.results.decl, seat.names, options))
+            end = seat.attempt.run(seconds)
+        except (OSError, RecursionError) as error:
+            end = NoVerdict(f"it cannot be started: {error}")
+        finally:
+            seat.seconds += clock.seconds
+        if isinstance(end, NoVerdict) and end.error:
+            self.notes.append(f"the engine `{seat.member.name}` failed: {end.error}")
+        if end is not None:
+            self._accept(seat, end)
+
+    def memory_is_free(self) -> None:
+        """Let the members that have lacked memory begin again."""
+        for seat in self.seats:
+            seat.lacks_memory = False
+
+    def collect(self) -> None:
+        """End all attempts, and keep what they have found so far."""
+        grace = Budget(self.policy.grace)
+        for seat in self.seats:
+            if seat.attempt is not None and seat.attempt.pulse.progress is not None:
+                seat.attempt.interrupt()
+            else:
+                seat.close()
+        while not grace.is_late and any(seat.attempt for seat in self.seats):
+            for seat in self.seats:
+                if seat.attempt is not None and (end := seat.attempt.run(self.policy.turn)) is not None:
+                    self._accept(seat, end)
+
+    def close(self) -> None:
+        for seat in self.seats:
+            seat.close()
+
+    def _accept(self, seat: Seat, end: Verdict | NoVerdict) -> None:
+        """A member goes on with the remaining properties if it has decided one that is new to it."""
+        seat.has_given_up = True
+        if isinstance(end, Verdict):
+            own = {name for name, (_, part) in self.results.decided.items() if part.engine == end.engine}
+            self.results.add(seat.member, end)
+            decided = {p.name for p in self.results.parts[-1].properties if p.status is not Status.UNKNOWN}
+            seat.lacks_memory = end.cut == "memory"
+            seat.has_given_up = not seat.lacks_memory and decided.intersection(seat.names) <= own
+        seat.close()
+
+    def _question(self, member: Member, open_: Collection[str]) -> tuple[str, ...]:
+        """The properties of the first stage that has an open one.
+
+        Those that hold stay in it, so that the last search covers all of them together.
+        """
+        holds = {name for name, (result, _) in self.results.decided.items() if result.status is Status.HOLDS}
+        for kinds in member.stages:
+            names = [p.name for p in self.results.wanted if p.kind in kinds]
+            if any(name in open_ for name in names):
+                return tuple(name for name in names if name in open_ or (member.is_exhaustive and name in holds))
+        return ()

@@ -1,0 +1,156 @@
+"""Checks an instance with the plain search, and gives the members their turns as the `policy` says."""
+
+from __future__ import annotations
+
+import time
+from contextlib import closing, suppress
+from dataclasses import dataclass, field, replace
+
+from quorate.engines import has_compiler
+from quorate.explore.answer import DEADLOCK, FAULT, Answer, End
+from quorate.explore.check import check
+from quorate.explore.engine import Engine
+from quorate.explore.left_out import left_out
+from quorate.explore.problem import Options, Problem
+from quorate.explore.progress import Decision, OnProgress, Progress
+from quorate.interpret.instance import instantiate
+from quorate.language import ir
+from quorate.portfolio.merge import Results, wanted
+from quorate.portfolio.policy import Policy
+from quorate.portfolio.team import Team
+from quorate.support.budget import STOPS, Stopped, Stopwatch, cause_of
+from quorate.verdict import Assurance, Cut, Status, Verdict, cut_text
+
+
+def take_turns(
+    spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress, plain: Engine, policy: Policy
+) -> Verdict:
+    """The verdict of the `plain` search and the members of the policy. Raises what `check` raises."""
+    with closing(Team(spec, Results(decl, options, wanted(spec, decl, options)), policy)) as team:
+        return _Turns(team, team.results, options, progress, plain).verdict()
+
+
+@dataclass
+class _Turns:
+    team: Team
+    results: Results
+    options: Options
+    progress: OnProgress
+    plain: Engine
+    clock: Stopwatch = field(default_factory=Stopwatch)
+    first_report: tuple[float, float] | None = None
+    """The time on the clock and on the processors when the plain search first reported its progress."""
+    has_begun: bool = False
+    """Whether the moment of the plain search is over."""
+    of_plain: dict[str, Decision] = field(default_factory=dict)
+    """What the plain search has decided, before it gives its verdict."""
+
+    def verdict(self) -> Verdict:
+        plain = self._plain_verdict()
+        if not self.has_begun and (plain.cut != "memory" or not has_compiler()):
+            return plain
+        alone = replace(self.results, parts=[plain])
+        self.of_plain = {name: Decision(name, p.status, plain.engine) for name, (p, _) in alone.decided.items()}
+        cut = self._without_plain(plain.cut) if plain.cut and not alone.has_failed else plain.cut
+        late = f"out of time after {self.clock.seconds:.1f} s"
+        reason = late if cut == "time" else plain.reason if cut == plain.cut else cut_text(cut)
+        verdict = self.results.merged(plain, cut, reason, self.clock.seconds)
+        return replace(verdict, notes=(*verdict.notes, *self.team.notes))
+
+    # --- the plain search ---------------------------------------------------------------------------
+
+    def _plain_verdict(self) -> Verdict:
+        spec, decl = self.team.spec, self.results.decl
+        try:
+            return check(spec, decl, self.options, self._pause, engine=replace(self.plain, explore=self._explore))
+        except STOPS as stop:
+            if not self.results.parts:
+                raise
+            cut, sizes = cause_of(stop), instantiate(spec, decl).sizes
+        return Verdict(spec.name, decl.name, "native", Assurance.INCONCLUSIVE, (), sizes, reason=cut_text(cut), cut=cut)
+
+    def _explore(self, problem: Problem, options: Options, progress: OnProgress) -> Answer:
+        """The search for all but liveness, which notes its results as soon as they are known."""
+        names = {i: goal.name for i, goal in enumerate(problem.goals) if goal.kind != "probe"}
+        names |= {DEADLOCK: "Deadlock"} if problem.deadlock else {}
+
+        def note(subject: int, engine: str, *, found: bool) -> None:
+            bad = subject == DEADLOCK or problem.goals[subject].is_violation
+            seen, unseen = (Status.VIOLATED, Status.HOLDS) if bad else (Status.REACHED, Status.UNREACHED)
+            self.of_plain[names[subject]] = Decision(names[subject], seen if found else unseen, engine)
+
+        def report(now: Progress) -> None:
+            for subject in names.keys() & {problem.subjects[number] for number in now.found}:
+                note(subject, "native", found=True)
+            self._pause(now)
+
+        answer = self.plain.answer(problem, options, report)
+        if problem.whole and answer.end is End.COMPLETE and (outside := left_out(problem, options)).end is End.COMPLETE:
+            found = {each.subject for each in (*answer.found, *outside.found)}
+            for subject in names if FAULT not in found else ():
+                note(subject, answer.engine, found=subject in found)
+        return answer
+
+    def _pause(self, now: Progress) -> None:
+        """Give the members the time that is due to them. Raises Stopped if the plain search is no longer needed."""
+        began, used = self.first_report = self.first_report or (self.clock.seconds, time.process_time())
+        if not self.has_begun:
+            alone = min(self.clock.seconds - began, time.process_time() - used)
+            self.has_begun = alone >= self.team.policy.moment and has_compiler()
+        self._report(now)
+        if not self.has_begun:
+            return
+        due = (self.clock.seconds - began - self.team.seconds) * self.team.policy.share(now)
+        while not self._is_over():
+            ready = self.team.ready(self._open())
+            if not ready or self.team.seconds >= due or self.options.budget.is_late:
+                return
+            self.team.give_turn(ready[0], self._open(), min(self.team.policy.turn, due - self.team.seconds))
+            self._report(now)
+        raise Stopped("time")
+
+    # --- the members alone --------------------------------------------------------------------------
+
+    def _without_plain(self, cut: Cut) -> Cut:
+        """Let the members go on after the plain search was cut short. The result is why the work has ended."""
+        self.has_begun = True
+        try:
+            if cut not in ("time", "interrupted"):
+                self._go_on()
+                cut = "time" if self.options.budget.is_late else cut
+        except STOPS as stop:
+            cut = cause_of(stop)
+        if not self._is_over():
+            with suppress(*STOPS):
+                self.team.collect()
+        return cut
+
+    def _go_on(self) -> None:
+        self.team.memory_is_free()
+        while not self._is_over() and not self.options.budget.is_late and (ready := self.team.ready(self._open())):
+            if not any(seat.member.is_exhaustive for seat in ready) and 2 * ready[0].seconds >= self.clock.seconds:
+                return
+            self.team.give_turn(ready[0], self._open(), self.team.policy.turn)
+            shown = min(ready, key=self.team.seats.index)
+            now = shown.attempt.pulse.progress if shown.attempt else None
+            self._report(replace(now or Progress(0, 0, 0, 0, 0.0), stage=f"engine {shown.member.name}"))
+
+    # --- the state of the properties ----------------------------------------------------------------
+
+    def _decisions(self) -> dict[str, Decision]:
+        decided = self.results.decided.items()
+        return {name: Decision(name, result.status, part.engine) for name, (result, part) in decided} | self.of_plain
+
+    def _open(self) -> tuple[str, ...]:
+        decided = self._decisions()
+        return tuple(p.name for p in self.results.wanted if p.name not in decided)
+
+    def _is_over(self) -> bool:
+        return self.results.has_failed or (self.results.is_conclusive and not self._open())
+
+    def _report(self, now: Progress) -> None:
+        if self.progress is None or self._is_over():
+            return
+        if self.has_begun:
+            now = replace(now, seconds=self.clock.seconds, decided=(*self._decisions().values(),), open=self._open())
+        self.progress(now)

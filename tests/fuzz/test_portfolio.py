@@ -1,0 +1,16 @@
+"""Engines that take turns agree with the interpreter on random specs."""
+
+import pytest
+from catalogue import seeds
+from quorate.engines import has_compiler
+
+from tests.fuzz.campaign import Campaign
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not has_compiler(), reason="no C compiler")
+@pytest.mark.parametrize("seed", seeds(range(8), 1))
+def test_turns_change_no_result(seed: int) -> None:
+    campaign = Campaign(seed)
+    assert [campaign.compare(number, "turns") for number in range(4)] == [None] * 4
+    assert campaign.checked["turns_agree"] > campaign.unsupported["turns_agree"]

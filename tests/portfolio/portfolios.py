@@ -1,0 +1,56 @@
+"""Portfolios whose turns do not depend on time."""
+
+from dataclasses import replace
+from unittest.mock import patch
+
+from quorate.explore.progress import Progress
+from quorate.hunt.hunt import hunt
+from quorate.hunt.rounds import Hunt
+from quorate.portfolio.attempt import NoVerdict, Pulse
+from quorate.portfolio.members import HUNT
+from quorate.portfolio.policy import Policy
+from quorate.portfolio.turns import take_turns
+from quorate.source import SpecError
+from quorate.support.budget import Stopped
+
+EAGER = Policy(moment=0.0, fraction=1e15, most=1e15)
+"""The members run until they are done, as soon as the plain search reports its progress."""
+
+SHORT_HUNT = replace(HUNT, solve=lambda spec, decl, options, _: hunt(spec, decl, Hunt(rounds=1, steps=5_000), options))
+
+
+class AtOnce:
+    """An attempt that does all its work in its first turn, in this process."""
+
+    pulse = Pulse()
+
+    def __init__(self, question):
+        self.question = question
+
+    def run(self, seconds):
+        try:
+            return self.question.answer(None)
+        except SpecError:
+            return NoVerdict()
+
+    def close(self):
+        pass
+
+
+def late(engine):
+    """The engine, which reports its progress before it begins. If it is stopped then, it sees only one state."""
+
+    def explore(problem, options, progress):
+        try:
+            progress(Progress(1, 0, 0, 0, 0.0))
+        except Stopped:
+            options = replace(options, states=1)
+        return engine.answer(problem, options, None)
+
+    return replace(engine, explore=explore)
+
+
+def in_turns(spec, decl, options, plain, *members, progress=None, attempt=AtOnce):
+    """The verdict of a portfolio with these engines."""
+    with patch("quorate.portfolio.team.Attempt", attempt):
+        return take_turns(spec, decl, options, progress, plain, replace(EAGER, members=members))

@@ -1,0 +1,291 @@
+"""Engines take turns, and their results are merged without a new claim."""
+
+import json
+import os
+from dataclasses import replace
+from pathlib import Path
+
+import jsonschema
+import pytest
+import quorate
+from catalogue import SPECS, loaded
+from quorate import checking, engines
+from quorate.cli import run
+from quorate.explore.check import check
+from quorate.explore.problem import Options
+from quorate.explore.progress import Progress
+from quorate.explore.reference import INTERPRETER, up_to
+from quorate.portfolio import team
+from quorate.portfolio.attempt import NoVerdict, Pulse
+from quorate.portfolio.members import HUNT, REDUCED
+from quorate.portfolio.merge import Contradiction
+from quorate.portfolio.policy import Policy, needs_plain_search
+from quorate.report.formats.cache import is_answer
+from quorate.report.formats.json import verdict_from_json, verdict_to_json
+from quorate.report.text.exploration import answer, report
+from quorate.report.text.style import Look
+from quorate.support.budget import Budget
+from quorate.verdict import Assurance, Outcome, Status
+
+from tests.portfolio.portfolios import EAGER, AtOnce, in_turns, late
+
+pytestmark = pytest.mark.skipif(not engines.has_compiler(), reason="no C compiler")
+
+COUNTER = """spec Counter
+state x: 0..20 = 0
+action up
+    require x < 20
+    x := x + 1
+invariant Small
+    x <= 20
+reachable Far
+    x == 15
+{}
+instance i
+    {}
+"""
+LOW = "invariant Low\n    x < 10"
+
+
+def _as(name, **changes):
+    """A search by the interpreter, whose verdict looks like that of another engine."""
+
+    def solve(spec, decl, options, progress):
+        verdict = check(spec, decl, options)
+        return replace(verdict, engine=name, census=replace(verdict.census, reduced=name == "reduced"), **changes)
+
+    return solve
+
+
+PROVES, FINDS = replace(REDUCED, solve=_as("reduced")), replace(HUNT, solve=_as("hunt", seed=0))
+STUCK = late(up_to(3))
+
+
+def verdict(more="", line="allow deadlock", members=(PROVES,), plain=STUCK, options=None, **others):
+    spec = quorate.loads(COUNTER.format(more, line)).typed
+    return in_turns(spec, spec.instances[0], options or Options(), plain, *members, **others)
+
+
+def table(found):
+    return {
+        p.name: (p.status.value, p.status is not Status.UNKNOWN and found.source(p).engine) for p in found.properties
+    }
+
+
+def test_a_short_search_has_the_verdict_of_the_plain_search():
+    spec = quorate.loads(COUNTER.format(LOW, "allow deadlock"))
+    found = spec.check()
+    assert replace(found, seconds=0) == replace(spec.check(engine="interpreter"), seconds=0)
+    assert "contributions" not in verdict_to_json(found)
+
+
+def test_a_member_that_decides_everything_ends_the_check():
+    found = verdict()
+    assert table(found) == {"Small": ("holds", "reduced"), "Far": ("reached", "reduced")}
+    assert found.assurance is Assurance.EXHAUSTIVE and found.outcome is Outcome.PASSED and is_answer(found)
+    assert answer(found)[0].endswith("exhaustive for this instance, except for deadlocks")
+
+
+def test_an_open_deadlock_check_prevents_a_success():
+    reports = []
+    found = verdict(line="check Small, Deadlock", progress=reports.append)
+    assert table(found) == {"Small": ("holds", "reduced"), "Deadlock": ("unknown", False)}
+    assert found.outcome is Outcome.BUDGET and not is_answer(found)
+    assert answer(found)[0].endswith("; not decided: Deadlock")
+    assert "engine reduced  holds in every reachable state" in report(found, Look())
+    assert ([each.name for each in reports[-1].decided], reports[-1].open) == (["Small"], ("Deadlock",))
+
+
+def test_a_merged_verdict_is_saved_whole():
+    found = verdict(line="check Small, Deadlock")
+    schema = json.loads((Path(__file__).parents[2] / "docs" / "verdict.schema.json").read_text())
+    jsonschema.validate(verdict_to_json(found), {"$defs": schema["$defs"], "$ref": "#/$defs/verdict"})
+    assert found.contributions and verdict_from_json(verdict_to_json(found)) == found
+
+
+def test_a_hunt_is_never_believed_that_a_property_holds():
+    found = verdict(members=(FINDS,))
+    assert table(found) == {"Small": ("unknown", False), "Far": ("reached", "hunt")}
+    assert found.outcome is Outcome.BUDGET
+
+
+def test_witnesses_alone_do_not_end_the_search():
+    found = verdict("action odd\n    require x == 18\n    x := x + 5", "check Far", (FINDS,), late(INTERPRETER))
+    assert [p.kind for p in found.failures] == ["range"]
+    assert verdict(line="check Far", members=(FINDS,)).outcome is Outcome.BUDGET
+
+
+def test_only_a_run_of_the_plain_search_is_called_shortest():
+    assert answer(verdict(LOW, members=(FINDS,)))[0].endswith("the search is random, so a shorter run may exist")
+    assert answer(verdict(LOW))[0].endswith("the search is reduced, so a shorter run may exist")
+    assert answer(verdict(LOW, members=(), plain=late(INTERPRETER)))[0] == "violated: Low after 10 steps"
+
+
+def test_a_lemma_cannot_spoil_the_invariants():
+    asked = []
+
+    def solve(spec, decl, options, progress):
+        asked.append(decl.only)
+        return PROVES.solve(spec, decl, replace(options, states=2 if "Helps" in decl.only else None), progress)
+
+    found = verdict("lemma Helps\n    x >= 0", members=(replace(PROVES, solve=solve),))
+    assert asked == [("Small", "Far"), ("Small", "Helps")]
+    assert table(found)["Small"] == ("holds", "reduced") and table(found)["Helps"] == ("unknown", False)
+    assert found.outcome is Outcome.BUDGET
+
+
+@pytest.mark.parametrize(
+    ("line", "options", "outcome", "small"),
+    [
+        ("", Options(), Outcome.VIOLATED, "unknown"),
+        ("", Options(stop_at_first=False), Outcome.VIOLATED, "holds"),
+        ("", Options(known=frozenset({"Low"})), Outcome.VIOLATED, "holds"),
+        ("expect violated Low", Options(), Outcome.PASSED, "holds"),
+        ("expect violated Low\n    expect violated Small", Options(), Outcome.VIOLATED, "holds"),
+    ],
+)
+def test_the_check_goes_on_after_a_violation_as_the_plain_search_does(line, options, outcome, small):
+    found = verdict(LOW, f"allow deadlock\n    {line}", (FINDS, PROVES), options=options)
+    assert (found.outcome, table(found)["Small"][0], found.cut) == (outcome, small, "")
+    assert table(found)["Low"] == ("violated", "hunt")
+
+
+def test_a_known_unreachable_property_does_not_end_the_check():
+    never, known = "reachable Never\n    x > 20", Options(known=frozenset({"Never"}))
+    found = verdict(never, "check Never, Deadlock", plain=late(INTERPRETER), options=known)
+    assert [p.name for p in found.failures] == ["Never", "Deadlock"]
+
+
+@pytest.mark.parametrize("stop_at_first", [True, False])
+def test_nothing_holds_beside_an_undefined_operation(stop_at_first):
+    lemma = "record Box(full: Bool)\nstate box: Box? = none\nlemma Odd\n    x < 12 or box.full"
+    found = verdict(lemma, options=Options(stop_at_first=stop_at_first))
+    assert [p.kind for p in found.failures] == ["undefined"] and table(found)["Small"] == ("unknown", False)
+
+
+def test_engines_that_contradict_each_other_are_an_error():
+    def wrong(spec, decl, options, progress):
+        found = check(spec, replace(decl, only=("Small",)), options)
+        return replace(found, properties=(replace(found.properties[0], name="Low"),))
+
+    with pytest.raises(Contradiction, match="differ on `Low`"):
+        verdict(LOW, members=(replace(PROVES, solve=wrong),), plain=late(INTERPRETER))
+
+
+def test_an_interrupt_keeps_what_is_decided():
+    def interrupt(now):
+        if now.decided:
+            raise KeyboardInterrupt
+
+    found = verdict(line="check Small, Deadlock", progress=interrupt)
+    assert found.outcome is Outcome.INTERRUPTED and table(found)["Small"] == ("holds", "reduced")
+
+
+def test_a_member_that_fails_is_reported_and_stops_nobody():
+    class Broken(AtOnce):
+        def run(self, seconds):
+            return NoVerdict("it broke")
+
+    found = verdict(plain=late(INTERPRETER), attempt=Broken)
+    assert found.outcome is Outcome.PASSED and found.notes == ("the engine `reduced` failed: it broke",)
+
+
+def test_a_member_without_memory_begins_again_after_the_plain_search():
+    attempts = []
+
+    class Greedy(AtOnce):
+        def run(self, seconds):
+            attempts.append(self)
+            self.pulse = Pulse(1 << 50)
+            return super().run(seconds) if len(attempts) > 1 else None
+
+    assert verdict(attempt=Greedy).outcome is Outcome.PASSED and len(set(attempts)) == 2
+
+
+def test_the_members_get_more_time_while_the_plain_search_grows():
+    policy = Policy()
+    assert policy.share(Progress(1000, 0, 30, 0, 0.0)) == policy.fraction
+    assert policy.fraction < policy.share(Progress(1000, 0, 30, 100, 0.0)) < 1
+    assert policy.share(Progress(1000, 0, 10**6, 1000, 0.0)) == policy.most
+
+
+@pytest.mark.parametrize(
+    ("line", "options", "needs"),
+    [
+        ("expect violated Low", Options(symmetry=True, budget=Budget(5)), False),
+        ("expect violated Low after 10 steps", Options(), True),
+        ("expect states 21", Options(), True),
+        *(("allow deadlock", each, True) for each in (Options(3), Options(symmetry=False), Options(hash_compact=True))),
+    ],
+)
+def test_counts_and_depths_need_the_plain_search(line, options, needs):
+    assert needs_plain_search(quorate.loads(COUNTER.format(LOW, line)).typed.instances[0], options) is needs
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("path", SPECS, ids=lambda path: path.stem)
+def test_no_verdict_of_the_gallery_depends_on_time(path):
+    alone = (
+        each.is_hunted or each.engine or needs_plain_search(each, Options()) for each in loaded(path).spec.instances
+    )
+    assert all(alone)
+
+
+# --- with processes
+
+TANKS = """spec Tanks
+order Tank
+message Drop
+network lossy, duplicating, reordering
+role Tank
+    durable level: 0..12 = 0
+    on Drop(m)
+        require level < 12
+        level := level + 1
+action rain
+    send Drop
+invariant Dry
+    forall t in Tank: t.level == 0
+invariant {}
+instance many
+    Tank = 12
+    allow deadlock
+"""
+
+
+@pytest.fixture
+def children(monkeypatch):
+    """The attempts of a check in which the members begin at once. None may leave a process or a file."""
+    attempts = []
+
+    class Noted(team.Attempt):
+        def __init__(self, question):
+            super().__init__(question)
+            attempts.append(self)
+
+    monkeypatch.setattr(team, "Attempt", Noted)
+    monkeypatch.setattr(checking, "POLICY", EAGER)
+    yield attempts
+    assert attempts and not any(os.path.exists(each._scratch.name) for each in attempts)
+    assert None not in [each._process.returncode for each in attempts]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("children")
+def test_the_command_announces_each_property_and_names_its_engine(tmp_path, monkeypatch, capsys):
+    monkeypatch.setenv("COLUMNS", "200")
+    monkeypatch.setattr(checking, "POLICY", replace(EAGER, members=(REDUCED,)))
+    (path := tmp_path / "tanks.spec").write_text(TANKS.format("Fits\n    forall t in Tank: t.level <= 12"))
+    assert run(("check", str(path), "--continue", "--memory", "2G", "--threads", "1")) == 1
+    out, err = capsys.readouterr()
+    assert "violated (engine native): Dry; still open: Fits" in err
+    assert "violated: Dry after 2 steps\n" in out and "engine reduced  holds in every reachable state" in out
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("children")
+def test_a_member_that_never_ends_holds_up_nobody():
+    """The reduced search evaluates the sum on all combinations of levels."""
+    spec = quorate.loads(TANKS.format("Fits\n    (sum t in Tank: t.level) < 144") + "    check Fits\n")
+    found = spec.check(memory=2 << 30, threads=1)
+    assert table(found) == {"Fits": ("violated", "hunt")} and found.outcome is Outcome.VIOLATED and not found.cut
