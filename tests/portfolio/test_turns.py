@@ -18,14 +18,14 @@ from quorate.explore.reference import INTERPRETER, up_to
 from quorate.portfolio import team
 from quorate.portfolio.attempt import NoVerdict, Pulse
 from quorate.portfolio.members import HUNT, REDUCED
-from quorate.portfolio.merge import Contradiction
+from quorate.portfolio.merge import Contradiction, Results
 from quorate.portfolio.policy import Policy, needs_plain_search
 from quorate.report.formats.cache import is_answer
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.text.exploration import answer, report
 from quorate.report.text.style import Look
 from quorate.support.budget import Budget
-from quorate.verdict import Assurance, Outcome, Status
+from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict
 
 from tests.portfolio.portfolios import EAGER, AtOnce, in_turns, late
 
@@ -170,6 +170,16 @@ def test_engines_that_contradict_each_other_are_an_error():
 
     with pytest.raises(Contradiction, match="differ on `Low`"):
         verdict(LOW, members=(replace(PROVES, solve=wrong),), plain=late(INTERPRETER))
+
+
+def test_a_run_beyond_the_bounds_overrules_liveness_within_them():
+    spec = quorate.loads(COUNTER.format("", "allow deadlock")).typed
+    open_ = PropertyResult("Ends", "liveness", Status.UNKNOWN)
+    within = replace(open_, status=Status.HOLDS, only_within_bounds=True)
+    plain = Verdict("Counter", "i", "native", Assurance.EXHAUSTIVE, (within,))
+    results = Results(spec.instances[0], Options(), (open_,))
+    results.add(HUNT, replace(plain, engine="hunt", properties=(replace(open_, status=Status.VIOLATED),)))
+    assert table(results.merged(plain, "", "", 0.0)) == {"Ends": ("violated", "hunt")}
 
 
 def test_an_interrupt_keeps_what_is_decided():

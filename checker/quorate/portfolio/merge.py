@@ -129,6 +129,8 @@ def _decided(parts: Sequence[Verdict]) -> dict[str, tuple[PropertyResult, Verdic
     for part in parts:
         for result in (p for p in part.properties if p.status is not Status.UNKNOWN and p.kind not in _ERRORS):
             before, other = found.get(result.name, (result, part))
+            if result.only_within_bounds and before.status is Status.VIOLATED:
+                continue  # the run goes beyond the bounds
             if before.status is not result.status:
                 raise Contradiction(
                     f"the engines `{other.engine}` and `{part.engine}` differ on `{result.name}` in `{part.spec}`, "
