@@ -23,7 +23,7 @@ from quorate.verdict import Verdict
 
 @frozen
 class Pulse:
-    """What a running child reports: the bytes that it uses, and the progress of its engine if that has begun."""
+    """The report of a running child: the bytes that it uses, and the progress of its engine if that has begun."""
 
     memory: int = 0
     progress: Progress | None = None

@@ -6,8 +6,8 @@
 3. The member that has had the least time is next.
 4. The members use the memory that the plain search does not need yet. If it is short, the largest one must wait until
    the plain search has ended.
-5. If the plain search runs out of memory, the members go on. A hunt does not end by itself, so at last it gets as much
-   time as all other engines have had.
+5. If the plain search runs out of memory, the members continue. A hunt does not end by itself, so if it is the last
+   one, it stops when it has had half of all time.
 6. All engines stop when every property is decided, or at the first unexpected violation.
 """
 

@@ -105,7 +105,7 @@ class Team:
             seat.close()
 
     def _accept(self, seat: Seat, end: Verdict | NoVerdict) -> None:
-        """A member goes on with the remaining properties if it has decided one that is new to it."""
+        """A member continues with the remaining properties if it has decided one that is new to it."""
         seat.has_given_up = True
         if isinstance(end, Verdict):
             own = {name for name, (_, part) in self.results.decided.items() if part.engine == end.engine}

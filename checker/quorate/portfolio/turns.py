@@ -43,7 +43,7 @@ class _Turns:
     has_begun: bool = False
     """Whether the moment of the plain search is over."""
     of_plain: dict[str, Decision] = field(default_factory=dict)
-    """What the plain search has decided, before it gives its verdict."""
+    """The results of the plain search that are known before its verdict."""
 
     def verdict(self) -> Verdict:
         plain = self._plain_verdict()
