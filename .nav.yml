@@ -35,6 +35,7 @@ nav:
       - docs/membership.md
       - docs/refinement.md
       - docs/html-reports.md
+      - docs/checking.md
       - docs/hunting.md
       - docs/steering.md
       - docs/reduction.md
