@@ -27,7 +27,9 @@ _REDUCED = replace(
 
 def turns_text(seed: int, number: int) -> str:
     """Specs of several kinds in turn."""
-    return (protocol_text, combined_text, spec_text, liveness_text)[number % 4](seed, number)
+    return (protocol_text, combined_text, protocol_text, spec_text, protocol_text, liveness_text)[number % 6](
+        seed, number
+    )
 
 
 def turns_agree(case: Case) -> Finding | None:
@@ -35,15 +37,15 @@ def turns_agree(case: Case) -> Finding | None:
 
     The members have their turns before the plain search begins, or after it has stopped. Some violations are expected.
     """
-    everything = Options(stop_at_first=False, threads=1)
+    chance = Random(case.text)
+    everything = Options(stop_at_first=False, threads=1, deadlock=chance.random() < 0.4)
     truth = check(case.spec, replace(case.decl, expected=()), everything, engine=up_to(MANY_STATES))
     if truth.cut:
         return case.skip(INCOMPLETE)
-    chance = Random(case.text)
     decl = replace(case.decl, expected=tuple(_expected(truth, case.decl, chance.choice([0.5, 1, 1]), chance)))
     options = replace(everything, stop_at_first=chance.random() < 0.6)
     members = chance.choice([(_REDUCED,), (_REDUCED, SHORT_HUNT), (SHORT_HUNT, _REDUCED)])
-    plain = chance.choice([up_to(3), late(up_to(3)), late(up_to(MANY_STATES))])
+    plain = chance.choice([up_to(1), late(up_to(1)), late(up_to(1)), late(up_to(MANY_STATES))])
     merged = in_turns(case.spec, decl, options, plain, *members)
     alone = check(case.spec, decl, options, engine=up_to(MANY_STATES))
     return _difference(case, truth, alone, merged)
@@ -73,8 +75,8 @@ def _difference(case: Case, truth: Verdict, alone: Verdict, merged: Verdict) -> 
             return Finding("turns", "status", f"{name}: {status.name} instead of {true[name].name}")
     if merged.assurance is Assurance.EXHAUSTIVE and Status.UNKNOWN in said.values():
         return Finding("turns", "assurance", "exhaustive with an open property")
-    if merged.outcome in (alone.outcome, Outcome.BUDGET):
-        return None
-    if merged.violations and any(len(claims(each)) < len(each.properties) for each in (truth, merged)):
-        return case.excuse(FAULT_IN_VIOLATED)
-    return Finding("turns", "outcome", f"{merged.outcome.name} instead of {alone.outcome.name}")
+    if merged.outcome not in (alone.outcome, Outcome.BUDGET):
+        if merged.violations and any(len(claims(each)) < len(each.properties) for each in (truth, merged)):
+            return case.excuse(FAULT_IN_VIOLATED)
+        return Finding("turns", "outcome", f"{merged.outcome.name} instead of {alone.outcome.name}")
+    return None
