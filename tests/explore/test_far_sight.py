@@ -157,3 +157,9 @@ instance short
 """
     found = result(verdict_of(text), "L")
     assert found.status is Status.UNKNOWN and "`traps`" in found.message
+
+
+@pytest.mark.parametrize("table", ["[b in Level -> b]", "{b in Level | true}"])
+def test_no_run_puts_off_a_fair_step_whose_parameter_has_all_elements(table: str) -> None:
+    text = f"{HEAD}{CLIMB}state marked: Set[Level] = {{}}\n{FINISH}".replace("b in marked", f"each in {{{table}}}")
+    assert result(verdict_of(text), "L").status is Status.HOLDS

@@ -144,11 +144,17 @@ class _Confirmation:
     def fair(self, run: RepeatedRun, start: int, front: Sequence[float] | None) -> str:
         """Checks that the run violates the property, and is fair from a state on. Returns advice.
 
-        Steps about elements from `front` on can still be taken later. Raises NotARun.
+        Steps about elements from `front` on can still be taken later, unless a parameter is a table that extends to
+        the end of an order: no run gets past that. Raises NotARun.
         """
+        system = run.system
 
         def is_due(group: Group) -> bool:
-            return front is None or all(at < front[order] for order, at in run.system.parameters(group).elements)
+            elements, action = system.parameters(group).elements, system.bounds.spec.actions[group[0]]
+            if front is None or all(at < front[order] for order, at in elements):
+                return True
+            has_table = any(system.is_table(parameter.type) for parameter in action.fair_parameters)
+            return has_table and any(at + 1 == system.sizes[order] for order, at in elements)
 
         loop = loop_of(run.system.steps, Run(run.states[0], tuple(run.steps)), start, run.view.violation, is_due)
         return advice(run.system.interpreter, loop)
