@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -115,7 +116,6 @@ def test_induction_reports_violation_in_the_base_case() -> None:
 @pytest.mark.parametrize("path", one_in(4, BOUNDED), ids=lambda path: path.stem)
 def test_mutant_is_not_inductive(path: Path) -> None:
     mutant = load_source(load_mutant(path).source).spec
-    everything = mutant.instances[0]
-    everything = type(everything)(**{**everything.__dict__, "only": None})
+    everything = replace(mutant.instances[0], only=None)
     found = prove_instance(growing(mutant), everything, 1, 20.0)
     assert found.assurance in (Assurance.INCONCLUSIVE, Assurance.VIOLATED)
