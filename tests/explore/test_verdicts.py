@@ -420,3 +420,19 @@ def test_the_variable_without_an_initial_value_is_named() -> None:
     text = "constant N: Int\nstate ok: Bool = any\nstate slot: 1..N = any\ninvariant I\n    ok\ninstance i\n    N = 0\n"
     with pytest.raises(SpecError, match="`slot` has no possible initial value"):
         verdict_of(text)
+
+
+@pytest.mark.parametrize("limit", [2, 9])
+def test_an_error_is_not_the_expected_violation_of_a_property_with_its_name(limit) -> None:
+    text = f"""
+state x: 0..3 = 0
+action up
+    x := x + 1
+invariant Range
+    x < {limit}
+invariant Other
+    x >= 0
+instance one
+    expect violated Range
+"""
+    assert [p.kind for p in verdict_of(text).failures] == ["range"]

@@ -25,7 +25,7 @@ def expectations(
     up_to_symmetry: bool = False,
 ) -> tuple[Expectation, ...]:
     """All expectations of the instance, in order. `complete`: the search covered all states."""
-    by_name = {result.name: result for result in results}
+    by_name = {result.name: result for result in results if not result.is_error}
 
     def counted(expected: ir.ExpectStates) -> Expectation:
         met = states == expected.count if complete else False if states > expected.count else None

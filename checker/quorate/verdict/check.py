@@ -31,6 +31,11 @@ class PropertyResult:
     only_within_bounds: bool = False
     vacuous: bool = False
 
+    @property
+    def is_error(self) -> bool:
+        """Whether it is about an operation that fails, and not about a declared property."""
+        return self.kind in ("undefined", "range")
+
 
 @frozen
 class ActionCount:
@@ -152,9 +157,10 @@ class Verdict:
 
     @property
     def failures(self) -> tuple[PropertyResult, ...]:
-        """The violations that the instance does not expect."""
+        """The violations that the instance does not expect. A property can have the name of an error."""
         expected = {e.about for e in self.expectations if e.met}
-        return tuple(p for p in self.violations if p.name not in expected)
+        declared = {p.name for p in self.properties if not p.is_error}
+        return tuple(p for p in self.violations if p.name not in expected or (p.is_error and p.name in declared))
 
     @property
     def outcome(self) -> Outcome:
