@@ -69,7 +69,7 @@ def check_instance(
     if may_hunt and engine == "auto" and decl.engine in (None, "auto") and not needs_plain_search(decl, options):
         from quorate.portfolio.turns import take_turns
 
-        return take_turns(spec, decl, options, progress, chosen, POLICY)
+        return take_turns(spec, decl, options, progress, chosen, POLICY.for_instance(decl, options))
     return check(spec, decl, options, progress, engine=advised)
 
 

@@ -147,7 +147,7 @@ def test_a_lemma_cannot_spoil_the_invariants():
 def test_the_check_goes_on_after_a_violation_as_the_plain_search_does(line, options, outcome, small):
     found = verdict(LOW, f"allow deadlock\n    {line}", (FINDS, PROVES), options=options)
     assert (found.outcome, table(found)["Small"][0], found.cut) == (outcome, small, "")
-    assert table(found)["Low"] == ("violated", "hunt")
+    assert table(found)["Low"] == ("violated", "hunt" if small == "unknown" else "reduced")  # which finds it again
 
 
 def test_a_known_unreachable_property_does_not_end_the_check():
@@ -299,3 +299,22 @@ def test_a_member_that_never_ends_holds_up_nobody():
     spec = quorate.loads(TANKS.format("Fits\n    (sum t in Tank: t.level) < 144") + "    check Fits\n")
     found = spec.check(memory=2 << 30, threads=1)
     assert table(found) == {"Fits": ("violated", "hunt")} and found.outcome is Outcome.VIOLATED and not found.cut
+
+
+def test_a_member_keeps_the_ghosts_of_a_violated_property():
+    ghost = "ghost count: 0..12 = 0\nafter up\n    count := count + 1\ninvariant Few\n    count < 3"
+    found = verdict(ghost, "allow deadlock\n    expect violated Few")
+    assert [p.kind for p in found.failures] == ["range"]
+
+
+def test_only_exhaustive_engines_take_turns_if_a_violation_is_expected():
+    (plain,), (expecting,) = (
+        quorate.loads(COUNTER.format(LOW, x)).typed.instances for x in ("", "expect violated Low")
+    )
+    assert Policy().for_instance(plain, Options()).members == (REDUCED, HUNT)
+    assert Policy().for_instance(expecting, Options()).members == (REDUCED,)
+    assert Policy().for_instance(plain, Options(known=frozenset({"Low"}))).members == (REDUCED,)
+
+
+def test_an_expected_run_of_a_member_is_not_called_shortest():
+    assert "a shorter run may exist" in answer(verdict(LOW, "allow deadlock\n    expect violated Low"))[0]

@@ -34,7 +34,7 @@ class Member:
 
 @frozen
 class Question:
-    """The properties of an instance that a member must decide. It stops at the first violation, to report it."""
+    """The properties of an instance that a member must decide. It stops at the first new violation, to report it."""
 
     member: Member
     spec: ir.Spec
@@ -45,7 +45,7 @@ class Question:
     def answer(self, progress: OnProgress) -> Verdict:
         """Raises SpecError if the member cannot work on this instance."""
         decl = replace(self.decl, only=self.names, expected=(), implied_deadlock=False)
-        options = replace(self.options, stop_at_first=True, known=frozenset())
+        options = replace(self.options, stop_at_first=True)
         return self.member.solve(self.spec, decl, options, progress)
 
 

@@ -13,7 +13,6 @@ from quorate.language import ir
 from quorate.portfolio.members import Member
 from quorate.verdict import Assurance, Contribution, Cut, PropertyResult, Status, Verdict
 
-_ERRORS = ("undefined", "range")
 _UNIVERSAL = (Status.HOLDS, Status.UNREACHED)
 
 
@@ -63,7 +62,7 @@ class Results:
             if isinstance(each, ir.ExpectViolated | ir.ExpectUnreachable):
                 excused.add((each.name, Status.VIOLATED if isinstance(each, ir.ExpectViolated) else Status.UNREACHED))
         violations = (p for part in self.parts for p in part.violations)
-        return any(p.kind in _ERRORS or (p.name, p.status) not in excused for p in violations)
+        return any(p.is_error or (p.name, p.status) not in excused for p in violations)
 
     @property
     def is_conclusive(self) -> bool:
@@ -83,7 +82,7 @@ class Results:
         results = tuple(result for result, _ in taken)
         shares = [(part, tuple(p.name for p, source in taken if source is part)) for part in (plain, *self.parts)]
         used = [part for part, names in shares if names]
-        has_error = any(p.kind in _ERRORS for p in results)
+        has_error = any(p.is_error for p in results)
         complete = [part for part in whole.parts if _is_complete(part) and not has_error]
         lead = (complete or [part for part in used if part.violations] or [plain])[-1]
         is_decided = whole.is_conclusive and all(p.name in whole.decided for p in self.wanted)
@@ -108,7 +107,7 @@ class Results:
 
     def _taken(self, plain: Verdict) -> list[tuple[PropertyResult, Verdict | None]]:
         """The result for each property and for an undefined operation, with the verdict that says something of it."""
-        errors = [(p, part) for part in self.parts for p in part.properties if p.kind in _ERRORS][-1:]
+        errors = [(p, part) for part in self.parts for p in part.properties if p.is_error][-1:]
         known: dict[str, tuple[PropertyResult, Verdict | None]] = {
             **{p.name: (p, None) for p in (*self.wanted, *plain.properties) if p.status is Status.UNKNOWN},
             **{p.name: (p, part) for part in self.parts for p in part.doubts},
@@ -127,7 +126,7 @@ def _decided(parts: Sequence[Verdict]) -> dict[str, tuple[PropertyResult, Verdic
     """The shortest run wins, or else the later verdict: that of the plain search, or one about more properties."""
     found: dict[str, tuple[PropertyResult, Verdict]] = {}
     for part in parts:
-        for result in (p for p in part.properties if p.status is not Status.UNKNOWN and p.kind not in _ERRORS):
+        for result in (p for p in part.properties if p.status is not Status.UNKNOWN and not p.is_error):
             before, other = found.get(result.name, (result, part))
             if result.only_within_bounds and before.status is Status.VIOLATED:
                 continue  # the run goes beyond the bounds

@@ -13,6 +13,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from math import exp, log
 
 from quorate.explore.problem import Options
@@ -36,6 +37,11 @@ class Policy:
     """The seconds in which the members can report their findings, after an interrupt or at the time limit."""
     least_memory: int = 100 << 20
     """The bytes that must be free for a member to begin."""
+
+    def for_instance(self, decl: ir.InstanceDecl, options: Options) -> Policy:
+        """The policy without a hunt if a violation is expected: its run says nothing about errors in other runs."""
+        expects = options.known or any(isinstance(each, ir.ExpectViolated) for each in decl.expected)
+        return replace(self, members=tuple(each for each in self.members if each.is_exhaustive or not expects))
 
     def share(self, now: Progress) -> float:
         """The seconds that the members may have for each second of a plain search that has come this far.

@@ -22,6 +22,7 @@ class Seat:
     seconds: float = 0.0
     attempt: Attempt | None = None
     names: tuple[str, ...] = ()
+    decided: frozenset[str] = frozenset()
     has_given_up: bool = False
     lacks_memory: bool = False
 
@@ -70,7 +71,8 @@ class Team:
         try:
             if seat.attempt is None:
                 seat.names, options = self._question(seat.member, open_), self.results.options
-                options = replace(options, budget=Budget(memory=options.budget.memory_left))
+                known = frozenset(name for name, (p, _) in self.results.decided.items() if p.status is Status.VIOLATED)
+                options = replace(options, budget=Budget(memory=options.budget.memory_left), known=known)
                 seat.attempt = Attempt(Question(seat.member, self.spec, self.results.decl, seat.names, options))
             end = seat.attempt.run(seconds)
         except (OSError, RecursionError) as error:
@@ -108,21 +110,23 @@ class Team:
         """A member continues with the remaining properties if it has decided one that is new to it."""
         seat.has_given_up = True
         if isinstance(end, Verdict):
-            own = {name for name, (_, part) in self.results.decided.items() if part.engine == end.engine}
             self.results.add(seat.member, end)
             decided = {p.name for p in self.results.parts[-1].properties if p.status is not Status.UNKNOWN}
             seat.lacks_memory = end.cut == "memory"
-            seat.has_given_up = not seat.lacks_memory and decided.intersection(seat.names) <= own
+            seat.has_given_up = not seat.lacks_memory and decided.intersection(seat.names) <= seat.decided
+            seat.decided |= decided
         seat.close()
 
     def _question(self, member: Member, open_: Collection[str]) -> tuple[str, ...]:
         """The properties of the first stage that has an open one.
 
-        Those that hold stay in it, so that the last search covers all of them together.
+        For an exhaustive member, the decided claims stay in it. So its last search covers all of them together, with
+        the ghost state that they read.
         """
-        holds = {name for name, (result, _) in self.results.decided.items() if result.status is Status.HOLDS}
         for kinds in member.stages:
-            names = [p.name for p in self.results.wanted if p.kind in kinds]
-            if any(name in open_ for name in names):
-                return tuple(name for name in names if name in open_ or (member.is_exhaustive and name in holds))
+            stage = [p for p in self.results.wanted if p.kind in kinds]
+            if any(p.name in open_ for p in stage):
+                return tuple(
+                    p.name for p in stage if p.name in open_ or (member.is_exhaustive and p.kind != "reachable")
+                )
         return ()

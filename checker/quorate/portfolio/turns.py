@@ -80,6 +80,7 @@ class _Turns:
             self.of_plain[names[subject]] = Decision(names[subject], seen if found else unseen, engine)
 
         def report(now: Progress) -> None:
+            self.of_plain.clear()  # a search that starts again with more room has to find them again
             for subject in names.keys() & {problem.subjects[number] for number in now.found}:
                 note(subject, "native", found=True)
             self._pause(now)
@@ -115,7 +116,7 @@ class _Turns:
         """Let the members go on after the plain search was cut short. The result is why the work has ended."""
         self.has_begun = True
         try:
-            if cut not in ("time", "interrupted"):
+            if cut != "interrupted":
                 self._go_on()
                 cut = "time" if self.options.budget.is_late else cut
         except STOPS as stop:

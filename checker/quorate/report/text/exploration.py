@@ -57,9 +57,8 @@ def instance(verdict: Verdict) -> str:
 
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
-    how = " or ".join(
-        dict.fromkeys(filter(None, (_manner(p, verdict) for p in verdict.failures or verdict.violations)))
-    )
+    runs = (p for p in verdict.failures or verdict.violations if p.status is Status.VIOLATED)
+    how = " or ".join(dict.fromkeys(filter(None, (_manner(p, verdict) for p in runs))))
     longer = f"; the search is {how}, so a shorter run may exist" if how else ""
     if verdict.failures:
         return f"violated: {_listed(verdict.failures)}{longer}", "bad"
@@ -69,7 +68,7 @@ def answer(verdict: Verdict) -> Cell:
         return f"nothing to check: the spec has no properties; {_states(verdict)}", "warn"
     violated = any(result.status is Status.VIOLATED for result in verdict.violations)
     found = f"{'violated ' if violated else ''}as expected: {_listed(verdict.violations)}"
-    expected = f"{found}; " if verdict.violations else ""
+    expected = f"{found}{longer * bool(verdict.contributions)}; " if verdict.violations else ""
     no_other = "no other violation" if violated else "no violation"
     match verdict.assurance:
         case Assurance.VIOLATED:
