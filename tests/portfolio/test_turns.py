@@ -312,8 +312,19 @@ def test_only_exhaustive_engines_take_turns_if_a_violation_is_expected():
         quorate.loads(COUNTER.format(LOW, x)).typed.instances for x in ("", "expect violated Low")
     )
     assert Policy().for_instance(plain, Options()).members == (REDUCED, HUNT)
-    assert Policy().for_instance(expecting, Options()).members == (REDUCED,)
-    assert Policy().for_instance(plain, Options(known=frozenset({"Low"}))).members == (REDUCED,)
+    for decl, known in ((expecting, ()), (plain, ["Low"])):
+        (member,) = Policy().for_instance(decl, Options(known=frozenset(known))).members
+        assert member.is_exhaustive and ["lemma" in stage for stage in member.stages] == [True]
+
+
+def test_the_expected_run_of_a_member_does_not_hide_an_earlier_error():
+    def solve(spec, decl, options, progress):
+        without_error = replace(spec, actions=spec.actions[:1])
+        return PROVES.solve(without_error, decl, options, progress)
+
+    more = f"{LOW}\naction slip\n    require x == 3\n    x := 21"
+    line, member = "allow deadlock\n    check Low\n    expect violated Low", replace(PROVES, solve=solve)
+    assert [p.kind for p in verdict(more, line, (member,), late(INTERPRETER)).failures] == ["range"]
 
 
 def test_an_expected_run_of_a_member_is_not_called_shortest():

@@ -55,8 +55,10 @@ class Results:
     @property
     def has_failed(self) -> bool:
         """Whether there is a violation that ends the check."""
-        if not self.options.stop_at_first:
-            return False
+        return self.options.stop_at_first and self._is_unexpected
+
+    @property
+    def _is_unexpected(self) -> bool:
         excused = {(name, status) for name in self.options.known for status in (Status.VIOLATED, Status.UNREACHED)}
         for each in self.decl.expected:
             if isinstance(each, ir.ExpectViolated | ir.ExpectUnreachable):
@@ -66,8 +68,8 @@ class Results:
 
     @property
     def is_conclusive(self) -> bool:
-        """Whether there is a violation or a complete search. Witnesses alone do not exclude an undefined operation."""
-        return any(part.violations or _is_complete(part) for part in self.parts)
+        """Whether no error that is still to be found could change the outcome."""
+        return self._is_unexpected or any(map(_is_complete, self.parts))
 
     def merged(self, plain: Verdict, cut: Cut, reason: str, seconds: float) -> Verdict:
         """The verdict of all engines. `cut` and `reason` say why the work ended, in case that something is open.
@@ -85,7 +87,8 @@ class Results:
         has_error = any(p.is_error for p in results)
         complete = [part for part in whole.parts if _is_complete(part) and not has_error]
         lead = (complete or [part for part in used if part.violations] or [plain])[-1]
-        is_decided = whole.is_conclusive and all(p.name in whole.decided for p in self.wanted)
+        has_result = whole.is_conclusive or any(part.violations for part in whole.parts)  # not only witnesses
+        is_decided = has_result and all(p.name in whole.decided for p in self.wanted)
         verdict = replace(
             lead,
             assurance=Assurance.INCONCLUSIVE,

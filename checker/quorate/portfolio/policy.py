@@ -39,9 +39,12 @@ class Policy:
     """The bytes that must be free for a member to begin."""
 
     def for_instance(self, decl: ir.InstanceDecl, options: Options) -> Policy:
-        """The policy without a hunt if a violation is expected: its run says nothing about errors in other runs."""
-        expects = options.known or any(isinstance(each, ir.ExpectViolated) for each in decl.expected)
-        return replace(self, members=tuple(each for each in self.members if each.is_exhaustive or not expects))
+        """The policy for an instance. If it expects a violation, only a complete search of all claims can end the
+        plain one: a run to that violation says nothing about errors in other runs."""
+        if not options.known and not any(isinstance(each, ir.ExpectViolated) for each in decl.expected):
+            return self
+        exhaustive = (each for each in self.members if each.is_exhaustive)
+        return replace(self, members=tuple(replace(each, stages=each.stages[-1:]) for each in exhaustive))
 
     def share(self, now: Progress) -> float:
         """The seconds that the members may have for each second of a plain search that has come this far.
