@@ -9,12 +9,13 @@ from textwrap import indent
 
 import pytest
 from catalogue import one_in, sample
+from quorate.engines import engine
 from quorate.explore.problem import Options
 from quorate.explore.reference import explore as interpreted
 from quorate.native.build import find_compiler
 from quorate.native.engine import explore
 
-from tests.explore.exploring import first, spec_of
+from tests.explore.exploring import first, spec_of, verdict_of
 from tests.native.agreeing import assert_symmetry_changes_nothing, question_of, summarise
 
 pytestmark = pytest.mark.skipif(find_compiler() is None, reason="no C compiler")
@@ -270,3 +271,22 @@ def effect_cases() -> list[object]:
 def test_effects(body: str, effect: str) -> None:
     statements = indent(effect.replace(" / ", "\n"), "    ")
     agree(body.format(statements) + INSTANCE + "    allow deadlock\n")
+
+
+def test_terminal_is_evaluated_after_a_deadlock_was_found() -> None:
+    text = """
+state x: 0..9 = 0
+state seen: Bool? = none
+action up
+    require x < 5
+    x := x + 1
+action halt
+    require x == 0
+    x := 9
+terminal
+    x == 5 and the seen
+instance one
+    expect violated Deadlock
+    expect states 7
+"""
+    assert [p.kind for p in verdict_of(text, engine("native")).failures] == ["undefined"]

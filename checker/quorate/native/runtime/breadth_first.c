@@ -122,7 +122,7 @@ static inline void expand_state(Worker *w, const State *s)
     w->cuts = 0;
     w->failed = false;
     expand_protocol(w, s);
-    if (w->steps == steps && !(w->cuts & ~(uint64_t)LAST_NODES) && !w->failed && wanted(w, DEADLOCK) && !terminal(w, s))
+    if (w->steps == steps && !(w->cuts & ~(uint64_t)LAST_NODES) && !w->failed && !terminal(w, s) && wanted(w, DEADLOCK))
         keep_finding(w, DEADLOCK, IN_EXPANDED, s, UINT32_MAX, NULL);
     expand_faults(w, s);
     if (w->cuts) check_beyond(w, s);
