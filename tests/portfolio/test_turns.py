@@ -329,3 +329,9 @@ def test_the_expected_run_of_a_member_does_not_hide_an_earlier_error():
 
 def test_an_expected_run_of_a_member_is_not_called_shortest():
     assert "a shorter run may exist" in answer(verdict(LOW, "allow deadlock\n    expect violated Low"))[0]
+
+
+def test_an_expected_run_does_not_pass_if_the_plain_search_is_cut_short():
+    found = verdict(LOW, "allow deadlock\n    check Low\n    expect violated Low")
+    assert found.outcome is Outcome.BUDGET and not is_answer(found)
+    assert answer(found)[0].endswith("not decided: undefined operations")

@@ -87,7 +87,7 @@ class Results:
         has_error = any(p.is_error for p in results)
         complete = [part for part in whole.parts if _is_complete(part) and not has_error]
         lead = (complete or [part for part in used if part.violations] or [plain])[-1]
-        has_result = whole.is_conclusive or any(part.violations for part in whole.parts)  # not only witnesses
+        has_result = whole.is_conclusive or not plain.cut
         is_decided = has_result and all(p.name in whole.decided for p in self.wanted)
         verdict = replace(
             lead,

@@ -56,10 +56,14 @@ class Policy:
 
 
 def needs_plain_search(decl: ir.InstanceDecl, options: Options) -> bool:
-    """Whether the instance or an option asks for something that only the plain search gives."""
+    """Whether the instance or an option asks for something that only the plain search gives.
+
+    After an expected deadlock, only the plain search still evaluates `terminal`.
+    """
     counts = any(
-        isinstance(each, ir.ExpectStates) or (isinstance(each, ir.ExpectViolated) and each.steps is not None)
+        isinstance(each, ir.ExpectStates)
+        or (isinstance(each, ir.ExpectViolated) and (each.steps is not None or each.name == "Deadlock"))
         for each in decl.expected
     )
     bounded = options.depth is not None or options.states is not None
-    return counts or bounded or options.symmetry is False or options.hash_compact
+    return counts or bounded or "Deadlock" in options.known or options.symmetry is False or options.hash_compact

@@ -137,7 +137,7 @@ class Verdict:
     def source(self, result: PropertyResult) -> Contribution:
         """The search that decided a property. For an open one, it is the search that the verdict describes."""
         own = Contribution(self.engine, (), self.census, self.seed)
-        return next((each for each in self.contributions if result.name in each.decided), own)
+        return next((each for each in reversed(self.contributions) if result.name in each.decided), own)
 
     @property
     def violations(self) -> tuple[PropertyResult, ...]:

@@ -107,7 +107,7 @@ def _is_partly_decided(verdict: Verdict) -> bool:
 
 
 def _undecided(verdict: Verdict) -> str:
-    return some_names([p.name for p in verdict.properties if p.status is Status.UNKNOWN])
+    return some_names([p.name for p in verdict.properties if p.status is Status.UNKNOWN] or ["undefined operations"])
 
 
 def some_names(names: Sequence[str]) -> str:
