@@ -104,7 +104,8 @@ class Results:
                 if names or part.cut or part is lead
             ),
         )
-        if verdict.failures or (is_decided and not complete):
+        is_new = any(p.name not in self.options.known for p in verdict.failures)
+        if is_new or (is_decided and (verdict.failures or not complete)):
             return replace(verdict, assurance=Assurance.VIOLATED, reason="")
         return replace(verdict, assurance=Assurance.EXHAUSTIVE, reason="") if is_decided else verdict
 
