@@ -135,6 +135,12 @@ def test_a_known_undefined_operation_is_inconclusive(project: Project) -> None:
     assert found.message == "some properties were not decided, apart from the known violation"
 
 
+def test_a_known_error_is_inconclusive_also_if_no_property_is_open(project: Project) -> None:
+    text = "spec A\nstate x: 0..3 = 0\naction up\n    x := x + 1\nreachable One\n    x == 1\ninstance i\n"
+    project.write("a.spec", text + "    allow deadlock\n")
+    assert result("a.spec", VerdictCache(None), "a.spec:i").outcome is Outcome.UNKNOWN
+
+
 def test_a_known_violation_is_reported_as_known(project: Project) -> None:
     project.write("a.spec", BROKEN)
     assert result("a.spec", VerdictCache(None), "a.spec:two:Alone").outcome is Outcome.KNOWN

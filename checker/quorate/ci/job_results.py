@@ -51,6 +51,8 @@ def _assessed(settings: ProjectSettings, job: Job, result: Result, verdict: Verd
     # A known violation is treated as expected. All other properties must still hold.
     rest = tuple(Expectation(f"violated {name}", True, about=name) for name in known)
     outcome = replace(verdict, expectations=(*verdict.expectations, *rest)).outcome
+    if outcome is Outcome.PASSED and any(p.is_error for p in verdict.failures):  # it has ended the search
+        outcome = Outcome.UNKNOWN
     if outcome is Outcome.PASSED and (lack := _lack(job.limits, verdict)):
         message = f"{lack}, but the settings require {job.limits.assurance}"
         return replace(result, outcome=Outcome.WEAK, known=known, message=message)

@@ -55,6 +55,6 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
 
 
 def _known(spec: Spec, job: Job) -> frozenset[str]:
-    """The properties with a known violation."""
-    names = [*(p.name for p in spec.claims), "Deadlock"]
+    """The properties with a known violation, and the known errors."""
+    names = [*(p.name for p in spec.claims), "Deadlock", "Range", "Undefined"]
     return frozenset(name for name in names if any(fnmatchcase(name, pattern) for pattern in job.known))

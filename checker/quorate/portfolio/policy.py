@@ -58,7 +58,8 @@ class Policy:
 def needs_plain_search(decl: ir.InstanceDecl, options: Options) -> bool:
     """Whether the instance or an option asks for something that only the plain search gives.
 
-    After an expected deadlock, only the plain search still evaluates `terminal`.
+    After an expected deadlock, only the plain search still evaluates `terminal`. A known error ends each search, so
+    only the plain one shows whether a new violation comes before it.
     """
     counts = any(
         isinstance(each, ir.ExpectStates)
@@ -66,4 +67,5 @@ def needs_plain_search(decl: ir.InstanceDecl, options: Options) -> bool:
         for each in decl.expected
     )
     bounded = options.depth is not None or options.states is not None
-    return counts or bounded or "Deadlock" in options.known or options.symmetry is False or options.hash_compact
+    excused = not options.known.isdisjoint(("Deadlock", "Range", "Undefined"))
+    return counts or bounded or excused or options.symmetry is False or options.hash_compact
