@@ -132,7 +132,7 @@ def _names(spec: ir.Spec, job: Job) -> dict[str, int]:
     if not decl.allow_deadlock and (finds_deadlocks if decl.only is None else "Deadlock" in decl.only):
         lines["Deadlock"] = decl.span.line
     if decl.is_hunted or job.limits.hunt:  # a hunt decides only what it looks for
-        sought = {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)}
+        sought = set(decl.expected_violations)
         named = decl.only or () if decl.is_hunted else ()
         sought |= {p.name for p in spec.properties if p.kind == "reachable" and p.name in named}
         lines = {name: line for name, line in lines.items() if name in sought}

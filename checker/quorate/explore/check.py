@@ -25,7 +25,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
-from quorate.language.liveness import without_liveness
+from quorate.language.liveness import checked_liveness, without_liveness
 from quorate.language.senders import never_lost
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict
@@ -49,7 +49,7 @@ def check(
         check_ghost_start(spec, decl)
         (interpreter, remarks), whole = (
             interpreter_of(without_liveness(spec), decl, options),
-            bool(_liveness(spec, decl)),
+            bool(checked_liveness(spec, decl)),
         )
         question = wanted = problem(interpreter, options, whole=whole)
         if Preserves.DEADLOCKS not in engine.preserves:
@@ -69,16 +69,11 @@ def check(
 # --- liveness ---------------------------------------------------------------------------------------
 
 
-def _liveness(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Liveness, ...]:
-    """The liveness properties that the instance checks."""
-    return tuple(p for p in spec.liveness if decl.only is None or p.name in decl.only)
-
-
 def _liveness_results(
     spec: ir.Spec, decl: ir.InstanceDecl, engine: Engine, answer: Answer, options: Options, progress: OnProgress
 ) -> LivenessResults:
     """The results for liveness properties. They can only be decided if the search covered all states."""
-    wanted = _liveness(spec, decl)
+    wanted = checked_liveness(spec, decl)
     if not wanted:
         return LivenessResults(())
     if (runs := engine.fair_runs) is None or Preserves.FAIRNESS not in answer.preserves:

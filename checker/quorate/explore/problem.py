@@ -175,7 +175,7 @@ def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) 
     violations = {goal.name: i for i, goal in enumerate(goals) if goal.is_violation}
     if deadlock:
         violations["Deadlock"] = DEADLOCK
-    expected = options.known | {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)}
+    expected = options.known | decl.expected_violations
     unexpected = frozenset(subject for name, subject in violations.items() if name not in expected)
     # If every violation is expected, the search ends when all violations and all witnesses are found.
     witnesses = (i for i, goal in enumerate(goals) if goal.kind == "reachable")

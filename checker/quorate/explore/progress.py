@@ -49,8 +49,8 @@ class Decision:
 class Progress:
     """The progress of a running search. `stage` says where a steered search is. `warning` is to be shown once.
 
-    `found`: the positions in `Problem.subjects` of the findings so far, if the engine tells them. When several engines
-    take turns, `decided` has their results so far, and `open` the names of the other properties.
+    `found`: the positions in `Problem.subjects` of the findings so far, if the engine reports them. When several
+    engines take turns, `decided` has their results so far, and `open` the names of the other properties.
     """
 
     states: int

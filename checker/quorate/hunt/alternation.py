@@ -26,7 +26,7 @@ def with_liveness(
     decl = question.interpreter.instance.decl
     fair = LivenessHunt(spec, decl, plan, options, progress)
     names = {property_.name for property_ in fair.properties}
-    expected = options.known | {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)}
+    expected = options.known | decl.expected_violations
 
     def has_enough(*, of_safety: bool) -> bool:
         if options.stop_at_first and fair.violated.keys() - expected:

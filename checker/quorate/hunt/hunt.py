@@ -22,7 +22,7 @@ from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
-from quorate.language.liveness import without_liveness
+from quorate.language.liveness import checked_liveness, without_liveness
 from quorate.language.specialise import for_instance
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Budget
@@ -47,7 +47,7 @@ def hunt(
 
     Raises SpecError if the instance cannot be made finite or cannot be compiled (Q0714).
     """
-    return _hunted(spec, decl, plan, options or Options(), progress, witnesses, liveness_names(spec, decl))
+    return _hunted(spec, decl, plan, options or Options(), progress, witnesses, _liveness_names(spec, decl))
 
 
 def as_expected(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress = None) -> Verdict:
@@ -56,14 +56,13 @@ def as_expected(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress
     It looks for fair runs only if the instance expects one.
     """
     budget = options.budget if options.budget.seconds else Budget(EXPECTED_TIMEOUT, options.budget.memory)
-    liveness = liveness_names(spec, decl)
-    liveness = liveness if liveness & _expected(decl) else frozenset()
+    liveness = _liveness_names(spec, decl)
+    liveness = liveness if liveness & decl.expected_violations else frozenset()
     return _hunted(spec, decl, Hunt(), replace(options, budget=budget), progress, (), liveness)
 
 
-def liveness_names(spec: ir.Spec, decl: ir.InstanceDecl) -> frozenset[str]:
-    """The liveness properties that the instance checks."""
-    return frozenset(p.name for p in spec.liveness if decl.only is None or p.name in decl.only)
+def _liveness_names(spec: ir.Spec, decl: ir.InstanceDecl) -> frozenset[str]:
+    return frozenset(p.name for p in checked_liveness(spec, decl))
 
 
 def _hunted(
@@ -138,16 +137,12 @@ def _subjects(question: Problem) -> dict[str, int]:
     return {goal.name: i for i, goal in enumerate(question.goals)} | deadlock
 
 
-def _expected(decl: ir.InstanceDecl) -> set[str]:
-    return {e.name for e in decl.expected if isinstance(e, ir.ExpectViolated)}
-
-
 def _asked(question: Problem, options: Options, witnesses: Collection[str], liveness: Collection[str]) -> set[str]:
     """The names of what was asked for; see `question_for`."""
     decl = question.interpreter.instance.decl
     reachable = {goal.name for goal in question.goals if not goal.is_violation}
     violations = (_subjects(question).keys() - reachable).union(liveness)
-    asked = _expected(decl) & violations
+    asked = violations & decl.expected_violations
     if asked:
         unreachable = {e.name for e in decl.expected if isinstance(e, ir.ExpectUnreachable)}
         asked |= reachable.intersection(decl.only or ()) - unreachable
@@ -170,7 +165,7 @@ def verdict_of(
 
 def concluded(verdict: Verdict, decl: ir.InstanceDecl) -> Verdict:
     """The verdict without the expectations that a hunt cannot decide. It passes if it has found what was asked for."""
-    expected = _expected(decl)
+    expected = decl.expected_violations
     checked = {p.name for p in verdict.properties}
     wanted = tuple(e for e in verdict.expectations if e.met is not None or e.about in expected & checked)
     verdict = replace(verdict, expectations=wanted)

@@ -37,6 +37,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language.endless import endless_orders
+from quorate.language.liveness import checked_liveness
 from quorate.native.engine import EVERY
 from quorate.native.fair_goals import FairGoals
 from quorate.native.kernels import MOST_ROOM, compiling
@@ -143,7 +144,7 @@ class LivenessHunt:
     violated: dict[str, PropertyResult] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        self.properties = [p for p in self.spec.liveness if self.decl.only is None or p.name in self.decl.only]
+        self.properties = checked_liveness(self.spec, self.decl)
         self._refused: Sequence[PropertyResult] = ()
         self._hunted: list[_HuntedProperty] | None = None
 

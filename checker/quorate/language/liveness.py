@@ -57,6 +57,11 @@ def with_weak_copies(spec: ir.Spec) -> ir.Spec:
     return replace(spec, actions=(*spec.actions, *copies))
 
 
+def checked_liveness(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Liveness, ...]:
+    """The liveness properties that the instance checks."""
+    return tuple(p for p in spec.liveness if decl.only is None or p.name in decl.only)
+
+
 def without_liveness(spec: ir.Spec) -> ir.Spec:
     """The spec without liveness properties, their proofs, and fairness. All other properties keep their meaning."""
     return replace(

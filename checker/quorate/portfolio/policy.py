@@ -41,7 +41,7 @@ class Policy:
     def for_instance(self, decl: ir.InstanceDecl, options: Options) -> Policy:
         """The policy for an instance. If it expects a violation, only a complete search of all claims can end the
         plain one: a run to that violation says nothing about errors in other runs."""
-        if not options.known and not any(isinstance(each, ir.ExpectViolated) for each in decl.expected):
+        if not options.known and not decl.expected_violations:
             return self
         exhaustive = (each for each in self.members if each.is_exhaustive)
         return replace(self, members=tuple(replace(each, stages=each.stages[-1:]) for each in exhaustive))
@@ -62,10 +62,9 @@ def needs_plain_search(decl: ir.InstanceDecl, options: Options) -> bool:
     only the plain one shows whether a new violation comes before it.
     """
     counts = any(
-        isinstance(each, ir.ExpectStates)
-        or (isinstance(each, ir.ExpectViolated) and (each.steps is not None or each.name == "Deadlock"))
+        isinstance(each, ir.ExpectStates) or (isinstance(each, ir.ExpectViolated) and each.steps is not None)
         for each in decl.expected
     )
     bounded = options.depth is not None or options.states is not None
-    excused = not options.known.isdisjoint(("Deadlock", "Range", "Undefined"))
+    excused = "Deadlock" in decl.expected_violations or not options.known.isdisjoint(("Deadlock", "Range", "Undefined"))
     return counts or bounded or excused or options.symmetry is False or options.hash_compact

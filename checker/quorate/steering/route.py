@@ -16,7 +16,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.replay import trace_of_steps
 from quorate.language import ir
-from quorate.language.liveness import without_liveness
+from quorate.language.liveness import checked_liveness, without_liveness
 from quorate.language.specialise import for_instance
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.steering.saved_runs import Repeated, SavedRun, repeat
@@ -73,7 +73,7 @@ def follow(
         else:
             search.found = {each.subject: each.run for each in left_out(question, options).found}
         reach = search.travel(attempts)
-        wanted = (p for p in spec.liveness if decl.only is None or p.name in decl.only)
+        wanted = checked_liveness(spec, decl)
         liveness = LivenessResults(tuple(unknown(p, "not checked: the search is steered") for p in wanted))
         answer = search.answer()
         verdict = to_verdict(question, answer, reach, liveness)

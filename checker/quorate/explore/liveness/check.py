@@ -26,7 +26,7 @@ from quorate.language import fair_loss, ir, observers
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.endless import endless_orders
-from quorate.language.liveness import with_weak_copies
+from quorate.language.liveness import checked_liveness, with_weak_copies
 from quorate.language.specialise import with_limits
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
 from quorate.support.frozen import frozen
@@ -94,7 +94,7 @@ def _size(states: int, cut: Cut) -> str:
 
 def unsupported(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[PropertyResult, ...]:
     """The results for the liveness properties of an instance if it has a construct that prevents their check."""
-    wanted = tuple(p for p in spec.liveness if decl.only is None or p.name in decl.only)
+    wanted = checked_liveness(spec, decl)
     obstacle = _obstacle(replace(spec, properties=(), liveness=wanted), decl)
     return tuple(unknown(p, f"not checked: {obstacle}") for p in wanted if obstacle)
 

@@ -525,6 +525,11 @@ class InstanceDecl(Declared):
         """Whether the instance is meant for a hunt, and not for an exhaustive search."""
         return any(isinstance(expected, ExpectViolated) and expected.by_hunt for expected in self.expected)
 
+    @property
+    def expected_violations(self) -> frozenset[str]:
+        """The names after `expect violated`."""
+        return frozenset(expected.name for expected in self.expected if isinstance(expected, ExpectViolated))
+
 
 @frozen
 class RoleDecl(Declared):
