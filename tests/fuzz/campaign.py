@@ -14,6 +14,7 @@ from tests.fuzz.accounts import Accounts, Skipped
 from tests.fuzz.case import CLAIMS, Case, Finding
 from tests.fuzz.checks import (
     counting,
+    deadlock,
     disk,
     export,
     guidance,
@@ -66,6 +67,8 @@ SAFETY: Mapping[Check, int] = {
     meaning.compiled_findings_match_definitions: 11,
     hunting.hunts_agree: 5,
     reduction.reductions_agree: 17,
+    deadlock.conditions_enable: 3,
+    deadlock.no_deadlock_is_missed: 23,
     refinement.refinements_agree: 1,
     refinement.refinements_are_properties: 17,
     steering.steering_agrees: 11,
@@ -110,7 +113,7 @@ HINTS: Mapping[Check, int] = {
     export.export_agrees: 5,
     safety.compiled_code_agrees: 7,
 }
-PROTOCOLS: Mapping[Check, int] = {reduction.reductions_agree: 1}
+PROTOCOLS: Mapping[Check, int] = {reduction.reductions_agree: 1, deadlock.no_deadlock_is_missed: 5}
 COUNTING: Mapping[Check, int] = {
     counting.sizes_are_removed_exactly: 1,
     counting.counts_hold: 1,
@@ -137,6 +140,7 @@ COMBINED: Mapping[Check, int] = {
     safety.compiled_code_agrees: 1,
     disk.disks_agree: 1,
     reduction.reductions_agree: 1,
+    deadlock.conditions_enable: 1,
     hunting.hunts_agree: 1,
     safety.proofs_hold: 1,
     safety.induction_agrees: 1,

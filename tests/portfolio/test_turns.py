@@ -57,7 +57,8 @@ def _as(name, **changes):
     return solve
 
 
-PROVES, FINDS = replace(REDUCED, solve=_as("reduced")), replace(HUNT, solve=_as("hunt", seed=0))
+PROVES = replace(REDUCED, solve=_as("reduced"), stages=REDUCED.stages[:2], incidental=frozenset())
+FINDS = replace(HUNT, solve=_as("hunt", seed=0))
 STUCK = late(up_to(3))
 
 

@@ -68,7 +68,8 @@ def printed(text: str, tmp_path: Path, capsys: pytest.CaptureFixture[str], *argu
 def test_the_report_says_what_is_covered_and_what_is_not(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     files = {option: tmp_path / f"report.{option}" for option in ("json", "html", "junit")}
     outputs = [word for option, path in files.items() for word in (f"--{option}", str(path))]
-    code, text = printed(VOTING, tmp_path, capsys, "check", "--engine", "reduced", *outputs)
+    may_stop = VOTING.replace("timeout start\n", "timeout start\n        require term == zero or term.prev == zero\n")
+    code, text = printed(may_stop, tmp_path, capsys, "check", "--engine", "reduced", *outputs)
     assert code == 0
     assert "holds: every reachable state, covered by" in text and "except for deadlocks" in text
     assert "deadlocks are not checked" in text and "never taken: Node.resign" in text

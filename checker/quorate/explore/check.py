@@ -53,7 +53,9 @@ def check(
         )
         question = wanted = problem(interpreter, options, whole=whole)
         if Preserves.DEADLOCKS not in engine.preserves:
+            # It may still show that there is none, but does not go on for this.
             question = problem(interpreter, replace(options, deadlock=False), whole=whole)
+            question = replace(question, deadlock=wanted.deadlock)
         answer = with_left_out(question, options, lambda: engine.answer(question, options, progress))
         if wanted.deadlock and Preserves.DEADLOCKS not in answer.preserves:
             unchecked = f"deadlocks are not checked: the engine `{answer.engine}` does not find them"

@@ -49,7 +49,8 @@ class ReducedProgress(Progress):
 class Engine:
     """An engine. `explore` solves a problem within the limits of the options, and reports progress from time to time.
 
-    An engine that preserves fairness also has `fair_runs`, whose last argument is the answer of `explore`.
+    It always `preserves` these things, and an answer can have more. An engine that preserves fairness also has
+    `fair_runs`, whose last argument is the answer of `explore`.
     """
 
     name: str
@@ -68,9 +69,8 @@ class Engine:
         found = self.explore(problem, options, progress)
         if found.engine:
             return found
-        return replace(
-            found, engine=self.name, preserves=self.preserves, notes=(*found.notes, *self._ignored(problem, options))
-        )
+        notes = (*found.notes, *self._ignored(problem, options))
+        return replace(found, engine=self.name, preserves=self.preserves | found.preserves, notes=notes)
 
     def _ignored(self, problem: Problem, options: Options) -> tuple[str, ...]:
         """The reason why symmetry reduction was asked for in vain."""

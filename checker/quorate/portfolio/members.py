@@ -19,12 +19,14 @@ class Member:
     """An engine of the portfolio. Only the `statuses` that it can establish are believed.
 
     Each of the `stages` has the kinds of properties for one question. A stage begins when those before it are decided.
+    Each question also has the open properties of the kinds that are `incidental`.
     """
 
     name: str
     solve: Callable[[ir.Spec, ir.InstanceDecl, Options, OnProgress], Verdict]
     stages: tuple[frozenset[str], ...]
     statuses: frozenset[Status]
+    incidental: frozenset[str] = frozenset()
 
     @property
     def is_exhaustive(self) -> bool:
@@ -44,7 +46,7 @@ class Question:
 
     def answer(self, progress: OnProgress) -> Verdict:
         """Raises SpecError if the member cannot work on this instance."""
-        decl = replace(self.decl, only=self.names, expected=(), implied_deadlock=False)
+        decl = replace(self.decl, only=self.names, expected=(), implied_deadlock=len(self.names) > 1)
         options = replace(self.options, stop_at_first=True)
         return self.member.solve(self.spec, decl, options, progress)
 
@@ -61,9 +63,17 @@ def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnPr
 
 
 _CLAIMS = frozenset({"invariant", "step", "reachable"})
+_DEADLOCK = frozenset({"deadlock"})
 _FINDINGS = frozenset({Status.VIOLATED, Status.REACHED})
 
-REDUCED = Member("reduced", _reduce, (_CLAIMS, _CLAIMS | {"lemma"}), _FINDINGS | {Status.HOLDS, Status.UNREACHED})
-"""Lemmas come last, because they often read the sent messages, which prevents the reduction of those."""
+REDUCED = Member(
+    "reduced",
+    _reduce,
+    (_CLAIMS, _CLAIMS | {"lemma"}, _DEADLOCK),
+    _FINDINGS | {Status.HOLDS, Status.UNREACHED},
+    incidental=_DEADLOCK,
+)
+"""Lemmas come late, because they often read the sent messages, which prevents the reduction of those. So does the
+deadlock check, if it is not decided by the way."""
 
 HUNT = Member("hunt", _hunt, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS)

@@ -44,7 +44,7 @@ class Policy:
         if not options.known and not decl.expected_violations:
             return self
         exhaustive = (each for each in self.members if each.is_exhaustive)
-        return replace(self, members=tuple(replace(each, stages=each.stages[-1:]) for each in exhaustive))
+        return replace(self, members=tuple(replace(each, stages=(max(each.stages, key=len),)) for each in exhaustive))
 
     def share(self, now: Progress) -> float:
         """The seconds that the members may have for each second of a plain search that has come this far.

@@ -126,7 +126,7 @@ class Team:
         for kinds in member.stages:
             stage = [p for p in self.results.wanted if p.kind in kinds]
             if any(p.name in open_ for p in stage):
-                return tuple(
-                    p.name for p in stage if p.name in open_ or (member.is_exhaustive and p.kind != "reachable")
-                )
+                names = [p.name for p in stage if p.name in open_ or (member.is_exhaustive and p.kind != "reachable")]
+                others = (p for p in self.results.wanted if p.kind in member.incidental - kinds)
+                return (*names, *(p.name for p in others if p.name in open_))
         return ()

@@ -16,6 +16,7 @@ from quorate.explore.sample import LEAST_WORK_UNITS, SampledSteps
 from quorate.interpret.runs import Run
 from quorate.native.engine import explore as plain_search
 from quorate.reduction.cut_steps import has_cut_steps, is_covered, with_cut_steps
+from quorate.reduction.deadlock import guesses
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions, Searched
 from quorate.reduction.runs import as_declared, sliced
@@ -37,9 +38,10 @@ _DECIDED_PLAINLY = (
 def explore(
     problem: Problem, options: Options, progress: OnProgress = None, reductions: Reductions = Reductions.ALL
 ) -> Answer:
-    """Solve a problem, except for deadlocks. The answer is reduced, unless a plain search decided.
+    """Solve a problem. The answer is reduced, unless a plain search decided. Raises Unavailable.
 
-    Raises Unavailable.
+    It finds no deadlock, but may show that there is none. This must not cost the goals any states, so it tries one
+    guess without messages, unless the deadlock check is all that the instance asks for.
     """
     if options.depth is not None:
         raise Unavailable("it does not know the depth of states, so `--depth` does not work")
@@ -47,8 +49,21 @@ def explore(
         raise Unavailable("it cannot be steered")
     if options.symmetry is False:
         reductions &= ~Reductions.SYMMETRY
-    clock = Stopwatch()
+    clock, declared = Stopwatch(), replace(problem, deadlock=False)
+    wider = widened(declared)
+    is_all = not problem.goals and problem.interpreter.instance.decl.names_deadlock
+    for guess in guesses(problem, wider, with_messages=is_all) if problem.deadlock else ():
+        asked = guess.added_to(declared, ends_search=is_all)
+        searched = asked if wider is declared else guess.added_to(wider, ends_search=is_all)
+        answer = guess.concluded(problem, _solve(asked, searched, options, progress, reductions, clock))
+        if not is_all or answer.found or answer.preserves or answer.end not in (End.FOUND, End.COMPLETE):
+            return answer
+    return _solve(declared, wider, options, progress, reductions, clock)
 
+
+def _solve(
+    problem: Problem, wider: Problem, options: Options, progress: OnProgress, reductions: Reductions, clock: Stopwatch
+) -> Answer:
     def report(now: Progress) -> None:
         if progress is not None:
             progress(ReducedProgress(now.states, now.transitions, 0, now.frontier, now.seconds))
@@ -63,7 +78,7 @@ def explore(
         declared = further if wider is problem else with_cut_steps(problem)
         return _with_cut_findings(problem, answer, _answer(declared, further, searched, options))
 
-    wider = with_smaller_ghosts(widened(problem))
+    wider = with_smaller_ghosts(wider)
     answer = attempt(lenient := with_repeated_lies(wider))
     if answer.unconfirmed and lenient is not wider:  # a repeated lie may violate a step property
         answer = attempt(wider)
@@ -71,7 +86,7 @@ def explore(
         _test_widening(problem, answer)
     for settle in (_short_search, _short_hunt):
         if answer.unconfirmed and answer.end in (End.COMPLETE, End.FOUND):
-            question = replace(problem, deadlock=False, stop_on=frozenset(), enough=answer.unconfirmed, exact=False)
+            question = replace(problem, stop_on=frozenset(), enough=answer.unconfirmed, exact=False)
             plain = settle(question, options, progress)
             if plain.end is End.COMPLETE:
                 return replace(plain, seconds=clock.seconds, notes=(_DECIDED_PLAINLY, *plain.notes))
@@ -110,7 +125,7 @@ def _settled(answer: ReducedAnswer, plain: Answer) -> ReducedAnswer:
 def _answer(problem: Problem, wider: Problem, searched: Searched, options: Options) -> ReducedAnswer:
     found = {each.subject: _replayed(problem, wider, each, options) for each in searched.found}
     taken = {a.qualified for a, has in zip(wider.interpreter.spec.actions, searched.taken, strict=True) if has}
-    actions = problem.interpreter.spec.actions
+    actions, written = problem.interpreter.spec.actions, tuple(goal for goal in wider.goals if goal.kind != "probe")
     return ReducedAnswer(
         end=searched.end,
         states=searched.stored,
@@ -121,7 +136,7 @@ def _answer(problem: Problem, wider: Problem, searched: Searched, options: Optio
         discovered=(0,) * len(actions),
         bounds=dict.fromkeys(searched.bounds, 1),
         found=tuple(sorted(filter(None, found.values()), key=lambda each: (len(each.run), each.subject))),
-        notes=(*_scope(problem), *obstacles(wider)),
+        notes=(*_scope(problem), *obstacles(replace(wider, goals=written))),
         symmetry=searched.symmetry,
         unconfirmed=frozenset(subject for subject, each in found.items() if each is None),
     )

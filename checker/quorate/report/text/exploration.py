@@ -117,11 +117,12 @@ def some_names(names: Sequence[str]) -> str:
 
 
 def _whole(verdict: Verdict) -> str:
-    """The scope of a complete search. The reduced engine checks no deadlocks, even if a plain search decided for it."""
+    """The scope of a complete search. The reduced engine may leave deadlocks open, even if a plain search decided."""
     reduced = verdict.census.reduced
     covered = f"every reachable state, covered by {_states(verdict)}"
     states = covered if reduced else f"all {_states(verdict)}, depth {verdict.census.depth:,}"
-    deadlocks = ", except for deadlocks" if reduced or verdict.engine == "reduced" else ""
+    is_open = (reduced or verdict.engine == "reduced") and all(p.kind != "deadlock" for p in verdict.properties)
+    deadlocks = ", except for deadlocks" if is_open else ""
     return f"{states}; exhaustive for this instance{deadlocks}"
 
 
