@@ -4,6 +4,7 @@ Times are ratios to T, the CPU time of a plain search of Raft in the same run. E
 which loads the spec, compiles its model, and gives up after T. The bugs are those of `specs/bugs` that expect a hunt,
 and mutants of the gallery in larger instances. A DIRECTORY such as `bench/bugs` has other bugs. Its file `bugs.tsv`
 lists them in the columns `file`, `instance`, `property`, `known_length` and, if the instance is to be changed, `set`.
+Without a property, all are checked. With `--check`, the hunt takes turns with the other engines, as in `quorate check`.
 """
 
 from __future__ import annotations
@@ -15,10 +16,12 @@ import shutil
 import tempfile
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass, replace
+from functools import partial
 from pathlib import Path
 from statistics import median
 
 import click
+from quorate.engines import engine
 from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
 from quorate.explore.simulate import Walks, simulate
@@ -27,8 +30,14 @@ from quorate.hunt.rounds import Hunt
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.load import load, load_source
+from quorate.portfolio.members import HUNT, REDUCED, hunted
+from quorate.portfolio.policy import Policy
+from quorate.portfolio.turns import take_turns
+from quorate.support.budget import Budget
+from quorate.verdict import Verdict
 
 from bench.measure import Finished, python, run
+from bench.reach import PATIENCE, WARM_UP
 from tests.mutants import MUTANTS, load_mutant
 
 ROOT = Path(__file__).parent.parent
@@ -64,7 +73,7 @@ class Bug:
         spec = (load_source(load_mutant(Path(self.file)).source) if is_mutant else load(self.file)).spec
         decl = next(decl for decl in spec.instances if decl.name == self.instance)
         decl = with_overrides(spec, decl, dict(each.split("=") for each in self.settings.split()))
-        decl = replace(decl, only=(self.property,), expected=())
+        decl = replace(decl, only=(self.property,) if self.property else decl.only, expected=())
         return spec, enlarged(spec, decl) if self.enlarge else decl
 
 
@@ -107,15 +116,25 @@ def one_hunt(bug: Bug, seed: int, seconds: float) -> int | None:
         if cpu() > seconds:
             raise KeyboardInterrupt
 
-    verdict = hunt(*bug.loaded(), Hunt(seed), Options(threads=1), watch)
-    return next((len(p.trace.steps) for p in verdict.violations if p.name == bug.property and p.trace), None)
+    return steps_of(bug, hunt(*bug.loaded(), Hunt(seed), Options(threads=1), watch))
 
 
-def in_process(bug: Bug, seed: int, seconds: float, warm: Path) -> Finished:
-    """One hunt, with a cache that has only what all specs share."""
+def one_check(bug: Bug, seed: int, seconds: float) -> int | None:
+    """The steps of the run that a check finds within so many elapsed seconds. A user's check has the seed 0."""
+    policy = Policy((REDUCED, replace(HUNT, solve=partial(hunted, seed=seed))))
+    options = Options(threads=1, budget=Budget(seconds, 2 << 30))
+    return steps_of(bug, take_turns(*bug.loaded(), options, None, engine("auto"), policy))
+
+
+def steps_of(bug: Bug, verdict: Verdict) -> int | None:
+    return next((len(p.trace.steps) for p in verdict.violations if bug.property in (p.name, "") and p.trace), None)
+
+
+def in_process(bug: Bug, seed: int, seconds: float, warm: Path, *, check: bool) -> Finished:
+    """One hunt or check, with a cache that has only what all specs share."""
     with tempfile.TemporaryDirectory() as directory:
         cache = shutil.copytree(warm, Path(directory) / "cache")
-        task = json.dumps([asdict(bug), seed, seconds])
+        task = json.dumps([asdict(bug), seed, seconds, check])
         return run([*python(ROOT, cache), "-m", "bench.hunt", "--task", task], ROOT)
 
 
@@ -134,20 +153,22 @@ def speeds() -> tuple[float, float]:
 @click.argument("directory", required=False, type=click.Path(exists=True, file_okay=False, path_type=Path))
 @click.option("--seeds", default=10, show_default=True, help="The number of hunts for each bug.")
 @click.option("--only", default="", metavar="TEXT", help="Only the bugs with this text in the name of their file.")
+@click.option("--check", is_flag=True, help="Run `check` without options instead of a hunt.")
 @click.option("--task", hidden=True)
-def main(directory: Path | None, seeds: int, only: str, task: str | None) -> None:
+def main(directory: Path | None, seeds: int, only: str, check: bool, task: str | None) -> None:
     """Hunt for each bug with several seeds, and print the times as ratios to a plain search."""
     if task is not None:
-        fields, seed, seconds = json.loads(task)
-        click.echo(json.dumps(one_hunt(Bug(**fields), seed, seconds)))
+        fields, seed, seconds, check = json.loads(task)
+        click.echo(json.dumps((one_check if check else one_hunt)(Bug(**fields), seed, seconds)))
         return
     with tempfile.TemporaryDirectory() as warm:
-        unit = run([*python(ROOT, warm), "-m", "quorate", *PLAIN], ROOT).cpu
-        run([*python(ROOT, warm), "-m", "quorate", "simulate", "specs/spin_lock.spec", "--walks", "1"], ROOT)
+        run([*python(ROOT, warm), "-c", WARM_UP], ROOT)
+        plain = run([*python(ROOT, warm), "-m", "quorate", *PLAIN], ROOT)
+        unit, limit = plain.cpu, PATIENCE * plain.wall if check else plain.cpu
         click.echo(f"T = {unit:.1f} CPU s\n{'bug':56} within T  median/T  most MB  known  steps")
         ratios: list[float] = []
         for bug in (bug for bug in (listed_bugs(directory) if directory else own_bugs()) if only in bug.file):
-            hunts = [in_process(bug, seed, unit, Path(warm)) for seed in range(1, seeds + 1)]
+            hunts = [in_process(bug, seed, limit, Path(warm), check=check) for seed in range(seeds)]
             lengths = [json.loads(each.output) for each in hunts]
             times = [each.cpu / unit if steps else float("inf") for each, steps in zip(hunts, lengths, strict=True)]
             ratios += times

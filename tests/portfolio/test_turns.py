@@ -57,7 +57,7 @@ def _as(name, **changes):
     return solve
 
 
-PROVES = replace(REDUCED, solve=_as("reduced"), stages=REDUCED.stages[:2], incidental=frozenset())
+PROVES = replace(REDUCED, solve=_as("reduced"), stages=REDUCED.stages[1:3], incidental=frozenset())
 FINDS = replace(HUNT, solve=_as("hunt", seed=0))
 STUCK = late(up_to(3))
 

@@ -55,25 +55,27 @@ def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: On
     return check(spec, decl, options, progress, engine=engine("reduced"))
 
 
-def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
+def hunted(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress, seed: int = 0) -> Verdict:
+    """The verdict of a hunt without a limit of its own."""
     from quorate.hunt.hunt import hunt
     from quorate.hunt.rounds import Hunt
 
-    return hunt(spec, decl, Hunt(), options, progress)
+    return hunt(spec, decl, Hunt(seed), options, progress)
 
 
-_CLAIMS = frozenset({"invariant", "step", "reachable"})
+_SAFETY = frozenset({"invariant", "step"})
+_CLAIMS = _SAFETY | {"reachable"}
 _DEADLOCK = frozenset({"deadlock"})
 _FINDINGS = frozenset({Status.VIOLATED, Status.REACHED})
 
 REDUCED = Member(
     "reduced",
     _reduce,
-    (_CLAIMS, _CLAIMS | {"lemma"}, _DEADLOCK),
+    (_SAFETY, _CLAIMS, _CLAIMS | {"lemma"}, _DEADLOCK),
     _FINDINGS | {Status.HOLDS, Status.UNREACHED},
     incidental=_DEADLOCK,
 )
-"""Lemmas come late, because they often read the sent messages, which prevents the reduction of those. So does the
-deadlock check, if it is not decided by the way."""
+"""Witnesses and lemmas come late, because they often read the sent messages, which prevents the reduction of those. So
+does the deadlock check, if it is not decided by the way."""
 
-HUNT = Member("hunt", _hunt, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS)
+HUNT = Member("hunt", hunted, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS)
