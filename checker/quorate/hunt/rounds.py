@@ -11,7 +11,7 @@ import random
 from collections import Counter, deque
 from collections.abc import Callable, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from operator import add
 
 from quorate.bounds import Bound
@@ -266,7 +266,8 @@ class _Hunter:
             budget.check_time()
             if self.report is not None:
                 stage = f"shortening a run of {length:,} steps"
-                self.report(WalkProgress(self.states, self.steps, self.depth, 0, self.clock.seconds, stage=stage))
+                now = WalkProgress(self.states, self.steps, self.depth, 0, self.clock.seconds, stage=stage)
+                self.report(replace(now, found=tuple(map(self.question.subjects.index, self.found))))
 
         walker, used, labelled = self.found[subject]
         matters = subject < 0 or self.question.goals[subject].is_violation or walker.stop_on(subject)

@@ -3,7 +3,7 @@
 1. The plain search begins alone. If it is over in a `moment`, its verdict is the whole answer.
 2. Then the members share a `fraction` of the time that the plain search will take in all, by a low estimate from its
    progress. So they cost little if it wins, and get most of the time if it is far from its end.
-3. The member that has had the least time is next.
+3. The members divide their time by their `weight`, which is greater for one that seems near its end.
 4. The members use the memory that the plain search does not need yet. If it is short, the largest one must wait until
    the plain search has ended.
 5. If the plain search runs out of memory, the members continue. A hunt does not end by itself, so if it is the last
@@ -29,8 +29,10 @@ class Policy:
     moment: float = 2.0
     """The seconds of the plain search before the first turn. They count only as far as it has had a processor."""
     fraction: float = 0.2
-    most: float = 4.0
+    most: float = 9.0
     """The members together never get more than this multiple of the time of the plain search."""
+    bias: float = 8.0
+    """The most factor by which the weight of a member differs from 1. So none is ever left without time."""
     turn: float = 0.25
     """The most seconds of one turn."""
     grace: float = 5.0
@@ -53,6 +55,17 @@ class Policy:
         """
         growth = max(1, now.states) / max(1, now.states - now.frontier)
         return min(self.most, self.fraction * exp(min(log(growth) * now.depth / 4, 10)))
+
+    def weight(self, now: Progress | None) -> float:
+        """The weight of a member that has come this far.
+
+        One with a finding only has to report it. A search whose frontier is larger than the part that it has explored
+        is still growing fast, and seldom ends soon. Walks have no frontier, and nothing says how near their end is.
+        """
+        if now is None or not (now.found or now.frontier):
+            return 1.0
+        promise = self.bias if now.found else ((now.states - now.frontier) / now.frontier) ** 2
+        return min(self.bias, max(1 / self.bias, promise))
 
 
 def needs_plain_search(decl: ir.InstanceDecl, options: Options) -> bool:

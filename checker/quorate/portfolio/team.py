@@ -16,10 +16,14 @@ from quorate.verdict import Status, Verdict
 
 @dataclass(eq=False)
 class Seat:
-    """A member with the `seconds` that it has had, and its current attempt on some `names`."""
+    """A member with the `seconds` that it has had, and its current attempt on some `names`.
+
+    `charged` has the seconds of each turn, divided by the weight of the member. The one with the least is next.
+    """
 
     member: Member
     seconds: float = 0.0
+    charged: float = 0.0
     attempt: Attempt | None = None
     names: tuple[str, ...] = ()
     decided: frozenset[str] = frozenset()
@@ -63,7 +67,7 @@ class Team:
                 seat.lacks_memory = True
             free -= seat.memory
         able = (seat for seat in self.seats if not seat.has_given_up and not seat.lacks_memory)
-        return sorted((seat for seat in able if self._question(seat.member, open_)), key=lambda seat: seat.seconds)
+        return sorted((seat for seat in able if self._question(seat.member, open_)), key=lambda seat: seat.charged)
 
     def give_turn(self, seat: Seat, open_: Collection[str], seconds: float) -> None:
         """Let a member that is `ready` run for at most these seconds."""
@@ -79,6 +83,7 @@ class Team:
             end = NoVerdict(f"it cannot be started: {error}")
         finally:
             seat.seconds += clock.seconds
+            seat.charged += clock.seconds / self.policy.weight(seat.attempt and seat.attempt.pulse.progress)
         if isinstance(end, NoVerdict) and end.error:
             self.notes.append(f"the engine `{seat.member.name}` failed: {end.error}")
         if end is not None:
