@@ -11,6 +11,7 @@ from quorate.language import ir
 from quorate.source import SpecError
 
 from tests.fuzz.accounts import Accounts, Skipped
+from tests.fuzz.aggregate_specs import aggregates_text
 from tests.fuzz.case import CLAIMS, Case, Finding
 from tests.fuzz.checks import (
     counting,
@@ -173,6 +174,7 @@ KINDS = {
     "temporal": (temporal_text, TEMPORAL),
     "hints": (hints_text, HINTS),
     "protocols": (protocol_text, PROTOCOLS),
+    "aggregates": (aggregates_text, {reduction.summaries_agree: 1}),
     "counting": (counting_text, COUNTING),
     "extremes": (extremes_text, PARTIAL),
     "arguments": (arguments_text, PARTIAL),

@@ -1,4 +1,5 @@
-"""Planted faults in the reduced search: one in each reduction, and one in the analysis that they rely on."""
+"""Planted faults in the reduced search: one in each reduction, one in the analysis that they rely on, and some in the
+summaries."""
 
 from __future__ import annotations
 
@@ -16,11 +17,12 @@ from quorate.reduction.native import library
 
 @dataclass(frozen=True)
 class Fault:
-    """Replacements in a file of the runtime. `number` is a random protocol of seed 0 that shows the fault."""
+    """Replacements in a file of the runtime. `number` is a random spec of seed 0 that shows the fault."""
 
     number: int
     file: str = ""
     edits: tuple[tuple[str, str], ...] = ()
+    kind: str = "protocols"
 
 
 REDUCTION_FAULTS = {
@@ -36,6 +38,12 @@ REDUCTION_FAULTS = {
         36, "symmetry.h", (("image[node] = component_", "image[node] = node == w->centre ? state[node] : component_"),)
     ),
     "negation_is_monotone": Fault(31),
+    "summaries_are_all_equal": Fault(
+        0, "summaries.h", (("w->summary, *word)", "w->summary, 0 * *word)"),), "aggregates"
+    ),
+    "summaries_ignore_chosen_nodes": Fault(
+        9, "goals.h", (("if (check->chosen & BIT(node)) forget_summaries(w);", ""),), "aggregates"
+    ),
 }
 
 

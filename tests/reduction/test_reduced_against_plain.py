@@ -36,7 +36,7 @@ pytestmark = [
     pytest.mark.skipif(find_compiler() is None, reason="no C compiler"),
 ]
 
-NUMBERS = sorted({fault.number for fault in REDUCTION_FAULTS.values()})
+NUMBERS = sorted({fault.number for fault in REDUCTION_FAULTS.values() if fault.kind == "protocols"})
 
 
 @pytest.mark.parametrize("number", range(40) if THOROUGH else NUMBERS)
@@ -44,6 +44,13 @@ def test_random_protocols_agree(number: int) -> None:
     campaign = Campaign(0)
     assert campaign.compare(number, "protocols") is None
     assert campaign.checked["reductions_agree"] > campaign.unsupported["reductions_agree"]
+
+
+@pytest.mark.parametrize("number", range(40 if THOROUGH else 2))
+def test_random_aggregates_agree(number: int) -> None:
+    campaign = Campaign(0)
+    assert campaign.compare(number, "aggregates") is None
+    assert campaign.checked["summaries_agree"] > campaign.unsupported["summaries_agree"]
 
 
 def test_random_protocols_exercise_each_reduction() -> None:
@@ -55,9 +62,10 @@ def test_random_protocols_exercise_each_reduction() -> None:
 
 @pytest.mark.parametrize("name", REDUCTION_FAULTS)
 def test_a_planted_fault_is_found(name: str) -> None:
+    fault = REDUCTION_FAULTS[name]
     with planted_reduction(name):
-        found = Campaign(0).compare(REDUCTION_FAULTS[name].number, "protocols")
-    how = f"`python -m tests.fuzz --plant {name} --kind protocols --seconds 600` finds another"
+        found = Campaign(0).compare(fault.number, fault.kind)
+    how = f"`python -m tests.fuzz --plant {name} --kind {fault.kind} --seconds 600` finds another"
     assert found and found[0].what.startswith(("misses", "invents")), f"this spec does not show the fault. {how}"
 
 

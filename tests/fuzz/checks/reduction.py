@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
+from unittest.mock import patch
 
 from quorate.bounds import Bound
 from quorate.engines import engine
@@ -19,6 +20,7 @@ from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.liveness import without_liveness
 from quorate.language.specialise import for_instance
+from quorate.reduction.native import description
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions, Searched
 from quorate.reduction.runs import sliced
@@ -117,9 +119,10 @@ def _differences(reference: Seen, reduced: Seen, *, exact_faults: bool) -> Itera
 
 
 def searches(asked: Problem, modes: tuple[Reductions, ...] = MODES, most: int = COMPILED) -> dict[Reductions, Searched]:
-    """The results of the kernel for a problem on the set network."""
+    """The results of the kernel for a problem on the set network. Even its smallest products have summaries."""
     parts, options = split(asked), replace(OPTIONS, states=most)
-    return {mode: search(asked, parts, options, reductions=mode, census=True) for mode in modes}
+    with patch.object(description, "SMALL_PRODUCT", 0):
+        return {mode: search(asked, parts, options, reductions=mode, census=True) for mode in modes}
 
 
 def disagreement(asked: Problem, results: dict[Reductions, Searched], most: int = INTERPRETED) -> Finding | None:
@@ -164,6 +167,18 @@ def reductions_agree(case: Case) -> Finding | None:
     known = {p.name for p in plain.properties if p.status is not Status.UNKNOWN}
     compared = tuple(p for p in reduced.properties if p.name in known)
     return found or case.decided(Engine.REDUCED, replace(reduced, properties=compared))
+
+
+def summaries_agree(case: Case) -> Finding | None:
+    """On products, the search finds the same goals as in each state alone, even if some are undefined elsewhere."""
+    asked = widened(question(case.spec, case.decl))
+    results = searches(asked, (Reductions.NONE, Reductions.LAZY))
+    alone, lazy = map(_seen, results.values())
+    if not (alone.complete and lazy.complete):
+        return case.skip(f"the reduced search has more than {COMPILED:,} states")
+    if missed := alone.found - lazy.found:
+        return Finding("reduction", "misses found", f"on products, the search misses {asked.goals[min(missed)].name}")
+    return disagreement(asked, results)
 
 
 def contradiction(case: Case, plain: Verdict, reduced: Verdict, *, may_doubt: bool) -> Finding | None:

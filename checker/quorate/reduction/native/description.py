@@ -10,19 +10,20 @@ from typing import TypeVar
 from quorate.explore.problem import Problem
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.encoding import WORLD
 from quorate.native.compiler.state_packing import Field
 from quorate.native.library import Stop
 from quorate.reduction.native import library, renamings
-from quorate.reduction.native.library import MOST_NODES, NO_KIND, FindingFlags, Task
-from quorate.reduction.native.parts import GoalPart, parts_of
-from quorate.reduction.native.program import ReducedProgram, node_types, sent_variables
+from quorate.reduction.native.library import MOST_NODES, NO_KIND, NO_SUMMARY, FindingFlags, Task
+from quorate.reduction.native.program import CompiledSummary, ReducedProgram, node_types, sent_variables
 from quorate.reduction.native.task import Split
 from quorate.support.frozen import frozen
 
 _S = TypeVar("_S", bound=Structure)
+
+SMALL_PRODUCT = 32
+"""So many elements are evaluated in less time than their summaries would take."""
 
 
 @frozen
@@ -46,7 +47,7 @@ class Description:
         if len(self.nodes) > MOST_NODES:
             raise sh.Unsupported(f"there are more than {MOST_NODES} nodes")
         regions, group = self.program.regions, renamings.group(self.program.sorts)
-        parts = [*map(self._part, parts_of(Analysis(self.spec), self.split.local, self.problem.goals, whole=careful))]
+        parts = [*map(self._part, range(len(self.program.parts)))]
         return Task(
             state_words=regions.words,
             variable_words=regions.variables.state_words,
@@ -69,6 +70,7 @@ class Description:
             stop_on=bytes(Stop.of(self.problem, subject) for subject in self.problem.subjects),
             findings=bytes(map(self.finding, self.problem.subjects)),
             careful=careful,
+            small_product=SMALL_PRODUCT,
         )
 
     def _nodes_of(self, types: Iterable[ty.Type]) -> int:
@@ -96,16 +98,21 @@ class Description:
         kind = kinds.index(action.message) if action.handles else NO_KIND
         return library.ActionRow(nodes, kind, self.program.shared[number])
 
-    def _part(self, part: GoalPart) -> library.PartRow:
-        regions = self.program.regions
+    def _part(self, number: int) -> library.PartRow:
+        regions, part = self.program.regions, self.program.parts[number]
         nodes = self._nodes_of(map(self._key, part.reads & self.split.local))
         mask = sum(_mask(field) for field in regions.state.fields if field.name in {*part.reads, WORLD})
+        summary = self.program.summaries.get(number, CompiledSummary(NO_SUMMARY, ()))
+        choosable = self._nodes_of(summary.chosen)
         return library.PartRow(
             goal=part.goal,
             is_step=self.problem.goals[part.goal].kind == "step",
             nodes=nodes,
             arity=min(nodes.bit_count(), MOST_NODES if part.arity is None else part.arity),
             centre=not nodes or not part.reads <= self.split.local,
+            summary=summary.number,
+            choosable=choosable,
+            chosen=min(choosable.bit_count(), len(summary.chosen)),
             mask=_words([mask], regions.words),
         )
 

@@ -50,7 +50,7 @@ def search(
     while room <= MOST_ROOM:
         try:
             with compiling():
-                program = generate(problem, split, room, symmetric=Reductions.SYMMETRY in reductions)
+                program = generate(problem, split, room, symmetric=Reductions.SYMMETRY in reductions, careful=careful)
                 description = Description(problem, split, program)
                 task = description.task(careful=careful)
                 libraries = compiled(program.text)

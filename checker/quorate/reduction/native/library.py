@@ -17,6 +17,7 @@ from quorate.support.budget import Cause
 
 SOURCES = Path(__file__).parent / "runtime"
 MOST_NODES, MOST_SAMPLES, NO_KIND = 63, 512, (1 << 32) - 1
+NO_SUMMARY = (1 << 32) - 1
 
 
 class FindingFlags(IntFlag):
@@ -39,7 +40,7 @@ class ActionRow(ctypes.Structure):
 
 
 class PartRow(ctypes.Structure):
-    _fields_ = (*_words("goal is_step nodes arity centre"), ("mask", POINTER(c_uint64)))
+    _fields_ = (*_words("goal is_step nodes arity centre summary choosable chosen"), ("mask", POINTER(c_uint64)))
 
 
 class Task(ctypes.Structure):
@@ -56,7 +57,7 @@ class Task(ctypes.Structure):
         ("sources", c_char_p),
         ("stop_on", c_char_p),
         ("findings", c_char_p),
-        *_words("reductions careful census threads most_bytes most_states"),
+        *_words("reductions careful small_product census threads most_bytes most_states"),
     )
 
 
@@ -66,7 +67,8 @@ class ReducedCounts(ctypes.Structure):
 
 def compiled(text: str) -> tuple[ctypes.CDLL, ctypes.CDLL]:
     """The search, and a model that is compiled quickly, as nearly all of its results are cached. Raises BuildError."""
-    return with_runtime(SOURCES / "search.c", Work(text + including(SOURCES / "adaptor.c"), (), QUICK, kernel=None))
+    model = including(SOURCES / "note.h") + text + including(SOURCES / "adaptor.c")
+    return with_runtime(SOURCES / "search.c", Work(model, (), QUICK, kernel=None))
 
 
 class ReducedSearch:

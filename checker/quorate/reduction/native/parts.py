@@ -27,6 +27,7 @@ class GoalPart:
     what it `reads` of the centre and of some `arity` nodes. None stands for all nodes."""
 
     goal: int
+    clause: ir.Expr
     reads: frozenset[str]
     arity: int | None
 
@@ -37,7 +38,14 @@ def parts_of(analysis: Analysis, local: frozenset[str], goals: Sequence[Goal], *
         for clause in goal.clauses if goal.is_violation and not whole else (build.all_of(goal.clauses),):
             keys = _Keys(analysis, local)
             keys.of_decisive(clause, not goal.is_violation, frozenset())
-            yield GoalPart(number, analysis.reads(clause), None if whole or keys.is_open else len(keys.found))
+            yield GoalPart(number, clause, analysis.reads(clause), None if whole or keys.is_open else len(keys.found))
+
+
+def keys_of(analysis: Analysis, local: frozenset[str], expr: ir.Expr) -> list[ir.Expr] | None:
+    """The keys at which an expression reads local variables, or None unless its free names determine them."""
+    keys = _Keys(analysis, local)
+    keys.of_all((expr,), free(expr))
+    return None if keys.is_open else [*keys.found]
 
 
 @dataclass
@@ -47,7 +55,7 @@ class _Keys:
 
     analysis: Analysis
     local: frozenset[str]
-    found: set[ir.Expr] = field(default_factory=set)
+    found: dict[ir.Expr, None] = field(default_factory=dict)
     is_open: bool = False
     uids: Iterator[int] = field(default_factory=lambda: itertools.count(-(1 << 42), -1))
 
@@ -75,7 +83,7 @@ class _Keys:
                 continue
             match expr:
                 case ir.At(ir.Read() | ir.Old(ir.Read()), key) if free(key) <= chosen and not self.analysis.reads(key):
-                    self.found.add(key)
+                    self.found[key] = None
                 case ir.Read():
                     self.is_open = True
                 case ir.Call(arguments=arguments):

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 
 from quorate.bounds import Bound
@@ -25,6 +26,9 @@ from quorate.native.compiler.print_c import program_text
 from quorate.native.compiler.program import MOST_BOUNDS, optimised
 from quorate.native.compiler.state_packing import Field, Layout, lay_out
 from quorate.reduction.native.actions import Alone, acting, for_inputs, handled
+from quorate.reduction.native.parts import GoalPart, parts_of
+from quorate.reduction.native.summaries import chosen_nodes, open_nodes, summary_of
+from quorate.reduction.native.summary_functions import summary_functions
 from quorate.reduction.native.task import Observed, Split
 from quorate.support.frozen import frozen
 
@@ -34,7 +38,7 @@ OBSERVED_ROOM = 16
 
 @frozen
 class Regions:
-    """A packed state, as interface.h describes it. Each set in `sent` begins a word, and so do the `inputs`."""
+    """A packed state, as interface.h describes it. Each set in `sent` begins a word, and so do most `inputs`."""
 
     variables: Layout
     sent: tuple[Field, ...]
@@ -56,8 +60,19 @@ class Regions:
 
 
 @frozen
+class CompiledSummary:
+    """The number of the first function of a summary, and the types of its chosen names."""
+
+    number: int
+    chosen: tuple[ty.Type, ...]
+
+
+@frozen
 class ReducedProgram:
-    """C text with the layout of its states. `shared`: for each action, whether it may use the centre."""
+    """C text with the layout of its states. `shared`: for each action, whether it may use the centre.
+
+    `summaries`: those of some `parts`, by their positions.
+    """
 
     text: str
     regions: Regions
@@ -65,6 +80,8 @@ class ReducedProgram:
     bounds: tuple[Bound, ...]
     sorts: tuple[Permuted, ...]
     shared: tuple[bool, ...]
+    parts: tuple[GoalPart, ...]
+    summaries: Mapping[int, CompiledSummary]
 
 
 def sent_variables(spec: ir.Spec) -> tuple[ir.VariableDecl, ...]:
@@ -79,8 +96,11 @@ def node_types(spec: ir.Spec, split: Split) -> tuple[ty.Type, ...]:
     return tuple(dict.fromkeys((*keys, *owners)))
 
 
-def generate(problem: Problem, split: Split, room: int, *, symmetric: bool) -> ReducedProgram:
-    """The program for a problem. `room`: the capacity of lists. Raises Unsupported and SpecError."""
+def generate(problem: Problem, split: Split, room: int, *, symmetric: bool, careful: bool = False) -> ReducedProgram:
+    """The program for a problem. `room`: the capacity of lists. `careful`: each goal is one part.
+
+    Raises Unsupported and SpecError.
+    """
     plain = encoding_of(problem.interpreter.instance, room)
     spec, regions = plain.analysis.spec, _regions(plain, split)
     alone = Alone(plain.analysis, split.local)
@@ -97,6 +117,14 @@ def generate(problem: Problem, split: Split, room: int, *, symmetric: bool) -> R
     steps = {number: action_function(encoding, number, action, touch) for number, action in numbered.items()}
     tests = (test for variable in sent_variables(spec) for test in _tests(spec, variable, split.observed))
     goals = {number: goal_function(encoding, number, goal) for number, goal in enumerate((*problem.goals, *tests))}
+    parts, summaries = tuple(parts_of(plain.analysis, split.local, problem.goals, whole=careful)), {}
+    for i, part in enumerate(parts):
+        if part.arity is None and part.reads & split.local:
+            goal, number = problem.goals[part.goal], len(goals)
+            summary = summary_of(plain.analysis, split.local, part.clause, hit_if=not goal.is_violation, whole=careful)
+            with suppress(sh.Unsupported):  # it may build a value that the goal does not
+                goals |= summary_functions(encoding, number, goal, summary)
+                summaries[i] = CompiledSummary(number, tuple(name.type for name in summary.chosen))
     sorts = permuted_sorts(plain, problem.goals) if symmetric else ()
     functions = [
         initial_function(encoding, problem.interpreter),
@@ -110,7 +138,7 @@ def generate(problem: Problem, split: Split, room: int, *, symmetric: bool) -> R
     text, bounds = program_text([f"{spec.name}: generated, do not edit."], macros, [*map(optimised, functions)], ())
     if len(bounds) > MOST_BOUNDS:
         raise sh.Unsupported(f"there are more than {MOST_BOUNDS} bounds")
-    return ReducedProgram(text, regions, plain.shapes, bounds, sorts, shared)
+    return ReducedProgram(text, regions, plain.shapes, bounds, sorts, shared, parts, summaries)
 
 
 def _regions(plain: Encoding, split: Split) -> Regions:
@@ -126,6 +154,12 @@ def _regions(plain: Encoding, split: Split) -> Regions:
     inputs = [(acting(nodes, spec.span), word) for nodes in node_types(spec, split)]
     inputs += [(handled(message, spec.span), word + 1) for message in sets.values()]
     fields = tuple(Field(read.name, shapes.of(read.type), 64 * at) for read, at in inputs)
+    at = 64 * word
+    for nodes in node_types(spec, split):
+        bits = sh.Collection(shapes.of(nodes), None)
+        fields += (Field(open_nodes(nodes, spec.span).name, bits, at),)
+        fields += (Field(chosen_nodes(nodes, spec.span).name, bits, at + 64),)
+        at += shapes.domains.size(nodes)
     return Regions(variables, tuple(sent), fields, word)
 
 

@@ -57,6 +57,11 @@ static inline void overflow(Worker *w)
     tell(w, EVENT_FULL, 0, NULL);
 }
 
+static inline void note(Worker *w, uint64_t word)
+{
+    w->listener->hear(w->listener, EVENT_NOTE, 0, &word);
+}
+
 static void model_initial(Listener *listener)
 {
     initial_states(&(Worker){listener, NULL});

@@ -3,6 +3,7 @@
  * A part of a goal sees only a *view* of each component, and only a few nodes at once. So it is evaluated for each
  * group of that many nodes, with one component for each of their views, while the other nodes stay as they are. Groups
  * whose views have been decided before are skipped. The model always evaluates the whole goal on a reachable state.
+ * A part that sees all nodes at once has a summary, by which most elements are skipped (summaries.h).
  *
  * A step property is also evaluated as if no variable changed. As long as it holds then, only steps that change a view
  * can violate it. Otherwise the search starts again with `careful`.
@@ -16,6 +17,7 @@
 #define GOALS_H
 
 #include "components.h"
+#include "summaries.h"
 
 #define ALL_NODES UINT64_MAX
 
@@ -28,6 +30,7 @@ typedef struct {
     uint64_t moving;   /* the bit of the node of the step */
     const Part *part;
     uint64_t changed;  /* a group without one of these nodes is known to be decided; all bits are set if none is */
+    uint64_t chosen;   /* see summaries.h */
     Component *element[MOST_NODES + 1];
 } Check;
 
@@ -144,8 +147,7 @@ static Closure *closure_of(Worker *w, uint32_t node)
 
 /* --- evaluation ----------------------------------------------------------------------------------------------------- */
 
-/* Evaluate the goal on one element of the product. Returns whether it is found. */
-static bool check_element(Worker *w, const Check *check)
+HOT Packed packed_element(Worker *w, const Check *check)
 {
     const Task *task = w->task;
     uint64_t *before = with_centre(w, 0, check->element[w->centre]), *after = before;
@@ -156,7 +158,15 @@ static bool check_element(Worker *w, const Check *check)
             add_local(task, after, check->moving & BIT(node) ? check->step->to : check->element[node]->local);
     }
     leave_if_ended(w);
-    uint32_t events = look(w, check->part->goal, before, after);
+    return (Packed){before, after};
+}
+
+/* Evaluate the goal on one element of the product. Returns whether it is found. */
+static bool check_element(Worker *w, const Check *check)
+{
+    const Task *task = w->task;
+    Packed packed = packed_element(w, check);
+    uint32_t events = look(w, check->part->goal, packed.before, packed.after);
     if (!events) return false;
     if (check->part->is_step && !check->step) leave(w, STOPPED_CAREFUL);
     if (events & BIT(EVENT_HIT)) {
@@ -169,17 +179,52 @@ static bool check_element(Worker *w, const Check *check)
     return false;
 }
 
+static double size_of_product(const Worker *w, uint64_t nodes)
+{
+    double size = 1;
+    FOR_EACH_BIT(node, nodes) size *= (double)w->choices[node].count;
+    return size;
+}
+
 static bool check_product(Worker *w, Check *check, uint64_t nodes)
 {
     if (!nodes) return check_element(w, check);
-    int node = __builtin_ctzll(nodes);
+    if (check->part->summary != NO_SUMMARY && size_of_product(w, nodes) > (double)w->task->small_product
+        && !is_worth_completing(w, check->part, nodes, check->chosen, packed_element(w, check)))
+        return false;
+    int node = __builtin_ctzll(nodes & check->chosen ? nodes & check->chosen : nodes);
     bool found = false;
     for (size_t i = 0; i < w->choices[node].count && !found; i++) {
         check->element[node] = w->choices[node].items[i];
-        found = check_product(w, check, nodes & (nodes - 1));
+        if (check->chosen & BIT(node)) forget_summaries(w);
+        found = check_product(w, check, nodes & ~BIT(node));
     }
     check->element[node] = check->state->components[node];
     return found;
+}
+
+/* Check the product of the `open` nodes for each set that consists of `chosen` and `more` of the `others`. */
+static bool check_chosen(Worker *w, Check *check, uint64_t open, uint64_t chosen, uint64_t others, uint64_t more)
+{
+    if (!more) {
+        check->chosen = chosen;
+        forget_summaries(w);
+        return check_product(w, check, open);
+    }
+    for (; (uint64_t)__builtin_popcountll(others) >= more; others &= others - 1)
+        if (check_chosen(w, check, open, chosen | (others & -others), others & (others - 1), more - 1)) return true;
+    return false;
+}
+
+/* It is always right to choose all nodes at once. That is faster if there are few more elements than choices. */
+static bool check_open(Worker *w, Check *check, uint64_t open)
+{
+    const Part *part = check->part;
+    double views = __builtin_popcountll(part->choosable & ~open), work = (double)w->task->small_product;
+    FOR_EACH_BIT(node, part->choosable & open) views += (double)w->choices[node].count;
+    for (uint32_t i = 1; i <= part->chosen; i++) work *= views / i;
+    if (!part->chosen || size_of_product(w, open) <= work) return check_chosen(w, check, open, part->choosable, 0, 0);
+    return check_chosen(w, check, open, 0, part->choosable, part->chosen);
 }
 
 static bool check_group(Worker *w, Check *check, uint64_t group)
@@ -196,14 +241,16 @@ static bool check_group(Worker *w, Check *check, uint64_t group)
     FOR_EACH_BIT(node, group & ~check->moving) key[size++] = check->closures[node]->choices[p];
     if (size % 2) key[size++] = UINT32_MAX;
     if (lookup(w, DECIDED, key, 4 * size)) return false;
+    uint64_t open = 0; /* the others have only the view of their stored component */
     FOR_EACH_BIT(node, group & ~check->moving) {
         w->choices[node].count = 0;
         clear_stamps(&w->views_seen);
         FOR_EACH_ITEM(member, w->closures[node])
             if (stamp(w, &w->views_seen, view_of_node(w, member->component->local, part)))
                 PUSH(w, w->choices[node], member->component);
+        if (w->choices[node].count > 1) open |= BIT(node);
     }
-    if (check_product(w, check, group & ~check->moving)) return true;
+    if (check_open(w, check, open)) return true;
     insert(w, DECIDED, key, 4 * size, NULL, NULL);
     return false;
 }

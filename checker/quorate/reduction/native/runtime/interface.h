@@ -2,6 +2,7 @@
  *
  * The search is compiled once for all models. It knows a packed state as words: first the variables, then the set of
  * sent messages of each kind, then two inputs of a step: the node that acts, and the message that it handles.
+ * For a summary (summaries.h), these two have a bit for each open node and for each chosen node.
  * Nodes are numbered from 0 over all roles, and the centre has the number after them.
  *
  * The *centre* has the variables that belong to no single node. A *finding* is an undefined operation or a goal,
@@ -24,13 +25,14 @@ typedef enum {
     EVENT_UNDEFINED, /* a step or a goal has an undefined operation */
     EVENT_HIT,       /* the state or the step shows the goal */
     EVENT_FULL,      /* a list is too short */
+    EVENT_NOTE,      /* the next word of a summary, in place of a state */
 } Event;
 
 typedef struct Listener {
     void (*hear)(struct Listener *listener, Event event, uint32_t bound, const uint64_t *state);
 } Listener;
 
-/* After its goals, a model has these tests of the handled message, for each kind. */
+/* After its goals, a model has these tests of the handled message, for each kind. Its summaries follow them. */
 enum { IS_ADDRESSED, IS_OBSERVED, IS_EXACT, TESTS };
 
 typedef struct {
@@ -46,6 +48,7 @@ typedef struct {
 #define MOST_NODES 63 /* with the centre, they are the bits of one word */
 #define MOST_SAMPLES 512 /* for `reduced_cover`; more test more, but each costs a bit in many local states */
 #define NO_KIND UINT32_MAX
+#define NO_SUMMARY UINT32_MAX
 
 enum { EAGER = 1, DEAD = 2, SUBSUMPTION = 4, LAZY = 8 };
 /* Whether a finding needs a run, and whether the search pauses to confirm it, so that a limit cannot lose it. */
@@ -67,6 +70,8 @@ typedef struct {
  * `centre` is set) and on `arity` of the `nodes`. */
 typedef struct {
     uint64_t goal, is_step, nodes, arity, centre;
+    uint64_t summary; /* NO_SUMMARY, or a goal that is hit if the part is settled; the next one notes the summary */
+    uint64_t choosable, chosen; /* the nodes that the summary can choose, and how many at once */
     const uint64_t *mask;
 } Part;
 
@@ -85,6 +90,7 @@ typedef struct {
     const uint8_t *findings;  /* for each finding, WITH_RUN and AT_ONCE */
     uint64_t reductions;
     uint64_t careful; /* keep idle steps, and evaluate step properties on every step */
+    uint64_t small_product; /* so many elements are enumerated without summaries */
     uint64_t census;  /* collect the values of the variables in all reachable states */
     uint64_t threads, most_bytes, most_states;
 } Task;

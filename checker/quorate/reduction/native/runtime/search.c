@@ -7,7 +7,7 @@
  * The *graph* of a node has its local states and the steps between them. A *class* has the messages that act alike in a
  * local state and all later ones (classes.h). A *job* is a function that some threads run; one job ends before the next
  * begins. The files from the bottom up: containers/, model_calls.h, nodes.h, components.h, symmetry.h, store.h,
- * goals.h, expansion.h.
+ * summaries.h, goals.h, expansion.h.
  */
 #include "alone.h"
 #include "classes.h"

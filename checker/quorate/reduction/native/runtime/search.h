@@ -298,7 +298,8 @@ struct Worker {
     Members closures[MOST_NODES + 1], sibling_closure;
     Visibles visibles[MOST_NODES + 1];
     VECTOR(Component *) successors, images, choices[MOST_NODES + 1];
-    Words order, numbers, views;
+    Words order, numbers, views, summary, summaries;
+    uint64_t *chains, forgotten; /* see summaries.h */
     VECTOR(uint32_t) first;
     const Component *last_centre;
     const struct Closure *last_closures[MOST_NODES];
