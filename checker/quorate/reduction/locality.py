@@ -59,6 +59,12 @@ def locality(spec: ir.Spec) -> Locality:
     return Locality(local, tuple(needed), tuple(foreign.values()))
 
 
+def keys(analysis: Analysis, action: ir.ActionDecl, variables: frozenset[str]) -> frozenset[int | None]:
+    """The positions of the parameters at which an action uses these variables, with None for any other use."""
+    maps = {variable.name: variable for variable in analysis.spec.variables if variable.name in variables}
+    return frozenset(access.at for access in _Walk(analysis, maps, action).run())
+
+
 def _owner(action: ir.ActionDecl, accesses: Sequence[MapAccess]) -> int | None:
     """The node of an action. Outside of roles, it is the parameter that keeps the most variables local."""
     if action.role is not None:

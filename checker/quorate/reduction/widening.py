@@ -50,7 +50,7 @@ def widened(problem: Problem) -> Problem:
     if not differences(problem):
         return problem
     if _has_set(spec):
-        return _with_actions(problem, tuple(map(_unlimited, spec.actions)))
+        return with_actions(problem, tuple(map(_unlimited, spec.actions)))
     decl = problem.interpreter.instance.decl
     in_transit = {v.name for v in spec.variables if v.holds_messages and v.kind != "sent"}
     analysis = Analysis(spec)
@@ -81,7 +81,7 @@ def with_repeated_lies(problem: Problem) -> Problem:
     actions = problem.interpreter.spec.actions
     if not any(action.kind == "lie" for action in actions):
         return problem
-    return _with_actions(problem, tuple(map(_repeatable, actions)))
+    return with_actions(problem, tuple(map(_repeatable, actions)))
 
 
 def with_smaller_ghosts(problem: Problem) -> Problem:
@@ -91,6 +91,14 @@ def with_smaller_ghosts(problem: Problem) -> Problem:
         return problem
     spec, goals = smaller
     return replace(problem, interpreter=Interpreter(instantiate(spec, instance.decl)), goals=goals)
+
+
+def with_actions(problem: Problem, actions: tuple[ir.ActionDecl, ...]) -> Problem:
+    """The problem with other actions. It is the same object if they are equal."""
+    instance = problem.interpreter.instance
+    if actions == instance.spec.actions:
+        return problem
+    return replace(problem, interpreter=Interpreter(replace(instance, spec=replace(instance.spec, actions=actions))))
 
 
 def _with_ghosts_of(declared: ir.Spec, wider: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
@@ -103,11 +111,6 @@ def _with_ghosts_of(declared: ir.Spec, wider: ir.Spec, decl: ir.InstanceDecl) ->
 
 def _has_set(spec: ir.Spec) -> bool:
     return spec.network is None or spec.network.kind == "set"
-
-
-def _with_actions(problem: Problem, actions: tuple[ir.ActionDecl, ...]) -> Problem:
-    instance = problem.interpreter.instance
-    return replace(problem, interpreter=Interpreter(replace(instance, spec=replace(instance.spec, actions=actions))))
 
 
 def _unlimited(action: ir.ActionDecl) -> ir.ActionDecl:

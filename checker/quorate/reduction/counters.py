@@ -1,0 +1,30 @@
+"""Limits of zero, such as `crashes <= 0`, without their counters, which are in the centre.
+
+Such a counter stays at zero, and its bound disables each step that it counts. A bound that is simply false does the
+same, so the result has the same states, steps, undefined operations and bounds.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.bounds import Limit
+from quorate.explore.problem import Problem
+from quorate.language import ir
+from quorate.language.ir import build
+from quorate.language.specialise import LIMITED
+from quorate.reduction.widening import with_actions
+
+
+def without_idle_counters(problem: Problem) -> Problem:
+    """The problem in which no step reads or writes the counter of a limit of zero."""
+    return with_actions(problem, tuple(map(_uncounted, problem.interpreter.spec.actions)))
+
+
+def _uncounted(action: ir.ActionDecl) -> ir.ActionDecl:
+    for i, statement in enumerate(action.body):
+        match statement:
+            case ir.Within(bound=Limit(name, 0)) if name in LIMITED:
+                never = replace(statement, condition=build.truth(False, statement.span))
+                return replace(action, body=(*action.body[:i], never), history=())
+    return action

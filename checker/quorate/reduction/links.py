@@ -1,0 +1,123 @@
+"""Removes partitions and broken links that only delay messages. Otherwise each handler would use the centre.
+
+On the set network, a step in which links fail or recover changes only the state of links and the counter of
+`partitions <= n`. Let that state occur only in guards of the form "this link works". Then each run is still a run if
+all links work throughout, and if these steps change nothing. It has the same values of all other variables.
+
+So the result has no such guards, and its steps for the faults change nothing. They remain, because a step property can
+be false on them, and because they are taken. They are enabled at least when the declared ones are, so a finding on such
+a step may not be real. With `partitions <= 0`, all links work in each state, whatever observes them.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.bounds import Limit
+from quorate.explore.engine import GOALS
+from quorate.explore.problem import Problem
+from quorate.language import ir
+from quorate.language.analysis import Analysis, conjuncts
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.ir import build
+from quorate.language.traverse import reached
+from quorate.reduction.widening import with_actions
+from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist("the removal of link faults", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS)
+
+_LIMIT = "partitions"
+_NONE = Limit(_LIMIT, 0)
+
+
+def with_working_links(problem: Problem) -> Problem:
+    """The problem in which no link fails, or the same problem if this could hide a finding."""
+    spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
+    cut = frozenset(variable.name for variable in spec.variables if variable.kind == "cut")
+    if not cut or ALLOWED.obstacle(spec, decl, *problem.goals):
+        return problem
+    can_fail = not all(_is_forbidden(action) for action in spec.actions if action.kind == "partition")
+    links = _Links(Analysis(spec), cut, can_fail)
+    actions = tuple(links.idle(action) if _is_fault(action) else links.unguarded(action) for action in spec.actions)
+    if links.can_fail:
+        are_plain = all(map(links.changes_only_links, filter(_is_fault, spec.actions)))
+        if not are_plain or links.occur_in((actions, spec.variables, spec.initially, decl.constraints, problem.goals)):
+            return problem
+    return with_actions(problem, actions)
+
+
+def _is_fault(action: ir.ActionDecl) -> bool:
+    return action.kind in ("partition", "heal")
+
+
+def _is_forbidden(action: ir.ActionDecl) -> bool:
+    return any(isinstance(statement, ir.Within) and statement.bound == _NONE for statement in action.body)
+
+
+@frozen
+class _Links:
+    """`cut` has the variables for the state of links, in which all links work at first."""
+
+    analysis: Analysis
+    cut: frozenset[str]
+    can_fail: bool
+
+    def occur_in(self, root: object) -> bool:
+        return any(isinstance(part, ir.Read) and part.name in self.cut for part in reached(self.analysis.spec, root))
+
+    def changes_only_links(self, fault: ir.ActionDecl) -> bool:
+        def is_allowed(statement: ir.Statement) -> bool:
+            match statement:
+                case ir.Require():
+                    return True
+                case ir.Within(bound=Limit(name)):
+                    return name == _LIMIT
+                case ir.Assign(name, value):
+                    return name in (*self.cut, _LIMIT) and self.analysis.total(value)
+                case _:
+                    return False
+
+        return not fault.history and all(map(is_allowed, fault.body))
+
+    def unguarded(self, action: ir.ActionDecl) -> ir.ActionDecl:
+        """The action without the guards that require a link to work."""
+        body: list[ir.Statement] = []
+        for statement in action.body:
+            if not isinstance(statement, ir.Require) or not any(map(self._works, conjuncts(statement.condition))):
+                body.append(statement)
+            elif others := [each for each in conjuncts(statement.condition) if not self._works(each)]:
+                body.append(replace(statement, condition=build.all_of(others)))
+        return replace(action, body=tuple(body))
+
+    def _works(self, condition: ir.Expr) -> bool:
+        return isinstance(condition, ir.Not) and self._is_cut(condition.operand) and self.analysis.total(condition)
+
+    def _is_cut(self, condition: ir.Expr) -> bool:
+        match condition:
+            case ir.Binary("in", _, ir.At(ir.Read(name))):
+                return name in self.cut
+            case ir.Or(items):
+                return all(map(self._is_cut, items))
+            case _:
+                return False
+
+    def idle(self, fault: ir.ActionDecl) -> ir.ActionDecl:
+        """A step that changes nothing in place of the failure or repair."""
+        false, guards = build.truth(False, fault.span), [s.condition for s in fault.body if isinstance(s, ir.Require)]
+        if fault.kind == "heal":
+            guards = [] if self.can_fail else [false]
+        elif all(map(self.analysis.total, guards)):  # else they stay, to find their undefined operations
+            guards = [guard for guard in guards if not self.analysis.reads(guard)]
+            if fault.role is None and guards:  # one step for all sides
+                guards = [build.quantified("exists", fault.parameters, build.all_of(guards))]
+                fault = replace(fault, parameters=())
+        else:
+            guards = [guard for guard in guards if not self._is_about_links_only(guard)]
+        body: list[ir.Statement] = [ir.Require(guard, guard.span) for guard in guards]
+        if not self.can_fail:
+            body.append(ir.Within(false, _NONE, fault.span))
+        return replace(fault, body=tuple(body), history=())
+
+    def _is_about_links_only(self, guard: ir.Expr) -> bool:
+        return bool(reads := self.analysis.reads(guard)) and reads <= self.cut and self.analysis.total(guard)

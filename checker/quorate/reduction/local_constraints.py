@@ -1,0 +1,96 @@
+"""Tests a constraint on each node only for the node that takes the step, so that its fields stay out of the centre.
+
+All constraints are true before a step: the initial states satisfy them, and each action that can change one tests it.
+They read no ghosts. Take a conjunct `forall n in Node: P(n)`. Let the action write the variables of `P` only at its own
+node, and let `P(n)` read those that it writes only at `n`. Then `P` stays true and defined for all other nodes. A
+conjunct without any such variable stays true, too. So the result has the same states, steps, undefined operations and
+bounds.
+
+The second problem of `cut_steps` gets weaker guards from it: a node can go on after another one has left a constraint.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from quorate.explore.problem import Problem
+from quorate.language import ir
+from quorate.language.analysis import Analysis
+from quorate.language.constraints import constraints_of
+from quorate.language.ir import build
+from quorate.language.specialise import written
+from quorate.language.traverse import substitute, unused_uids
+from quorate.reduction import locality
+from quorate.reduction.widening import with_actions
+from quorate.support.frozen import frozen
+
+
+def with_local_constraints(problem: Problem) -> Problem:
+    """The problem with these tests, or the same problem if no more variables would be local."""
+    spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
+    if not decl.constraints or locality.ALLOWED.obstacle(spec, decl, *problem.goals):
+        return problem
+    analysis, uids = Analysis(spec), unused_uids((spec, problem.goals))
+    actions = tuple(_Step(analysis, uids, action, frozenset(written(spec, action))).local() for action in spec.actions)
+    gains = locality.locality(replace(spec, actions=actions)).local > locality.locality(spec).local
+    return with_actions(problem, actions) if gains else problem
+
+
+@frozen
+class _Step:
+    """An action with the variables that it `writes`."""
+
+    analysis: Analysis
+    uids: Iterator[int]
+    action: ir.ActionDecl
+    writes: frozenset[str]
+
+    def local(self) -> ir.ActionDecl:
+        tests = {test: replace(test, condition=self._test(test.condition)) for test in constraints_of(self.action)}
+        body = (tests.get(each, each) if isinstance(each, ir.Within) else each for each in self.action.body)
+        return replace(self.action, body=tuple(body))
+
+    def _test(self, formula: ir.Expr) -> ir.Expr:
+        """A consequence of the formula. It has the same value after the step, if the formula was true before it."""
+        if not self._changed(formula):
+            return build.truth(True, formula.span)
+        match formula:
+            case ir.And(items):
+                return replace(formula, items=tuple(map(self._test, items)))
+            case ir.Binary("=>", left, right) if not self._changed(left):
+                return replace(formula, right=self._test(right))
+            case ir.Call(_, arguments) if all(isinstance(each, ir.Local | ir.Const) for each in arguments):
+                return self._test(self.analysis.unfolded(formula, self.uids))
+            case ir.Quantified("forall", (first, *_)) if first.domain is None or not self._changed(first.domain):
+                inner = _without_first_binder(formula)
+                if (own := self._only_element(first, inner)) is None:
+                    return build.quantified("forall", (first,), self._test(inner))
+                test = substitute(inner, {first.uid: own})
+                return test if first.domain is None else _implies(build.compare(own, "in", first.domain), test)
+            case _:
+                return formula
+
+    def _changed(self, expr: ir.Expr) -> frozenset[str]:
+        return self.analysis.reads(expr) & self.writes
+
+    def _only_element(self, binder: ir.Binder, formula: ir.Expr) -> ir.Expr | None:
+        """The parameter that is the only value of the binder for which the step can change the formula."""
+        changed, tests = self._changed(formula), constraints_of(self.action)
+        step = replace(self.action, body=tuple(each for each in self.action.body if each not in tests), history=())
+        reader = replace(step, parameters=(binder,), body=(ir.Require(formula, formula.span),))
+        match [*locality.keys(self.analysis, step, changed)], [*locality.keys(self.analysis, reader, changed)]:
+            case [int(at)], [0] if step.parameters[at].type == binder.type:
+                return build.use(step.parameters[at])
+            case _:
+                return None
+
+
+def _without_first_binder(formula: ir.Quantified) -> ir.Expr:
+    if rest := formula.binders[1:]:
+        return replace(formula, binders=rest)
+    return formula.body if formula.where is None else _implies(formula.where, formula.body)
+
+
+def _implies(premise: ir.Expr, claim: ir.Expr) -> ir.Expr:
+    return build.compare(premise, "=>", claim)
