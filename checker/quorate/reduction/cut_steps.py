@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.explore.answer import FAULT, Found
+from quorate.bounds import Constraint
+from quorate.explore.answer import FAULT, Answer, Found
 from quorate.explore.problem import Problem
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter
@@ -17,9 +18,9 @@ from quorate.language import types as t
 from quorate.language.constraints import constraints_of
 
 
-def has_cut_steps(problem: Problem) -> bool:
-    """Whether a step may lead out of a constraint."""
-    return any(map(constraints_of, problem.interpreter.spec.actions))
+def has_cut_steps(answer: Answer) -> bool:
+    """Whether a complete search has met a step that leads out of a constraint."""
+    return any(isinstance(bound, Constraint) for bound in answer.bounds)
 
 
 def with_cut_steps(problem: Problem) -> Problem:

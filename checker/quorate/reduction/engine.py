@@ -15,8 +15,11 @@ from quorate.explore.progress import OnProgress, Progress
 from quorate.explore.sample import LEAST_WORK_UNITS, SampledSteps
 from quorate.interpret.runs import Run
 from quorate.native.engine import explore as plain_search
+from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.cut_steps import has_cut_steps, is_covered, with_cut_steps
 from quorate.reduction.deadlock import guesses
+from quorate.reduction.links import with_working_links
+from quorate.reduction.local_constraints import with_local_constraints
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions, Searched
 from quorate.reduction.runs import as_declared, sliced
@@ -68,19 +71,27 @@ def _solve(
         if progress is not None:
             progress(ReducedProgress(now.states, now.transitions, 0, now.frontier, now.seconds))
 
-    def attempt(wider: Problem) -> ReducedAnswer:
+    def solved(declared: Problem, wider: Problem) -> ReducedAnswer:
         searched = search(wider, split(wider), options, report, reductions=reductions, clock=clock)
-        answer = _answer(problem, wider, searched, options)
-        if answer.end is not End.COMPLETE or not has_cut_steps(wider):
-            return answer
+        return _answer(declared, wider, searched, options)
+
+    def with_cuts(answer: ReducedAnswer, wider: Problem) -> ReducedAnswer:
         further = with_cut_steps(wider)
-        searched = search(further, split(further), options, report, reductions=reductions, clock=clock)
         declared = further if wider is problem else with_cut_steps(problem)
-        return _with_cut_findings(problem, answer, _answer(declared, further, searched, options))
+        return _with_cut_findings(problem, answer, solved(declared, further))
+
+    def attempt(wider: Problem) -> ReducedAnswer:
+        wider = without_idle_counters(wider)
+        answer = solved(problem, local := with_local_constraints(wider))
+        if answer.end is not End.COMPLETE or not has_cut_steps(answer):
+            return answer
+        both = with_cuts(answer, local)
+        return both if local is wider or both.unconfirmed <= answer.unconfirmed else with_cuts(answer, wider)
 
     wider = with_smaller_ghosts(wider)
-    answer = attempt(lenient := with_repeated_lies(wider))
-    if answer.unconfirmed and lenient is not wider:  # a repeated lie may violate a step property
+    answer = attempt(lenient := with_working_links(with_repeated_lies(wider)))
+    on_steps = {FAULT, *(subject for subject, goal in enumerate(problem.goals) if goal.kind == "step")}
+    if answer.unconfirmed & on_steps and lenient is not wider:  # it has more steps that change nothing
         answer = attempt(wider)
     if lenient is not problem:
         _test_widening(problem, answer)
