@@ -14,6 +14,7 @@ from tests.fuzz.accounts import Accounts, Skipped
 from tests.fuzz.aggregate_specs import aggregates_text
 from tests.fuzz.case import CLAIMS, Case, Finding
 from tests.fuzz.checks import (
+    centre,
     counting,
     deadlock,
     disk,
@@ -45,7 +46,7 @@ from tests.fuzz.liveness_specs import links_text, liveness_text
 from tests.fuzz.mapping_specs import mappings_text
 from tests.fuzz.mutated_specs import mutated_text
 from tests.fuzz.partial_specs import arguments_text, extremes_text
-from tests.fuzz.protocol_specs import protocol_text
+from tests.fuzz.protocol_specs import bounded_text, protocol_text
 from tests.fuzz.refusals import tables
 from tests.fuzz.temporal_specs import temporal_text
 from tests.fuzz.value_specs import values_text
@@ -181,6 +182,7 @@ KINDS = {
     "mappings": (mappings_text, MAPPINGS),
     "combined": (combined_text, COMBINED),
     "turns": (portfolio.turns_text, {portfolio.turns_agree: 1}),
+    "bounded": (bounded_text, {centre.smaller_centres_agree: 1}),
     "mutated": (mutated_text, MUTATED),
     "hunted": (hunted_liveness.hunted_text, {hunted_liveness.hunted_runs_are_fair: 1}),
 }

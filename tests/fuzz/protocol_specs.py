@@ -25,6 +25,11 @@ def protocol_text(seed: int, number: int) -> str:
     return _Writer(Random(f"protocol {seed} {number}")).spec(audited=number % 3 == 1)
 
 
+def bounded_text(seed: int, number: int) -> str:
+    """The text of such a spec with faults of links, constraints, or limits of zero."""
+    return _BoundedWriter(Random(f"bounded {seed} {number}")).spec(audited=False)
+
+
 class _Writer:
     """Writes one spec. `reads`, `shares` and `risks` are its chances of `sent`, shared state and partial operations."""
 
@@ -137,8 +142,7 @@ class _Writer:
         kept = [self.pick(["durable", "durable", "volatile"]) for _ in range(2)]
         lines = ["durable round: Round = zero", f"{kept[0]} mode: Mode = {'any' if self.chance(0.05) else 'idle'}"]
         lines.append(f"{kept[1]} heard: Set[Node] = {{}}")
-        faults = ["fault stop", "fault partition", *["fault byzantine where self == special"] * 6 * special]
-        lines += [self.pick(faults)] * self.chance(0.5 if special else 0.06)
+        lines += self.faults(special)
         start = ["require self == special"] * (special and self.chance(0.3))
         start += ["round := round.next", f"mode := {self.pick(MODES)}", self.send(rounds, nodes, ["Ask"])]
         lines += ["timeout start", *indented(start)]
@@ -153,6 +157,10 @@ class _Writer:
         if self.chance(0.15):
             lines += ["action choose", *indented(["pick k in Node", *self.effects(rounds, ["self", "k"])])]
         return lines + [line for kind in self.handled for line in self.handler(kind)]
+
+    def faults(self, special: bool) -> list[str]:
+        faults = ["fault stop", "fault partition", *["fault byzantine where self == special"] * 6 * special]
+        return [self.pick(faults)] * self.chance(0.5 if special else 0.06)
 
     def outside(self, name: str) -> list[str]:
         """An action outside of the role, which alone can read `sent` and shared state, and use two nodes."""
@@ -218,3 +226,63 @@ class _Writer:
             after = self.pick(["a.mode == old(a.mode)", "old(a.heard) subset a.heard", self.about("a.", ["r"], nodes)])
             lines += ["step S", f"    forall {', '.join(nodes)} in Node, r in Round: {before} => {after}"]
         return lines
+
+
+class _BoundedWriter(_Writer):
+    """`watches` is the chance that a formula observes the links."""
+
+    def __init__(self, random: Random) -> None:
+        super().__init__(random)
+        self.nodes = 2 if len(self.kinds) > 1 else self.nodes
+        self.links = self.pick([[], [], [], ["partition"], ["partition"], ["link"], ["partition", "link"]])
+        self.watches = self.pick([0, 0, 0.15]) if self.links else 0
+
+    def faults(self, special: bool) -> list[str]:
+        wheres = [*[""] * 3, " where mode == busy", " where round == zero", " where round.prev == zero"]
+        links = [f"fault {kind}{self.pick(wheres + [' where self == special'] * special)}" for kind in self.links]
+        return links + ["fault stop"] * self.chance(0.1)
+
+    def about(self, node: str, rounds: Sequence[str], nodes: Sequence[str]) -> str:
+        if node and self.chance(self.watches):
+            return f"{self.pick(['', '', 'not '])}{node}reaches({nodes[-1]})"
+        return super().about(node, rounds, nodes)
+
+    def ghosts(self) -> list[str]:
+        if self.chance(self.watches):
+            return ["after Node.start(n)", "    seen := {r in Round | forall o in Node: n.reaches(o)}"]
+        return super().ghosts()
+
+    def properties(self) -> list[str]:
+        """One of them is false on some steps that change nothing, which often only a fault of a link can take."""
+        same = " and ".join(f"a.{field} == old(a.{field})" for field in ("round", "mode", "heard"))
+        claim = f"(forall a in Node: {same}) => exists a in Node: {self.about('a.', ['zero'], ['a'])}"
+        idle = ["step Idle", "    " + self.pick([claim, f"{claim} or a.round != zero"])] * self.chance(0.5)
+        apart = ["reachable Apart", "    exists a, b in Node: not a.reaches(b)"] * self.chance(2 * self.watches)
+        modest = f"define modest(a in Node) = {self.about('a.', ['zero.next'], ['a'])}"
+        return [*super().properties(), *idle, *apart, modest]
+
+    def constraint(self) -> str:
+        own = self.pick(["a.round <= zero.next", "a.mode != done", "size(a.heard) < 2", "a.round.next != zero"])
+        either = f"({self.about('a.', ['zero'], ['a'])} or {self.about('a.', ['zero'], ['a'])} or a.round == zero)"
+        choices = [
+            f"forall a in Node: {own}",
+            f"forall a in Node: {either}",
+            "forall a in Node where a.round != zero: modest(a)",
+            f"(forall a in Node: {own}) and {self.pick(['not flag', f'(forall a in Node: {either})'])}",
+            f"forall b, a in Node: a != b => b not in a.heard or {own}",
+            f"forall a in {{x in Node | {self.pick(['not flag', 'x.mode != idle'])}}}: {own}",
+            f"forall a, b in Node: a == b or b.round == zero or {own}",
+            f"forall {self.pick(['a, b', 'b, a'])} in Node: a.round <= b.round or b.mode != {self.pick(MODES[1:])}",
+            f"forall {self.pick(['a, b', 'b, a'])} in Node: a.round == zero or b.round == zero or a.mode == b.mode",
+            f"exists a in Node: {own}",
+        ]
+        return f"constraint {self.pick(choices)}"
+
+    def instance(self) -> list[str]:
+        lines = [f"Node = {self.nodes}", f"Round = {self.pick([2, 3] if self.nodes == 2 else [2])}"]
+        lines += [f"crashes <= {self.pick([0, 0, 1, 2])}"] * self.chance()
+        lines += [f"timeouts <= {self.pick([0, 1, 2, 2, 3, 3])}"] * self.chance(0.4)
+        lines += [f"partitions <= {self.pick([0, 1, 1])}"] * (bool(self.links) and self.chance(0.6))
+        lines += ["messages <= 2"] * (self.network != SET)
+        lines += [self.constraint() for _ in range(self.pick([0, 0, 1] if self.links else [1, 1, 2]))]
+        return ["instance small", *indented([*lines, "allow deadlock"])]
