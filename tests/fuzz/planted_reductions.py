@@ -31,6 +31,7 @@ REDUCTION_FAULTS = {
     "subsumption_ignores_inboxes": Fault(
         26, "store.h", (("few->inbox[i] & ~many->inbox[i]", "false"), ("return signature;", "return 0 * signature;"))
     ),
+    "subsumption_ignores_counters": Fault(2, "counters.h", (("mask[i])) return false;", "mask[i])) return true;"),)),
     "lazy_visible_sends": Fault(
         16, "components.h", (("!has_slot(state[node], slot))", "!has_slot(state[node], slot) && node != w->centre)"),)
     ),

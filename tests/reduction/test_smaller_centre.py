@@ -151,6 +151,43 @@ def test_one_step_out_of_a_constraint_is_checked_but_not_two() -> None:
     assert verdict.census.reduced and not [note for note in verdict.notes if "is not reduced" in note]
 
 
+# --- counters
+
+SHORT_CUT = """spec ShortCut
+sort Node
+state door: 0..2 = 0
+role Node
+    durable at: 0..2 = 0
+    timeout jump
+        require at < 2
+        at := at + 1
+action open
+    require door < 2
+    door := door + 1
+action walk(n in Node)
+    require door == 2 and n.at == 0
+    n.at := 1
+invariant NeverThere
+    forall n in Node: n.at < 2
+instance one
+    Node = 1
+    timeouts <= 1
+    allow deadlock
+"""
+
+
+@compiled
+def test_a_state_is_expanded_again_if_it_is_reached_with_a_lower_count() -> None:
+    (violation,) = reduced(SHORT_CUT).violations
+    assert [step.action for step in violation.trace.steps] == ["open", "open", "walk", "Node.jump"]
+
+
+@compiled
+def test_crashes_that_lead_to_known_states_cost_none() -> None:
+    few, many = (reduced(text(f"crashes <= {most}")) for most in (2, 200))
+    assert few.census.states == many.census.states and many.census.bounds == ()
+
+
 # --- random protocols
 
 NUMBERS = (3, 4, 13)

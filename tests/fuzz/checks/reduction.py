@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
+from itertools import product
 from unittest.mock import patch
 
-from quorate.bounds import Bound
+from quorate.bounds import Bound, Limit
 from quorate.engines import engine
 from quorate.explore.answer import FAULT, End
 from quorate.explore.check import check
@@ -46,7 +47,7 @@ class Seen:
     """What a search has seen. `combinations` are states without sent messages, and `found` has no `FAULT`.
 
     `undefined` has the goals that are undefined somewhere, and `FAULT` if a step is. A search need not notice this for
-    a goal that it finds.
+    a goal that it finds. `counters` has the positions and names of those that subsumption has compared.
     """
 
     complete: bool = True
@@ -55,6 +56,7 @@ class Seen:
     undefined: set[int] = field(default_factory=set)
     taken: set[int] = field(default_factory=set)
     bounds: set[Bound] = field(default_factory=set)
+    counters: dict[int, str] = field(default_factory=dict)
 
 
 def question(spec: ir.Spec, decl: ir.InstanceDecl) -> Problem:
@@ -105,8 +107,18 @@ def _seen(searched: Searched) -> Seen:
 def _lacks(whole: Seen, part: Seen) -> Iterator[tuple[str, object]]:
     """What a search has seen, and another one has not, although it is complete and met no undefined operation."""
     for name in ("combinations", "found", "taken", "bounds"):
-        if missing := getattr(part, name) - getattr(whole, name):
-            yield name, next(iter(missing))
+        for missing in getattr(part, name) - getattr(whole, name):
+            if not _is_subsumed(whole, missing):
+                yield name, missing
+                break
+
+
+def _is_subsumed(whole: Seen, missing: object) -> bool:
+    """Whether a search has a state with lower counters. It then need not meet their limits."""
+    if isinstance(missing, tuple):
+        values = (range(value + 1) if i in whole.counters else (value,) for i, value in enumerate(missing))
+        return not whole.combinations.isdisjoint(product(*values))
+    return isinstance(missing, Limit) and missing.most > 0 and missing.name in whole.counters.values()
 
 
 def _differences(reference: Seen, reduced: Seen, *, exact_faults: bool) -> Iterator[tuple[str, object]]:
@@ -132,6 +144,8 @@ def disagreement(asked: Problem, results: dict[Reductions, Searched], most: int 
     """
     reference = interpreted(asked, most)
     seen = {mode: _seen(result) for mode, result in results.items()}
+    counters = {i: v.name for i, v in enumerate(asked.interpreter.spec.variables) if v.kind == "limit"}
+    seen |= {mode: replace(each, counters=counters) for mode, each in seen.items() if Reductions.SUBSUMPTION in mode}
     second = next((each for each in seen.values() if each.complete), reference)
     for mode, each in seen.items():
         found = [*_differences(reference, each, exact_faults=True), *_differences(second, each, exact_faults=False)]

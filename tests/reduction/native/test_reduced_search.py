@@ -206,6 +206,12 @@ def expected(text: str):
     return len(states), variables, subjects, taken, bounds
 
 
+def with_lowest_counters(question: Problem, states):
+    """The states that differ from no other one only by a higher counter of a limit."""
+    counters = [i for i, variable in enumerate(question.interpreter.spec.variables) if variable.kind == "limit"]
+    return {s for s in states if not any((*s[:i], n, *s[i + 1 :]) in states for i in counters for n in range(s[i]))}
+
+
 def searched(text: str, reductions=Reductions.ALL, progress=None, *, stop=False, **options):
     question = problem_of(text, stop=stop)
     options = Options(**{"threads": 1, **options})
@@ -220,7 +226,8 @@ def test_no_reduction_loses_or_invents_anything(name, reductions):
     question, result = problem_of(SPECS[name]), searched(SPECS[name], reductions)
     _, variables, subjects, taken, bounds = expected(SPECS[name])
     assert result.end is End.COMPLETE
-    assert result.combinations == variables
+    needed = with_lowest_counters(question, variables) if Reductions.SUBSUMPTION in reductions else variables
+    assert needed <= result.combinations <= variables
     assert {found.subject for found in result.found} == subjects
     assert {i for i, occurs in enumerate(result.taken) if occurs} == taken
     assert result.bounds == bounds
@@ -256,7 +263,8 @@ def test_threads_find_the_same():
     larger = ELECTION.replace("Node = 2", "Node = 3").replace("Term = 4", "Term = 6")
     one, several = searched(larger), searched(larger, threads=4)
     assert one.expanded > 500  # small searches use one thread
-    assert (several.end, several.combinations, several.taken) == (End.COMPLETE, one.combinations, one.taken)
+    lowest = [with_lowest_counters(problem_of(larger), each.combinations) for each in (one, several)]
+    assert (several.end, lowest[1], several.taken) == (End.COMPLETE, lowest[0], one.taken)
     assert {found.subject for found in several.found} == {found.subject for found in one.found}
 
 

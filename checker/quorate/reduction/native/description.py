@@ -42,6 +42,12 @@ class Description:
         sizes = self.program.shapes.domains.size
         return tuple((type_, element) for type_ in node_types(self.spec, self.split) for element in range(sizes(type_)))
 
+    @cached_property
+    def _counters(self) -> tuple[int, ...]:
+        """The bits of each counter of a limit."""
+        names = {variable.name for variable in self.spec.variables if variable.kind == "limit"}
+        return tuple(_mask(field) for field in self.program.regions.variables.fields if field.name in names)
+
     def task(self, *, careful: bool) -> Task:
         """The task, without the model and the options of the search. Raises Unsupported."""
         if len(self.nodes) > MOST_NODES:
@@ -60,6 +66,8 @@ class Description:
             part_count=len(parts),
             renaming_count=len(group),
             renaming_bytes=renamings.RENAMING_BYTES,
+            counters=_words(self._counters, regions.variables.state_words),
+            counter_count=len(self._counters),
             masks=_words(self._masks(), regions.variables.state_words),
             elements=_words([*(element for _, element in self.nodes), 0], 1),
             kinds=_array(library.KindRow, [*map(_kind, regions.sent)]),

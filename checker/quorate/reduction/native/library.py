@@ -50,6 +50,8 @@ class Task(ctypes.Structure):
         *_words("node_count kind_count action_count goal_count part_count renaming_count renaming_bytes"),
         ("masks", POINTER(c_uint64)),
         ("elements", POINTER(c_uint64)),
+        ("counters", POINTER(c_uint64)),
+        ("counter_count", c_uint64),
         ("kinds", POINTER(KindRow)),
         ("actions", POINTER(ActionRow)),
         ("parts", POINTER(PartRow)),

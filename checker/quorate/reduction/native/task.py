@@ -63,4 +63,4 @@ class Searched:
     symmetry: tuple[str, ...] = ()
     """The permuted sorts."""
     combinations: frozenset[State] = frozenset()
-    """On request, all reachable states, with empty sets of sent messages."""
+    """On request, all reachable states, with empty sets of sent messages. Subsumption omits higher counters."""

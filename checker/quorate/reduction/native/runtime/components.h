@@ -12,6 +12,7 @@
 #ifndef COMPONENTS_H
 #define COMPONENTS_H
 
+#include "counters.h"
 #include "nodes.h"
 
 /* A draft is the key of a component that is being built: the address of its local state, then its inbox. */
@@ -40,8 +41,8 @@ static Centre *new_centre(Worker *w, const Words *draft)
     Centre *centre = allocate(w, ROUND, sizeof *centre);
     uint64_t words[draft->count];
     Words exact = {words, 0, draft->count};
-    bool differs = false;
-    PUSH(w, exact, draft->items[0]);
+    PUSH(w, exact, (uintptr_t)without_counters(w, (Local *)(uintptr_t)draft->items[0]));
+    bool differs = words[0] != draft->items[0];
     FOR_EACH_BIT_IN_ROW(slot, draft->items + 1, 0, 64 * (draft->count - 1)) {
         if (message_at(w->search, w->centre, slot)->exact)
             add_to_draft(w, &exact, (uint32_t)slot);
@@ -61,7 +62,7 @@ static Component *component_of(Worker *w, const Words *draft)
     return insert(w, COMPONENTS, draft->items, 8 * draft->count, &head, NULL);
 }
 
-/* A centre with only its exact messages. */
+/* A centre with only its exact messages, and without its counters. */
 HOT Component *exact_part(Component *centre)
 {
     return centre->centre->exact ? centre->centre->exact : centre;

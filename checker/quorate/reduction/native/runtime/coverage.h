@@ -55,10 +55,19 @@ static void read_samples(Worker *w)
         gather_new(w, w->alone, packed);
         APPEND(w, coverage->sent, w->gathered.items, w->gathered.count);
         for (uint32_t node = 0; node <= w->centre; node++) mark_images(w, locals[node] = local_in(w, node, packed), i);
+        mark_images(w, without_counters(w, locals[w->centre]), i);
         coverage->samples[i] = (Sample){locals, first, coverage->sent.count};
         coverage->open[i / 64] |= BIT(i % 64);
     }
     coverage->buckets = (Bucket **)entries_of(w, BUCKETS);
+}
+
+/* The variables of the centre in `closures`, if they differ from these only by lower counters. Otherwise these. */
+static Local *with_stored_counters(Worker *w, Local *centre)
+{
+    Component *stored = w->closures[w->centre].items[0].component;
+    bool is_like = exact_part(stored)->local == without_counters(w, centre);
+    return is_like && has_counted_no_more(w->task, stored->local, centre) ? stored->local : centre;
 }
 
 /* Whether a message is dead in a component, or an equivalent one is in its inbox. */
@@ -91,6 +100,7 @@ static bool covers(Worker *w, const Sample *sample, uint32_t renaming)
     Local *images[MOST_NODES + 1];
     for (uint32_t node = 0; node <= w->centre; node++) {
         images[node] = local_image(w, sample->locals[sources_of(w, renaming)[node]], renaming);
+        if (node == w->centre) images[node] = with_stored_counters(w, images[node]);
         if (!is_stamped(&w->covered, images[node]->entry.number)) return false;
     }
     for (uint32_t node = w->centre + 1; node--;) {
@@ -109,7 +119,8 @@ static bool narrow(Worker *w, const Stored *state, uint32_t node, uint64_t *cand
     uint64_t some[SAMPLE_WORDS] = {0}, any = 0;
     find_closure(w, state->components, node, &w->closures[node], NULL);
     FOR_EACH_ITEM(member, w->closures[node]) {
-        const uint64_t *samples = member->component->local->samples;
+        const Component *marked = node == w->centre ? exact_part(member->component) : member->component;
+        const uint64_t *samples = marked->local->samples;
         for (int i = 0; samples && i < SAMPLE_WORDS; i++) some[i] |= samples[i];
     }
     for (int i = 0; i < SAMPLE_WORDS; i++) any |= candidates[i] &= some[i];

@@ -81,6 +81,8 @@ typedef struct {
     uint64_t node_count, kind_count, action_count, goal_count, part_count, renaming_count, renaming_bytes;
     const uint64_t *masks;    /* for each node and the centre, `variable_words` words with its bits */
     const uint64_t *elements; /* for each node, its number in its role */
+    const uint64_t *counters; /* for each counter of a limit, `variable_words` words with its bits */
+    uint64_t counter_count;
     const Kind *kinds;
     const Action *actions;
     const Part *parts;

@@ -148,7 +148,7 @@ typedef struct {
 
 /* What a component of the centre has instead of moves. */
 typedef struct {
-    Component *exact; /* the same with only the exact messages */
+    Component *exact; /* the same with only the exact messages, and without the counters */
     const Batch *_Atomic eager;
     const uint32_t *_Atomic views; /* for each part */
 } Centre;
