@@ -15,6 +15,7 @@ from specs.__main__ import gallery
 SPECS = Path(__file__).parents[2] / "specs"
 
 
+@pytest.mark.slow
 def test_gallery_is_up_to_date(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("specs.__main__.load", loaded)
     page = SPECS / "README.md"

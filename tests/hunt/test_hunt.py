@@ -107,6 +107,7 @@ def test_the_work_of_shortening_has_a_limit(monkeypatch):
     assert steps(hunted(), "Closed") > 30
 
 
+@pytest.mark.slow
 def test_a_seed_repeats_a_hunt_on_any_number_of_threads():
     def timeless(seed, threads):
         return replace(hunted(plan=replace(WALKS, seed=seed, rounds=60, steps=1_500), threads=threads), seconds=0)
@@ -152,6 +153,7 @@ def test_a_witness_that_was_asked_for_ends_the_hunt():
     assert (steps(verdict, "Halfway"), verdict.violations, verdict.outcome) == (15, (), Outcome.UNKNOWN)
 
 
+@pytest.mark.slow
 def test_witnesses_alone_pass_unless_liveness_is_left_open():
     text = LOCK.replace("instance i", "liveness Opens\n    eventually depth == 0\ninstance i")
     assert hunted(text, "check Halfway").outcome is Outcome.PASSED

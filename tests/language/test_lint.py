@@ -55,6 +55,7 @@ def test_a_good_spec_has_no_warnings() -> None:
 
 
 @pytest.mark.parametrize("path", catalogue.SPECS, ids=lambda path: path.stem)
+@pytest.mark.slow
 def test_the_specs_of_this_repository_have_no_warnings(path: Path) -> None:
     assert catalogue.loaded(path).warnings == ()
 

@@ -21,6 +21,7 @@ instance i
 
 
 @pytest.mark.parametrize("name", ["native", "reduced"])
+@pytest.mark.slow
 def test_a_variable_may_be_named_world(name):
     loaded = spec(TEXT)
     (violation,) = check(loaded, loaded.instances[0], engine=engine(name)).violations

@@ -464,6 +464,7 @@ def test_smt2_files_are_unsatisfiable(tmp_path: Path) -> None:
     assert solver.check() == z3.unsat
 
 
+@pytest.mark.slow
 def test_interrupt_keeps_finished_results() -> None:
     obligations = plan(growing(load(SPECS / "peterson.spec").spec))
     discharger = Discharger(obligations, ProofOptions(cache=False, jobs=1), HintCache(None))
@@ -480,6 +481,7 @@ def test_interrupt_keeps_finished_results() -> None:
     assert any(r.reason == "interrupted" for r in found)
 
 
+@pytest.mark.slow
 def test_solver_that_does_not_answer_is_killed() -> None:
     child = Child()
     slow = {"op": "prove", "declarations": "(declare-fun f (Int) Int)", "assertions": _HARD, "options": {},
