@@ -87,6 +87,9 @@ def tables(
         yield case.name, searches
     if case.whole_command:
         yield f"{case.name}, whole command", list(rows(command_configurations(case, jar), runs))
+    if case.whole_command and case.peers is not None:
+        compiled = {"SPIN's verifier": tools.spin, "Quorate, whole command": tools.quorate_compiled}
+        yield f"{case.name}, both compiled", list(rows(((n, partial(f, case)) for n, f in compiled.items()), runs))
 
 
 def _folder(scratch: Path, name: str) -> Path:

@@ -30,7 +30,7 @@ from quorate.hunt.rounds import Hunt
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.load import load, load_source
-from quorate.portfolio.members import HUNT, REDUCED, hunted
+from quorate.portfolio.members import HUNT, REDUCED, hunt_with_seed
 from quorate.portfolio.policy import Policy
 from quorate.portfolio.turns import take_turns
 from quorate.support.budget import Budget
@@ -121,7 +121,7 @@ def one_hunt(bug: Bug, seed: int, seconds: float) -> int | None:
 
 def one_check(bug: Bug, seed: int, seconds: float) -> int | None:
     """The steps of the run that a check finds within so many elapsed seconds. A user's check has the seed 0."""
-    policy = Policy((REDUCED, replace(HUNT, solve=partial(hunted, seed=seed))))
+    policy = Policy((REDUCED, replace(HUNT, solve=partial(hunt_with_seed, seed=seed))))
     options = Options(threads=1, budget=Budget(seconds, 2 << 30))
     return steps_of(bug, take_turns(*bug.loaded(), options, None, engine("auto"), policy))
 

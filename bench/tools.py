@@ -78,6 +78,17 @@ def quorate_command(case: Case, scratch: Path) -> Iterator[Sample]:
         yield Sample(case.states, steps, finished.cpu, finished.wall, finished.memory, 0.0)
 
 
+def quorate_compiled(case: Case, scratch: Path) -> Iterator[Sample]:
+    """All of `quorate check` on one thread with a full cache. It uses symmetry, so the states are those it covers."""
+    sizes = [f"--set={name}={size}" for name, size in case.sizes.items()]
+    check = [*python(ROOT, scratch), "-m", "quorate", "check", str(case.spec), "-i", case.instance, *sizes]
+    run([*check, "--threads=1"])
+    while True:
+        finished = run([*check, "--threads=1"])
+        steps = _number(r"(\d+) steps", finished.output.replace(",", ""))
+        yield Sample(case.states, steps, finished.cpu, finished.wall, finished.memory, 0.0)
+
+
 def spin_command(case: Case, scratch: Path) -> Iterator[Sample]:
     """SPIN's search together with the generation and compilation of its verifier."""
     while True:

@@ -13,6 +13,7 @@ from quorate.source import Diagnostic, SpecError, digests
 from quorate.support.budget import Budget
 from quorate.support.machine import cores
 from quorate.verdict import Verdict
+from quorate.verdict.check import ERROR_NAMES
 
 MODULES = {
     "proof": ("quorate.language.load", "quorate.prove.prove"),
@@ -56,5 +57,5 @@ def perform(job: Job, threads: int | None = None, progress: Callable[[Progress],
 
 def _known(spec: Spec, job: Job) -> frozenset[str]:
     """The properties with a known violation, and the known errors."""
-    names = [*(p.name for p in spec.claims), "Deadlock", "Range", "Undefined"]
+    names = [*(p.name for p in spec.claims), "Deadlock", *ERROR_NAMES.values()]
     return frozenset(name for name in names if any(fnmatchcase(name, pattern) for pattern in job.known))

@@ -47,7 +47,7 @@ def hunt(
 
     Raises SpecError if the instance cannot be made finite or cannot be compiled (Q0714).
     """
-    return _hunted(spec, decl, plan, options or Options(), progress, witnesses, _liveness_names(spec, decl))
+    return hunted(spec, decl, plan, options or Options(), progress, witnesses, liveness_names(spec, decl))[0]
 
 
 def as_expected(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress = None) -> Verdict:
@@ -56,16 +56,16 @@ def as_expected(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress
     It looks for fair runs only if the instance expects one.
     """
     budget = options.budget if options.budget.seconds else Budget(EXPECTED_TIMEOUT, options.budget.memory)
-    liveness = _liveness_names(spec, decl)
+    liveness = liveness_names(spec, decl)
     liveness = liveness if liveness & decl.expected_violations else frozenset()
-    return _hunted(spec, decl, Hunt(), replace(options, budget=budget), progress, (), liveness)
+    return hunted(spec, decl, Hunt(), replace(options, budget=budget), progress, (), liveness)[0]
 
 
-def _liveness_names(spec: ir.Spec, decl: ir.InstanceDecl) -> frozenset[str]:
+def liveness_names(spec: ir.Spec, decl: ir.InstanceDecl) -> frozenset[str]:
     return frozenset(p.name for p in checked_liveness(spec, decl))
 
 
-def _hunted(
+def hunted(
     spec: ir.Spec,
     decl: ir.InstanceDecl,
     plan: Hunt,
@@ -73,8 +73,8 @@ def _hunted(
     progress: OnProgress,
     witnesses: Collection[str],
     liveness: frozenset[str],
-) -> Verdict:
-    """`liveness` has all liveness properties of the instance, or none."""
+) -> tuple[Verdict, LivenessResults]:
+    """The verdict, and its part about fair runs. `liveness` has all liveness properties of the instance, or none."""
     with shallow(spec):
         question = question_of(spec, decl, options, witnesses, liveness)
         try:
@@ -92,11 +92,11 @@ def _hunted(
     notes = (*answer.notes, *results.notes, *unchecked_history(spec, decl, question.interpreter.spec))
     verdict = replace(verdict, notes=notes)
     if liveness:
-        return verdict
+        return verdict, results
     checked = for_instance(spec, decl)
     if checked.liveness and verdict.assurance is Assurance.SAMPLED and not verdict.violations:
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason="this hunt does not check liveness")
-    return with_unchecked_liveness(verdict, checked)
+    return with_unchecked_liveness(verdict, checked), results
 
 
 def uncompiled(reason: Unavailable) -> SpecError:

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Sequence
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from random import Random
 from typing import TypeAlias
@@ -62,7 +62,6 @@ BEYOND_ROUNDS = 12
 MOST_RUNS = 16
 """The runs of a round, after one was not confirmed. They keep such runs from hiding the others."""
 
-UNSEEN = "not violated so far"
 """The message for a property that was hunted without any finding."""
 
 _UNDEFINED = "not checked in all states: a liveness formula is undefined in one. `quorate check` shows the run to it"
@@ -194,15 +193,14 @@ class LivenessHunt:
     def results(self) -> LivenessResults:
         """A result for each property. One without a violation is unknown."""
         others = [*(each.result for each in self._hunted or () if each.result), *self._refused]
-        found = tuple(
-            self.violated.get(p.name) or next((r for r in others if r.name == p.name), unknown(p, UNSEEN))
-            for p in self.properties
-        )
+        known = {result.name: result for result in reversed(others)} | self.violated
+        found = tuple(known.get(p.name) or unknown(p, "not violated so far") for p in self.properties)
+        results = LivenessResults(found, states=self.states, unseen=frozenset(p.name for p in found).difference(known))
         hunted = dict.fromkeys(each.property_.name for each in self._open() if each.rounds)
         if self.violated or not hunted:
-            return LivenessResults(found, states=self.states)
+            return results
         note = f"the hunt found no fair run that violates {', '.join(hunted)}, which proves nothing"
-        return LivenessResults(found, notes=(note,), states=self.states)
+        return replace(results, notes=(note,))
 
     def _prepared(self) -> list[_HuntedProperty]:
         if refused := unsupported(self.spec, self.decl):

@@ -6,8 +6,7 @@ from dataclasses import replace
 
 from quorate.explore.problem import Options
 from quorate.explore.progress import OnProgress
-from quorate.hunt.hunt import hunt
-from quorate.hunt.liveness import UNSEEN
+from quorate.hunt.hunt import hunted, liveness_names
 from quorate.hunt.rounds import Hunt
 from quorate.language import ir
 from quorate.support.plurals import count
@@ -19,10 +18,10 @@ def sample(spec: ir.Spec, decl: ir.InstanceDecl, rounds: int, options: Options, 
 
     It is inconclusive if it is cut short, or has a doubt about a liveness property or could not check one.
     """
-    verdict = hunt(spec, decl, Hunt(rounds=rounds), options, progress)
+    verdict, fair_runs = hunted(spec, decl, Hunt(rounds=rounds), options, progress, (), liveness_names(spec, decl))
     if verdict.cut not in ("", "states") or any(p.name not in options.known for p in verdict.failures):
         return verdict
-    if any(p.kind == "liveness" and p.status is Status.UNKNOWN and p.message != UNSEEN for p in verdict.properties):
+    if {p.name for p in verdict.properties if p.kind == "liveness" and p.status is Status.UNKNOWN} - fair_runs.unseen:
         return verdict
     note = f"a hunt of at most {count(rounds, 'round')} proves nothing about the states that it has not seen"
     return replace(verdict, assurance=Assurance.SAMPLED, reason="", cut="", notes=(*verdict.notes, note))

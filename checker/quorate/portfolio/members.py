@@ -55,7 +55,9 @@ def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: On
     return check(spec, decl, options, progress, engine=engine("reduced"))
 
 
-def hunted(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress, seed: int = 0) -> Verdict:
+def hunt_with_seed(
+    spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress, seed: int = 0
+) -> Verdict:
     """The verdict of a hunt without a limit of its own."""
     from quorate.hunt.hunt import hunt
     from quorate.hunt.rounds import Hunt
@@ -78,4 +80,4 @@ REDUCED = Member(
 """Witnesses and lemmas come late, because they often read the sent messages, which prevents the reduction of those. So
 does the deadlock check, if it is not decided by the way."""
 
-HUNT = Member("hunt", hunted, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS)
+HUNT = Member("hunt", hunt_with_seed, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS)

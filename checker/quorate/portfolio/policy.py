@@ -21,6 +21,7 @@ from quorate.explore.progress import Progress
 from quorate.language import ir
 from quorate.portfolio.members import HUNT, REDUCED, Member
 from quorate.support.frozen import frozen
+from quorate.verdict.check import ERROR_NAMES
 
 
 @frozen
@@ -79,5 +80,5 @@ def needs_plain_search(decl: ir.InstanceDecl, options: Options) -> bool:
         for each in decl.expected
     )
     bounded = options.depth is not None or options.states is not None
-    excused = "Deadlock" in decl.expected_violations or not options.known.isdisjoint(("Deadlock", "Range", "Undefined"))
+    excused = "Deadlock" in decl.expected_violations or bool(options.known & {"Deadlock", *ERROR_NAMES.values()})
     return counts or bounded or excused or options.symmetry is False or options.hash_compact

@@ -9,6 +9,9 @@ from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
 from quorate.verdict.proof import ObligationResult, ProofGraph, Validation
 from quorate.verdict.trace import Clause, Place, Trace
 
+ERROR_NAMES = {"undefined": "Undefined", "range": "Range"}
+"""For each kind of operation that fails, the name of its result."""
+
 
 @frozen
 class PropertyResult:
@@ -34,7 +37,7 @@ class PropertyResult:
     @property
     def is_error(self) -> bool:
         """Whether it is about an operation that fails, and not about a declared property."""
-        return self.kind in ("undefined", "range")
+        return self.kind in ERROR_NAMES
 
 
 @frozen

@@ -42,7 +42,7 @@ ALLOWED = Allowlist(
 class LivenessResults:
     """The results in order of declaration. `vacuous` has clauses whose premise is never true. If a limit was reached,
     `cut` is the limit, and some results are unknown. `notes` are additional sentences. `states` are those that the
-    searches for fair runs have stored."""
+    searches for fair runs have stored. `unseen` has the properties for which a hunt has found nothing at all."""
 
     properties: tuple[PropertyResult, ...]
     vacuous: tuple[Clause, ...] = ()
@@ -50,6 +50,7 @@ class LivenessResults:
     seconds: float = 0.0
     notes: tuple[str, ...] = ()
     states: int = 0
+    unseen: frozenset[str] = frozenset()
 
 
 def unknown(property_: ir.Liveness, why: str) -> PropertyResult:

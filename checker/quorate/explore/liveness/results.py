@@ -18,6 +18,7 @@ from quorate.language.fair_loss import ARRIVALS
 from quorate.language.observers import CHOSEN
 from quorate.language.specialise import LIMITED
 from quorate.verdict import Clause, PropertyResult, Repetition, Status
+from quorate.verdict.check import ERROR_NAMES
 
 
 def known(property_: ir.Liveness, status: Status, message: str = "") -> PropertyResult:
@@ -26,7 +27,7 @@ def known(property_: ir.Liveness, status: Status, message: str = "") -> Property
 
 def of_fault(interpreter: Interpreter, run: Sequence[State], fault: Fault) -> PropertyResult:
     """The result for a run that ends with an undefined operation or a value outside its range."""
-    name, trace = "Range" if fault.kind == "range" else "Undefined", trace_from_states(interpreter, run, may_leave=True)
+    name, trace = ERROR_NAMES[fault.kind], trace_from_states(interpreter, run, may_leave=True)
     return PropertyResult(
         name, fault.kind, Status.VIOLATED, place(fault.span), trace, message=fault.message, code=fault.code
     )
