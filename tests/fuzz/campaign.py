@@ -24,6 +24,7 @@ from tests.fuzz.checks import (
     hunting,
     inference,
     interruption,
+    lifetimes,
     liveness,
     meaning,
     portfolio,
@@ -41,6 +42,7 @@ from tests.fuzz.counting_specs import counting_text
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
 from tests.fuzz.generate import spec_text
+from tests.fuzz.guard_specs import guards_text
 from tests.fuzz.hint_specs import hints_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
 from tests.fuzz.mapping_specs import mappings_text
@@ -176,6 +178,7 @@ KINDS = {
     "hints": (hints_text, HINTS),
     "protocols": (protocol_text, PROTOCOLS),
     "aggregates": (aggregates_text, {reduction.summaries_agree: 1}),
+    "guards": (guards_text, {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
     "counting": (counting_text, COUNTING),
     "extremes": (extremes_text, PARTIAL),
     "arguments": (arguments_text, PARTIAL),

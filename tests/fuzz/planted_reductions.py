@@ -1,5 +1,4 @@
-"""Planted faults in the reduced search: one in each reduction, one in the analysis that they rely on, and some in the
-summaries."""
+"""Planted faults in the reduced search: in each reduction, in the analyses that they rely on, and in the summaries."""
 
 from __future__ import annotations
 
@@ -11,18 +10,24 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
-from quorate.reduction import polarity
+from quorate.language.analysis import conjuncts
+from quorate.reduction import lifetimes, polarity
 from quorate.reduction.native import library
 
 
 @dataclass(frozen=True)
 class Fault:
-    """Replacements in a file of the runtime. `number` is a random spec of seed 0 that shows the fault."""
+    """Replacements in a file of the runtime, or of an attribute. The random spec `number` of seed 0 shows the fault."""
 
     number: int
     file: str = ""
     edits: tuple[tuple[str, str], ...] = ()
     kind: str = "protocols"
+    attribute: tuple[object, str, object] | None = None
+
+
+def _all_conjuncts(walk, binders, conditions):
+    return [part for condition in conditions if condition is not None for part in conjuncts(condition)]
 
 
 REDUCTION_FAULTS = {
@@ -38,13 +43,17 @@ REDUCTION_FAULTS = {
     "symmetry_keeps_the_centre": Fault(
         36, "symmetry.h", (("image[node] = component_", "image[node] = node == w->centre ? state[node] : component_"),)
     ),
-    "negation_is_monotone": Fault(31),
+    "negation_is_monotone": Fault(31, attribute=(polarity._Place, "negated", lambda place, really=True: place)),
     "summaries_are_all_equal": Fault(
         0, "summaries.h", (("w->summary, *word)", "w->summary, 0 * *word)"),), "aggregates"
     ),
     "summaries_ignore_chosen_nodes": Fault(
         9, "goals.h", (("if (check->chosen & BIT(node)) forget_summaries(w);", ""),), "aggregates"
     ),
+    "each_guard_closes": Fault(23, attribute=(lifetimes, "is_monotone", lambda *_: True), kind="guards"),
+    "assignments_keep_guards": Fault(113, attribute=(lifetimes._Walk, "is_as_before", lambda *_: True), kind="guards"),
+    "partial_guards_commute": Fault(28, attribute=(lifetimes._Walk, "leading", _all_conjuncts), kind="guards"),
+    "one_watcher_is_enough": Fault(19, "components.h", (("is_live = is_live || ", "is_live = "),), kind="guards"),
 }
 
 
@@ -52,8 +61,8 @@ REDUCTION_FAULTS = {
 def planted_reduction(name: str) -> Iterator[None]:
     """Plant a fault for the duration of a `with` statement."""
     fault = REDUCTION_FAULTS[name]
-    if not fault.file:
-        with patch.object(polarity._Place, "negated", lambda place, really=True: place):
+    if fault.attribute:
+        with patch.object(*fault.attribute):
             yield
         return
     with TemporaryDirectory() as directory:

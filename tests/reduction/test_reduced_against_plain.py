@@ -19,14 +19,17 @@ from quorate.explore.problem import Options
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.native.build import find_compiler
+from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions
+from quorate.reduction.split import split
 from quorate.reduction.widening import widened
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.case import Case
-from tests.fuzz.checks.reduction import EACH, disagreement, question, searches
+from tests.fuzz.checks.reduction import EACH, OPTIONS, disagreement, question, searches
+from tests.fuzz.guard_specs import guards_text
 from tests.fuzz.planted_reductions import REDUCTION_FAULTS, planted_reduction
 from tests.fuzz.protocol_specs import protocol_text
 
@@ -60,6 +63,28 @@ def test_random_protocols_exercise_each_reduction() -> None:
     assert [each for each in EACH if results[each].stored >= results[Reductions.NONE].stored] == []
 
 
+GUARDS = sorted({fault.number for fault in REDUCTION_FAULTS.values() if fault.kind == "guards"})
+
+
+@pytest.mark.parametrize("number", range(40) if THOROUGH else GUARDS)
+def test_random_guards_agree(number: int) -> None:
+    campaign = Campaign(0)
+    assert campaign.compare(number, "guards") is None
+    assert campaign.checked["reductions_agree"] > campaign.unsupported["reductions_agree"]
+
+
+@pytest.mark.parametrize("test", ["at_node", "in_centre"])
+def test_random_guards_exercise_each_test_of_a_lifetime(test: str) -> None:
+    def saves_states(number: int) -> bool:
+        case = Case(guards_text(0, number))
+        parts = split(asked := question(case.spec, case.decl))
+        if not any(getattr(lifetime, test) for lifetime in parts.lifetimes):
+            return False
+        return search(asked, parts, OPTIONS).stored < search(asked, replace(parts, lifetimes=()), OPTIONS).stored
+
+    assert any(map(saves_states, range(40)))
+
+
 @pytest.mark.parametrize("name", REDUCTION_FAULTS)
 def test_a_planted_fault_is_found(name: str) -> None:
     fault = REDUCTION_FAULTS[name]
@@ -76,7 +101,7 @@ def few(paths: list[Path], names: set[str]) -> list[object]:
 SAFETY = [path for path in PROTOCOLS if "\nliveness " not in path.read_text(encoding="ascii")]
 
 
-@pytest.mark.parametrize("path", few(SAFETY, {"election", "paxos_proposers", "two_phase_commit"}))
+@pytest.mark.parametrize("path", few(SAFETY, {"election", "paxos", "paxos_proposers", "two_phase_commit"}))
 def test_the_gallery_agrees(path: Path) -> None:
     """Lemmas are left out, because they make most messages exact."""
     spec = loaded(path).spec

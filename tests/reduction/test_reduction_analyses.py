@@ -65,7 +65,13 @@ STEPS = {
     "require size({n in Node | asked(n)}) == 1": Cause.VALUE,
     "require asked(a) <=> asked(b)": Cause.VALUE,
     "require (max m in sent Ask by m.round).again": Cause.VALUE,
-    "let known = asked(b)\nrequire known": Cause.VALUE,
+    "let known = asked(b)\nrequire known": None,
+    "let known = asked(b)\nlet unknown = not known\nrequire unknown": Cause.GUARD,
+    "let known = asked(b)\nsend Ask(zero, known) from a": Cause.VALUE,
+    "let known = asked(b) and a.round.prev == zero\nrequire known": Cause.VALUE,
+    "require many({n in Node | asked(n)})": None,
+    "require not many({n in Node | asked(n)})": Cause.GUARD,
+    "require many({n in Node | asked(n) and n.round.prev == zero})": Cause.VALUE,
     "send Ask(zero, asked(b)) from a": Cause.VALUE,
     "if asked(b)\n    a.last := none": Cause.BRANCH,
     "require if asked(b) then a == b else true": Cause.BRANCH,
@@ -82,7 +88,8 @@ STEPS = {
 
 @pytest.mark.parametrize("body", STEPS)
 def test_a_use_in_a_step_is_monotone_only_if_more_messages_keep_the_step(body: str) -> None:
-    assert cause_in(f"action look(a, b in Node)\n{indent(body, '    ')}\n    a.round := zero") is STEPS[body]
+    many = "define many(nodes in Set[Node]) = size(nodes) > 1\n"
+    assert cause_in(f"{many}action look(a, b in Node)\n{indent(body, '    ')}\n    a.round := zero") is STEPS[body]
 
 
 PROPERTIES = {

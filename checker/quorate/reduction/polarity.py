@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Sequence
 from dataclasses import replace
 from enum import Enum, auto
+from itertools import count
 from typing import cast
 
 from quorate.explore.engine import GOALS
@@ -19,7 +20,7 @@ from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
-from quorate.language.traverse import children, reached
+from quorate.language.traverse import children, reached, substitute
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
@@ -59,6 +60,12 @@ def uses_of_sent(spec: ir.Spec, goals: Iterable[Goal], stop_on: Container[int] =
     for subject, goal in enumerate(goals):
         uses += _Walk(analysis, goal).goal(goal, subject in stop_on)
     return tuple(uses)
+
+
+def is_monotone(analysis: Analysis, condition: ir.Expr) -> bool:
+    """Whether more messages never make a true condition false."""
+    witness = Goal("", "reachable", (condition,), condition.span)
+    return not exact_kinds(_Walk(analysis, witness).goal(witness, ends_search=False))
 
 
 def exact_kinds(uses: Iterable[SentUse]) -> dict[str, SentUse]:
@@ -112,6 +119,8 @@ class _Walk:
         self.kinds = {v.name: v.message for v in self.spec.variables if v.kind == "sent" and v.message is not None}
         self.seen: set[tuple[str, _Place | None]] = set()
         self.uses: list[SentUse] = []
+        self.names: dict[int, ir.Expr] = {}  # values of `let`, which count where they are used
+        self.uids = count(-(1 << 44), -1)
 
     def action(self, action: ir.ActionDecl) -> list[SentUse]:
         for binder in action.parameters:
@@ -147,6 +156,11 @@ class _Walk:
                 case ir.Assign(name, value):
                     self.expr(value, _VALUE)
                     self.use(name, _VALUE, statement.span)
+                case ir.Let(binder, value):
+                    if self.reads_sent(value := substitute(value, self.names)) and self.analysis.total(value):
+                        self.names[binder.uid] = value
+                    else:
+                        self.expr(value, _VALUE)
                 case ir.Choice(branches, otherwise):
                     for condition, inner in branches:
                         self.expr(condition, _Place(None, Cause.BRANCH))
@@ -185,7 +199,7 @@ class _Walk:
                 self.expr(expr, place)
 
     def expr(self, expr: ir.Expr, place: _Place) -> None:
-        if not self.reads_sent(expr):
+        if not self.reads_sent(expr := substitute(expr, self.names)):
             return
         value = place.fixed(Cause.VALUE)
         match expr:
@@ -216,6 +230,10 @@ class _Walk:
                 self.expr(item, value)
             case ir.Size(operand):
                 self.expr(operand, place)
+            case ir.Call(_, arguments) if (given := [*filter(self.reads_sent, arguments)]) and all(
+                map(self.analysis.total, given)
+            ):
+                self.expr(self.analysis.unfolded(expr, self.uids), place)
             case ir.Call(name, arguments):
                 self.each(*arguments, place=value)
                 if self.is_new(name, place):

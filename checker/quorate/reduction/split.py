@@ -9,6 +9,7 @@ from quorate.explore.problem import Goal, Problem
 from quorate.interpret.replay import text
 from quorate.language import ir
 from quorate.reduction import ghost_fields, locality, polarity
+from quorate.reduction.lifetimes import lifetimes
 from quorate.reduction.native.task import Observed, Split
 from quorate.reduction.polarity import Cause, SentUse, exact_kinds, uses_of_sent
 from quorate.source import Span
@@ -22,7 +23,8 @@ def split(problem: Problem) -> Split:
     places = locality.locality(spec)
     uses = uses_of_sent(spec, problem.goals, problem.stop_on)
     observed = (Observed(use.kind, use.pattern, use.cause is not None) for use in uses)
-    return Split(places.local, places.owners, tuple(dict.fromkeys(observed)))
+    mortal = lifetimes(spec, problem.goals, places, uses)
+    return Split(places.local, places.owners, tuple(dict.fromkeys(observed)), mortal)
 
 
 _FIELD = "let a handler store what the step needs in a field of its node"
@@ -42,7 +44,9 @@ def obstacles(problem: Problem) -> Iterator[str]:
     spec = problem.interpreter.spec
     if unknown := ghost_fields.ALLOWED.obstacle(spec, *problem.goals):
         yield f"all fields of ghost records are kept: {unknown}"
-    yield from map(_exact, exact_kinds(uses_of_sent(spec, problem.goals, problem.stop_on)).values())
+    uses = uses_of_sent(spec, problem.goals, problem.stop_on)
+    mortal = {each.message for each in lifetimes(spec, problem.goals, locality.locality(spec), uses)}
+    yield from (_exact(use, use.kind in mortal) for use in exact_kinds(uses).values())
     steps = {
         access.action.qualified: access
         for access in locality.locality(spec).foreign
@@ -55,7 +59,7 @@ def obstacles(problem: Problem) -> Iterator[str]:
         )
 
 
-def _exact(use: SentUse) -> str:
+def _exact(use: SentUse, can_die: bool) -> str:
     assert use.cause is not None
     why, advice = _ADVICE[use.cause]
     match use.owner:
@@ -65,7 +69,8 @@ def _exact(use: SentUse) -> str:
             advice = _APART
     written = " ".join(text(use.span).split())
     place = f"`{f'sent {written}' if written == use.kind else written}` in `{name}` ({_at(use.span)})"
-    return f"`{use.kind}` messages are not reduced, because of {place}: {why}. To reduce them, {advice}"
+    until = " while a step can read them" if can_die else ""
+    return f"`{use.kind}` messages are not reduced{until}, because of {place}: {why}. To reduce them, {advice}"
 
 
 def _at(span: Span) -> str:

@@ -70,7 +70,7 @@ class Description:
             counter_count=len(self._counters),
             masks=_words(self._masks(), regions.variables.state_words),
             elements=_words([*(element for _, element in self.nodes), 0], 1),
-            kinds=_array(library.KindRow, [*map(_kind, regions.sent)]),
+            kinds=_array(library.KindRow, [*map(self._kind, sent_variables(self.spec), regions.sent)]),
             actions=_array(library.ActionRow, [*map(self._action, range(len(self.spec.actions)))]),
             parts=_array(library.PartRow, parts),
             renamings=b"".join(map(renamings.packed, group)),
@@ -98,6 +98,12 @@ class Description:
         for type_, element in self.nodes:
             yield world + sum(_mask(_entry(field, element)) for key, field in local if key == type_)
         yield sum(_mask(field) for field in fields if field.name not in self.split.local)
+
+    def _kind(self, variable: ir.VariableDecl, field: Field) -> library.KindRow:
+        row, lifetime = _kind(field), self.split.lifetime(variable.message)
+        row.watchers = 0 if lifetime.role is None else self._nodes_of([lifetime.role])
+        row.closes = lifetime.in_centre is not None
+        return row
 
     def _action(self, number: int) -> library.ActionRow:
         action, owner = self.spec.actions[number], self.split.owners[number]

@@ -115,7 +115,7 @@ def generate(problem: Problem, split: Split, room: int, *, symmetric: bool, care
     numbered = first | {len(whole) + i: action for i, action in enumerate(whole) if shared[i]}
     touch = Touch(encoding.analysis, ())
     steps = {number: action_function(encoding, number, action, touch) for number, action in numbered.items()}
-    tests = (test for variable in sent_variables(spec) for test in _tests(spec, variable, split.observed))
+    tests = (test for variable in sent_variables(spec) for test in _tests(spec, variable, split))
     goals = {number: goal_function(encoding, number, goal) for number, goal in enumerate((*problem.goals, *tests))}
     parts, summaries = tuple(parts_of(plain.analysis, split.local, problem.goals, whole=careful)), {}
     for i, part in enumerate(parts):
@@ -163,8 +163,8 @@ def _regions(plain: Encoding, split: Split) -> Regions:
     return Regions(variables, tuple(sent), fields, word)
 
 
-def _tests(spec: ir.Spec, variable: ir.VariableDecl, observed: Sequence[Observed]) -> Iterator[Goal]:
-    """Goals about the handled message: whether it is for the acting node, whether it is observed, and exact."""
+def _tests(spec: ir.Spec, variable: ir.VariableDecl, split: Split) -> Iterator[Goal]:
+    """Goals about the handled message: whether it is for the acting node, observed and exact, and its lifetime."""
     decl = next(message for message in spec.messages if message.name == variable.message)
     message, span = handled(decl.name, decl.span), decl.span
 
@@ -181,8 +181,10 @@ def _tests(spec: ir.Spec, variable: ir.VariableDecl, observed: Sequence[Observed
     addressed = build.truth(True, span)
     if decl.receiver is not None and roles == {decl.receiver}:
         addressed = build.compare(build.receiver(decl, message), "==", acting(decl.receiver, span))
-    patterns = [each for each in observed if each.message == decl.name]
-    for condition in (addressed, matches(patterns), matches(each for each in patterns if each.exact)):
+    patterns = [each for each in split.observed if each.message == decl.name]
+    lifetime = split.lifetime(decl.name)
+    lives = (test or build.truth(True, span) for test in (lifetime.at_node, lifetime.in_centre))
+    for condition in (addressed, matches(patterns), matches(each for each in patterns if each.exact), *lives):
         yield Goal(decl.name, "probe", (condition,), span)
 
 

@@ -35,6 +35,21 @@ class Observed:
 
 
 @frozen
+class Lifetime:
+    """Tests whether something may read the handled message with `sent`. A test that is None is always true.
+
+    A message is dead if `in_centre` is false, or if no node of the `role` can reach a state in which `at_node` is true.
+    """
+
+    message: str
+    role: ir.Type | None
+    at_node: ir.Expr | None
+    """Reads only the variables of the acting node."""
+    in_centre: ir.Expr | None
+    """Reads only messages without a lifetime. If it is false, it is false with more messages, too."""
+
+
+@frozen
 class Split:
     """The division of a state into nodes and the centre. An action uses local variables only at its node."""
 
@@ -44,6 +59,13 @@ class Split:
     """For each action, the position of the parameter that is its node, or None. Each handler has one."""
     observed: tuple[Observed, ...]
     """The messages that the centre keeps."""
+    lifetimes: tuple[Lifetime, ...] = ()
+    """For the kinds that it need not keep forever."""
+
+    def lifetime(self, message: str | None) -> Lifetime:
+        return next(
+            (each for each in self.lifetimes if each.message == message), Lifetime(str(message), None, None, None)
+        )
 
 
 @frozen

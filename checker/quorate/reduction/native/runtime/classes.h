@@ -58,7 +58,7 @@ static const Classes *classes_by_keys(Worker *w)
 /* What distinguishes effects. Marks do until they are known to occur, so that no action or bound is overlooked. */
 static uint64_t key_of_effect(const Worker *w, const Effect *effect, uint32_t slot)
 {
-    if (effect->needs_centre) return (uint64_t)slot << 2 | 1;
+    if (effect->needs_centre || has_bit(effect->marks, MARK_WATCHED(w->task))) return (uint64_t)slot << 2 | 1;
     for (uint32_t i = 0; i < w->search->mark_words; i++)
         if (effect->marks[i] & ~w->search->known[i]) return (uint64_t)effect->entry.number << 2 | 2;
     const Result *result = effect->result;

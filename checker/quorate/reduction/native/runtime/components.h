@@ -83,6 +83,38 @@ static Component *changed_centre(Worker *w, const Component *centre, const Local
     return component_of(w, draft);
 }
 
+/* --- dead messages of the centre ------------------------------------------------------------------------------------ */
+
+/* Whether a guard that stays false protects each `sent` that can match the message. */
+HOT bool is_shut_out(Worker *w, const Component *centre, const Message *message)
+{
+    if (!w->task->kinds[message->kind].closes || !(w->task->reductions & DEAD)) return false;
+    return !may_pass(w, IS_OPEN, with_centre(w, 1, centre), message);
+}
+
+/* Whether no `sent` can read an observed message, in a state or after it. */
+HOT bool is_dead_in_centre(Worker *w, Component *const *state, Message *message)
+{
+    bool is_live = !message->watchers;
+    FOR_EACH_BIT(node, message->watchers)
+        is_live = is_live || class_of(state[node]->local->classes, slot_of(w, message, node));
+    return !is_live || is_shut_out(w, state[w->centre], message);
+}
+
+static void drop_dead_messages(Worker *w, Component **state)
+{
+    const Component *centre = state[w->centre];
+    Words *draft = begin_draft(w, &w->draft, centre->local);
+    bool differs = false;
+    FOR_EACH_SLOT(slot, centre) {
+        if (is_dead_in_centre(w, state, message_at(w->search, w->centre, slot)))
+            differs = true;
+        else
+            add_to_draft(w, draft, (uint32_t)slot);
+    }
+    if (differs) state[w->centre] = component_of(w, draft);
+}
+
 /* --- delivery ------------------------------------------------------------------------------------------------------- */
 
 HOT void add_pending(Worker *w, const Batch *batch)
@@ -136,6 +168,7 @@ static void send(Worker *w, Component **state, const Batch *batch, bool centre_c
         add_pending(w, eager_in_centre(w, state[w->centre]));
         centre_changed = deliver_pending(w, state) >> w->centre;
     }
+    if (w->search->has_lifetimes) drop_dead_messages(w, state);
 }
 
 /* Whether the messages would change no component, apart from that of the sender. */
@@ -144,6 +177,7 @@ HOT bool is_old_news(Worker *w, Component *const *state, uint64_t sender, const 
     FOR_EACH_MESSAGE(m, batch) {
         FOR_EACH_BIT(node, (*m)->readers & ~BIT(sender)) {
             uint32_t slot = class_of(state[node]->local->classes, slot_of(w, *m, node));
+            if (node == w->centre && !has_slot(state[node], slot) && is_dead_in_centre(w, state, *m)) continue;
             if (slot && !has_slot(state[node], slot)) return false;
         }
     }

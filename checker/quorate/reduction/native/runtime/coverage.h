@@ -81,17 +81,28 @@ static bool has_equivalent(Worker *w, const Component *component, Message *messa
     return false;
 }
 
-/* Whether a component has all messages of the image of a sample for its node and, in the centre, no other exact ones. */
-static bool has_messages(Worker *w, const Sample *sample, uint32_t renaming, Component *component)
+/* Whether `sent` can still read an observed message, with this centre and these local states. */
+static bool is_live(Worker *w, const Component *centre, Local *const *locals, Message *message)
+{
+    bool has_watcher = !message->watchers;
+    FOR_EACH_BIT(node, message->watchers) has_watcher |= class_of(locals[node]->latest, slot_of(w, message, node)) != 0;
+    return has_watcher && !is_shut_out(w, centre, message);
+}
+
+/* Whether a component has all messages of the image of a sample for its node and, in the centre, no other exact ones.
+ * Dead messages do not count. `locals` are those of the image. */
+static bool has_messages(Worker *w, const Sample *sample, uint32_t renaming, Local *const *locals, Component *component)
 {
     uint64_t node = component->local->node, exact = 0;
     for (size_t i = sample->first; i < sample->end; i++) {
         Message *message = message_image(w, w->search->coverage->sent.items[i], renaming);
-        if (message->readers & BIT(node) && !has_equivalent(w, component, message)) return false;
+        if (!(message->readers & BIT(node)) || (node == w->centre && !is_live(w, component, locals, message))) continue;
+        if (!has_equivalent(w, component, message)) return false;
         exact += message->exact;
     }
     if (node != w->centre) return true;
-    return exact == count_bits(exact_part(component)->inbox, 0, 64 * inbox_words(exact_part(component)));
+    FOR_EACH_SLOT(slot, exact_part(component)) exact -= is_live(w, component, locals, message_at(w->search, node, slot));
+    return !exact;
 }
 
 /* Whether the product of the `closures` covers an image of a sample. Their local states are in `covered`. */
@@ -106,8 +117,8 @@ static bool covers(Worker *w, const Sample *sample, uint32_t renaming)
     for (uint32_t node = w->centre + 1; node--;) {
         bool is_covered = false;
         FOR_EACH_ITEM(member, w->closures[node])
-            is_covered = is_covered
-                         || (member->component->local == images[node] && has_messages(w, sample, renaming, member->component));
+            if (!is_covered && member->component->local == images[node])
+                is_covered = has_messages(w, sample, renaming, images, member->component);
         if (!is_covered) return false;
     }
     return true;

@@ -32,8 +32,9 @@ typedef struct Listener {
     void (*hear)(struct Listener *listener, Event event, uint32_t bound, const uint64_t *state);
 } Listener;
 
-/* After its goals, a model has these tests of the handled message, for each kind. Its summaries follow them. */
-enum { IS_ADDRESSED, IS_OBSERVED, IS_EXACT, TESTS };
+/* After its goals, a model has these tests of the handled message, for each kind. The last two say whether `sent` may
+ * read it: with these variables of the acting node, and with these messages of the centre or more. Its summaries follow. */
+enum { IS_ADDRESSED, IS_OBSERVED, IS_EXACT, IS_WATCHED, IS_OPEN, TESTS };
 
 typedef struct {
     void (*initial)(Listener *listener);
@@ -58,6 +59,7 @@ enum { WITH_RUN = 1, AT_ONCE = 2 };
 typedef struct {
     uint64_t word, words; /* of the set in a state */
     uint64_t width, head, room;
+    uint64_t watchers, closes; /* the nodes for IS_WATCHED, or 0 if it is always true; whether IS_OPEN can be false */
 } Kind;
 
 typedef struct {

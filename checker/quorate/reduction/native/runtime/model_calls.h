@@ -22,7 +22,8 @@ HOT uint32_t mark_of_bound(const Task *task, uint32_t bound)
 #define BOUND_MARKS 64 /* program.py refuses a model with more bounds */
 #define MARK_UNDEFINED(task) mark_of_bound(task, BOUND_MARKS)
 #define MARK_FULL(task) mark_of_bound(task, BOUND_MARKS + 1)
-#define MARK_NEEDS_CENTRE(task, action) mark_of_bound(task, BOUND_MARKS + 2 + (action))
+#define MARK_WATCHED(task) mark_of_bound(task, BOUND_MARKS + 2) /* a step may read the message with `sent` */
+#define MARK_NEEDS_CENTRE(task, action) mark_of_bound(task, BOUND_MARKS + 3 + (action))
 
 HOT uint32_t inbox_words(const Component *component)
 {
@@ -99,6 +100,20 @@ static uint32_t look(Worker *w, uint64_t goal, const uint64_t *before, const uin
     return w->events;
 }
 
+/* Whether a test of a message is true or undefined in a packed state. */
+static bool may_pass(Worker *w, uint32_t test, uint64_t *state, const Message *message)
+{
+    put_handled(w->task, state, message);
+    return look(w, w->task->goal_count + TESTS * message->kind + test, state, state);
+}
+
+static bool is_watched(Worker *w, const Local *local, const Message *message)
+{
+    memcpy(w->alone, local->words, 8 * w->task->variable_words);
+    w->alone[w->task->acting_word] = w->task->elements[local->node];
+    return may_pass(w, IS_WATCHED, w->alone, message);
+}
+
 /* --- from packed states to components ------------------------------------------------------------------------------- */
 
 static Local *local_in(Worker *w, uint64_t node, const uint64_t *state)
@@ -122,6 +137,7 @@ static Message *new_message(Worker *w, const uint64_t *key, size_t size)
         if (look(w, tests + IS_ADDRESSED, state, state)) head.readers |= BIT(node);
     }
     if (look(w, tests + IS_OBSERVED, state, state)) head.readers |= BIT(w->centre);
+    if (head.readers & BIT(w->centre) && task->reductions & DEAD) head.watchers = task->kinds[key[0]].watchers;
     head.exact = look(w, tests + IS_EXACT, state, state);
     return insert(w, MESSAGES, key, size, &head, NULL);
 }

@@ -69,7 +69,7 @@ static uint32_t add_slot(Worker *w, uint64_t node, Message *message)
     return slot;
 }
 
-/* Give a message and its images a slot at each of their readers. */
+/* Give a message and its images a slot at each of their readers and watchers. */
 static void announce(Worker *w, Message *message)
 {
     for (uint32_t r = 0; r < w->task->renaming_count; r++) {
@@ -77,7 +77,7 @@ static void announce(Worker *w, Message *message)
         lock(w, &w->search->lock);
         if (!GET(image->slots)) {
             uint32_t *slots = allocate(w, LASTING, (w->centre + 1) * sizeof *slots);
-            FOR_EACH_BIT(node, image->readers) slots[node] = add_slot(w, node, image);
+            FOR_EACH_BIT(node, image->readers | image->watchers) slots[node] = add_slot(w, node, image);
             SET(image->slots, slots);
         }
         unlock(w);
@@ -131,7 +131,13 @@ static const Result *result_of(Worker *w, const Local *from)
 static const Effect *new_effect(Worker *w, Local *local, uint64_t slot)
 {
     Search *search = w->search;
-    take_all(w, local, slot ? message_at(search, local->node, slot) : NULL, NULL);
+    const Message *message = slot ? message_at(search, local->node, slot) : NULL;
+    if (!message || message->readers & BIT(local->node))
+        take_all(w, local, message, NULL);
+    else
+        forget_steps(w);
+    if (message && message->watchers & BIT(local->node) && is_watched(w, local, message))
+        put_bit(w->marks, MARK_WATCHED(w->task));
     uint64_t key[1 + search->mark_words];
     key[0] = (uintptr_t)result_of(w, local);
     memcpy(key + 1, w->marks, 8 * search->mark_words);

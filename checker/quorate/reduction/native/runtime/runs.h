@@ -139,6 +139,19 @@ static bool sends_news(const Worker *w, const Step *step)
     return false;
 }
 
+/* Whether a step sends the same new messages as one of the search, whose centre may lack some old ones that are dead. */
+static bool sends_the_same(const Worker *w, const Step *step, const Step *wanted)
+{
+    Message *const *own = step->sent->messages, *const *end = own + batch_size(step->sent);
+    FOR_EACH_MESSAGE(m, wanted->sent) {
+        if (own < end && *own == *m)
+            own++;
+        else if (!wanted->centre || !is_stamped(&w->sent, (*m)->entry.number))
+            return false;
+    }
+    return own == end;
+}
+
 /* Take a step of a node that is like `wanted` or, if this is NULL, its eager steps. Returns whether there was one. */
 static bool take_real(Worker *w, Run *run, uint64_t node, const Step *wanted)
 {
@@ -149,7 +162,7 @@ static bool take_real(Worker *w, Run *run, uint64_t node, const Step *wanted)
         if (message && !(message->readers & BIT(node))) continue;
         take_all(w, local, message, shared ? run->centre : NULL);
         FOR_EACH_ITEM(step, w->steps) {
-            if (wanted ? step->to != wanted->to || step->centre != wanted->centre || step->sent != wanted->sent
+            if (wanted ? step->to != wanted->to || step->centre != wanted->centre || !sends_the_same(w, step, wanted)
                        : !is_eager(w, local, step) || !sends_news(w, step))
                 continue;
             apply(w, run, step, (Taken){i ? run->senders.items[i - 1] : 0, wanted != NULL});

@@ -220,6 +220,7 @@ Search *reduced_new(const Task *task)
         w->centre = (uint32_t)task->node_count;
     }
     for (uint32_t a = 0; a < task->action_count; a++) search->centre_acts |= task->actions[a].nodes >> task->node_count;
+    for (uint32_t k = 0; k < task->kind_count; k++) search->has_lifetimes |= task->kinds[k].watchers || task->kinds[k].closes;
     for (const Part *part = task->parts; part < task->parts + task->part_count; part++) {
         search->has_steps |= part->is_step;
         search->has_wide_steps |= is_wide_step(task, part);

@@ -42,7 +42,8 @@ typedef struct Message {
     Entry entry;
     bool exact;
     uint64_t readers;                   /* a bit for each node that handles it, and for the centre if it is observed */
-    const uint32_t *_Atomic slots;      /* for each reader its bit in an inbox, from 1; NULL until it is announced */
+    uint64_t watchers;                  /* if not 0, the centre keeps it only while one of these nodes can read it there */
+    const uint32_t *_Atomic slots;      /* for each of all these its bit in an inbox, from 1; NULL until it is announced */
     struct Message **_Atomic images;    /* for each renaming */
     /* key */
     uint64_t kind, code[];
@@ -318,6 +319,7 @@ struct Search {
     uint64_t *known; /* the marks that are known to occur */
     Finding *findings;
     bool centre_acts, has_steps, has_wide_steps; /* there are actions without a node; step properties; see goals.h */
+    bool has_lifetimes;                          /* messages of the centre can die */
     _Atomic Ending end;
     atomic_bool paused;
     struct {

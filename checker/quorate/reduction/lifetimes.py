@@ -1,0 +1,275 @@
+"""Lifetimes: tests whether a step or a goal can still read a sent message. If none can, the centre drops it.
+
+A *reading* is a place that looks at the sent messages of a kind, with conditions on a message and on the parameters of
+the action. If one of them is false, the steps with these parameters are the same with and without the message, and so
+are their bounds and undefined operations. Only these are conditions:
+
+* the fields that a `sent` asks for, and the total conditions with which a loop over sent messages begins;
+* a guard that is evaluated before the reading, or that is among the total guards with which the action begins.
+
+A condition reads no variable that the step may have assigned before. To leave one out only keeps more messages. So each
+test uses those that it can decide for the whole future, and counts an undefined value as true:
+
+* The test of a node uses its own fields. The search evaluates it in all states that the node can still reach.
+* The test of the centre uses *closing* guards, such as `not sent Accept(b, _)`: more messages never make them true. No
+  message is ever taken back, so they stay false. The kinds that they read are never dropped.
+
+A state without messages that fail a test therefore has the same steps and findings as the state with them, and so have
+the successors. docs/reduction.md has the rest of the argument.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import field, replace
+from functools import partial
+from itertools import count, takewhile
+
+from quorate.explore.engine import GOALS
+from quorate.explore.problem import Goal
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis, conjuncts
+from quorate.language.constructs import groups
+from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.ir import build
+from quorate.language.traverse import children, expressions, free, freshened, reached, substitute, subterms
+from quorate.reduction.locality import Locality
+from quorate.reduction.native.actions import acting, handled
+from quorate.reduction.native.task import Lifetime
+from quorate.reduction.polarity import SentUse, is_monotone
+from quorate.support.frozen import frozen
+
+ALLOWED = Allowlist("the lifetimes of messages", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | GOALS)
+
+
+@frozen
+class _Reading:
+    """Its conditions are about the handled message, the acting node if it has a `role`, and the `parameters`."""
+
+    kind: str
+    role: ty.Type | None
+    parameters: tuple[ir.Binder, ...]
+    constant: tuple[ir.Expr, ...]
+    local: tuple[ir.Expr, ...]
+    closing: tuple[ir.Expr, ...]
+
+
+def lifetimes(spec: ir.Spec, goals: Sequence[Goal], places: Locality, uses: Sequence[SentUse]) -> tuple[Lifetime, ...]:
+    """The lifetimes of the kinds that have one. There are none if a construct is not `ALLOWED`."""
+    if not any(isinstance(use.owner, ir.ActionDecl) for use in uses) or ALLOWED.obstacle(spec, *goals):
+        return ()
+    analysis, uids, readings = Analysis(spec), count(-(1 << 43), -1), list[_Reading]()
+    for action, owner in zip(spec.actions, places.owners, strict=True):
+        if own := [use for use in uses if use.owner is action]:
+            awaited = {use.kind for use in own if use.cause is None}
+            readings += _Walk(analysis, uids, places.local).action(action, owner, awaited)
+    for goal in goals:
+        readings += _Walk(analysis, uids).goal(goal)
+    kinds = {v.name: v.message for v in spec.variables if v.kind == "sent"}
+    found = [
+        _lifetime([r for r in readings if r.kind == kind], uids) for kind in dict.fromkeys(r.kind for r in readings)
+    ]
+    closers = {kinds[name] for each in found if each.in_centre is not None for name in analysis.reads(each.in_centre)}
+    return tuple(each for each in found if each.message not in closers and (each.at_node or each.in_centre))
+
+
+def _lifetime(readings: Sequence[_Reading], uids: Iterator[int]) -> Lifetime:
+    def test(guards: Callable[[_Reading], tuple[ir.Expr, ...]]) -> ir.Expr | None:
+        """None if it would never change, or if some reading has no condition."""
+        if not any(map(guards, readings)) or not all(guards(r) or _selects(r) for r in readings):
+            return None
+        cases = dict.fromkeys(_exists(r.parameters, (*r.constant, *guards(r))) for r in readings)
+        return freshened(build.any_of([*cases]), uids)
+
+    role = next((r.role for r in readings if r.local), None)
+    at_node = test(lambda r: r.local if r.role == role else ())
+    return Lifetime(readings[0].kind, role if at_node else None, at_node, test(lambda r: r.closing))
+
+
+def _selects(reading: _Reading) -> bool:
+    """Whether a reading is only about some messages, whatever its parameters are."""
+    return any(not free(condition) and _is_about(reading.kind, condition) for condition in reading.constant)
+
+
+def _is_about(kind: str, condition: ir.Expr) -> bool:
+    return handled(kind, condition.span) in subterms(condition)
+
+
+def _exists(parameters: Sequence[ir.Binder], conditions: Sequence[ir.Expr]) -> ir.Expr:
+    body = build.all_of(conditions)
+    used = [parameter for parameter in parameters if parameter.uid in free(body)]
+    return build.quantified("exists", used, body) if used else body
+
+
+@frozen
+class _Context:
+    """The facts at a place, in terms of the state before the step: true conditions, and the values of names."""
+
+    given: tuple[ir.Expr, ...] = ()
+    names: Mapping[int, ir.Expr] = field(default_factory=dict)
+
+
+class _Walk:
+    """Collects the readings of one action or goal. `local`: the variables of nodes that conditions may read."""
+
+    def __init__(self, analysis: Analysis, uids: Iterator[int], local: frozenset[str] = frozenset()) -> None:
+        self.analysis, self.uids, self.local = analysis, uids, local
+        self.kinds = {v.name: v.message for v in analysis.spec.variables if v.kind == "sent" and v.message is not None}
+        self.node: ir.Binder | None = None
+        self.parameters: tuple[ir.Binder, ...] = ()
+        self.closers: set[str] = set()
+        self.assigned: set[str] = set()
+        self.readings: list[_Reading] = []
+
+    def goal(self, goal: Goal) -> list[_Reading]:
+        for clause in goal.clauses:
+            self.expr(clause, _Context())
+        return self.readings
+
+    def action(self, action: ir.ActionDecl, owner: int | None, awaited: set[str]) -> list[_Reading]:
+        """`awaited`: the kinds that enable the action. They are worth dropping, so they close nothing for it."""
+        sends = {part.variable for part in reached(self.analysis.spec, action.body) if isinstance(part, ir.Assign)}
+        self.closers = {name for name, kind in self.kinds.items() if kind not in awaited or name in sends}
+        self.node = None if owner is None else action.parameters[owner]
+        self.parameters = tuple(
+            replace(p, domain=None) for p in action.parameters if p.domain is None or p is self.node
+        )
+        guards = takewhile(lambda statement: isinstance(statement, ir.Require), action.body)
+        first = self.leading(action.parameters, (e for guard in guards for e in expressions(guard)))
+        chosen = action.parameters[:-1] if action.handles else action.parameters
+        self.domains(chosen, first, _Context())
+        self.body((*action.body, *action.history), self.knowing(_Context(), first))
+        return self.readings
+
+    def leading(self, binders: Sequence[ir.Binder], conditions: Iterable[ir.Expr | None]) -> list[ir.Expr]:
+        """The first conjuncts. A false one rejects a choice of the binders before anything can be undefined."""
+        if not all(binder.domain is None or self.analysis.total(binder.domain) for binder in binders):
+            return []
+        parts = (part for condition in conditions if condition is not None for part in conjuncts(condition))
+        return [*takewhile(self.analysis.total, parts)]
+
+    def is_as_before(self, expr: ir.Expr) -> bool:
+        """Whether the expression has the value here that it has in the state before the step."""
+        return self.assigned.isdisjoint(self.analysis.reads(expr)) and not any(
+            isinstance(part, ir.Old | ir.Recur) for part in subterms(expr)
+        )
+
+    def knowing(self, context: _Context, conditions: Iterable[ir.Expr]) -> _Context:
+        parts = (part for condition in conditions for part in conjuncts(condition) if self.is_as_before(part))
+        return replace(context, given=(*context.given, *(substitute(part, context.names) for part in parts)))
+
+    def body(self, body: Iterable[ir.Statement], context: _Context) -> None:
+        for statement in body:
+            match statement:
+                case ir.Assign(name, ir.Binary("union", ir.Read(same), new)) if name in self.kinds and same == name:
+                    self.expr(new, context)
+                case ir.Assign(name, value) if name in self.kinds:
+                    self.add(name, _Context())
+                    self.expr(value, context)
+                case ir.Pick(binder, where):
+                    self.domains((binder,), self.leading((binder,), (where,)), context)
+                    self.each((where,), context)
+                case _:
+                    self.each(expressions(statement), context)
+            context = self.after(statement, context)
+
+    def after(self, statement: ir.Statement, context: _Context) -> _Context:
+        """Walk the statements in a statement. Returns what is known after it."""
+        match statement:
+            case ir.Require(condition):
+                return self.knowing(context, (condition,))
+            case ir.Let(binder, value) if self.is_as_before(value):
+                return replace(context, names={**context.names, binder.uid: substitute(value, context.names)})
+            case ir.Assign(name):
+                self.assigned.add(name)
+            case ir.Choice(branches, otherwise):
+                for condition, inner in branches:
+                    self.body(inner, self.knowing(context, (condition,)))
+                self.body(otherwise, context)
+            case ir.Invoke(name):
+                self.body(next(p.body for p in self.analysis.spec.procedures if p.name == name), context)
+        return context
+
+    def each(self, exprs: Iterable[ir.Expr | None], context: _Context) -> None:
+        for expr in exprs:
+            if expr is not None:
+                self.expr(expr, context)
+
+    def expr(self, expr: ir.Expr, context: _Context) -> None:
+        if self.analysis.reads(expr).isdisjoint(self.kinds):
+            return
+        match expr:
+            case ir.Read(name):
+                self.add(name, context)
+            case ir.SentMatch(ir.Read(name), fields) | ir.Binary("in", ir.Construct(fields), ir.Read(name)) if (
+                name in self.kinds
+            ):
+                self.each(fields, context)
+                self.add(name, self.knowing(context, self.equalities(name, fields)))
+            case ir.And() | ir.Binary(operator="=>"):
+                for item in children(expr):
+                    self.expr(item, context)
+                    context = self.knowing(context, (item,))
+            case ir.Quantified("exists", binders, where, body):
+                self.loop(binders, (where, body), (where, body), context)
+            case ir.Quantified("forall", binders, where, ir.Binary("=>", premise) as body):
+                self.loop(binders, (where, premise), (where, body), context)
+            case ir.Quantified(_, binders, where, body) | ir.SetOf(binders, where, body):
+                self.loop(binders, (where,), (where, body), context)
+            case ir.Extreme(_, binder, where, key):
+                self.loop((binder,), (where,), (where, key), context)
+            case ir.Call(arguments=arguments):
+                self.each((*arguments, self.analysis.unfolded(expr, self.uids)), context)
+            case _:
+                self.each(children(expr), context)
+
+    def equalities(self, name: str, values: Sequence[ir.Expr | None]) -> Iterator[ir.Expr]:
+        for (key, type_), value in zip(
+            ty.fields(self.analysis.spec, ty.Message(self.kinds[name])), values, strict=False
+        ):
+            if value is not None:
+                own = ir.FieldOf(handled(self.kinds[name], value.span), key, type=ty.erased(type_), span=value.span)
+                yield build.compare(own, "==", value)
+
+    def loop(
+        self,
+        binders: Sequence[ir.Binder],
+        filters: Iterable[ir.Expr | None],
+        inner: Iterable[ir.Expr | None],
+        context: _Context,
+    ) -> None:
+        self.domains(binders, self.leading(binders, filters), context)
+        self.each(inner, context)
+
+    def domains(self, binders: Sequence[ir.Binder], filters: Sequence[ir.Expr], context: _Context) -> None:
+        """A choice of the binders counts only if the filters are true."""
+        for binder in binders:
+            if isinstance(binder.domain, ir.Read) and binder.domain.name in self.kinds:
+                message = {binder.uid: handled(self.kinds[binder.domain.name], binder.span)}
+                self.add(binder.domain.name, self.knowing(context, (substitute(e, message) for e in filters)))
+            else:
+                self.each((binder.domain,), context)
+
+    def add(self, name: str, context: _Context) -> None:
+        known = {parameter.uid for parameter in self.parameters}
+        conditions = [*dict.fromkeys(condition for condition in context.given if free(condition) <= known)]
+        reads = self.analysis.reads
+        closing = filter(partial(self.is_closing, name), conditions)
+        constant = [condition for condition in conditions if not reads(condition)]
+        local: list[ir.Expr] = []
+        if self.node is not None:
+            node = {self.node.uid: acting(self.node.type, self.node.span)}
+            own = [c for c in conditions if reads(c) <= self.local and (reads(c) or self.node.uid in free(c))]
+            local = [substitute(condition, node) for condition in own]
+        role = None if self.node is None else self.node.type
+        self.readings.append(_Reading(self.kinds[name], role, self.parameters, (*constant,), (*local,), (*closing,)))
+
+    def is_closing(self, name: str, condition: ir.Expr) -> bool:
+        reads = self.analysis.reads(condition)
+        return (
+            bool(reads)
+            and reads <= self.closers - {name}
+            and self.analysis.total(condition)
+            and is_monotone(self.analysis, build.not_(condition))
+        )
