@@ -25,19 +25,21 @@ define many(voters in Set[Node]) = 2 * size(voters) > size(Node)
 role Node
     durable round: Round = zero
     durable busy: Bool = false
-    durable yes: Bool = false"""
+    durable yes: Bool = false
+    durable late: Bool = false"""
 
 
 def guards_text(seed: int, number: int) -> str:
     """The text of a spec with one instance."""
-    return _Writer(Random(f"guards {seed} {number}")).spec()
+    return _Writer(Random(f"guards {seed} {number}"), number).spec()
 
 
 class _Writer:
-    def __init__(self, random: Random) -> None:
+    def __init__(self, random: Random, number: int) -> None:
         self.random = random
         self.monotone = self.chance(0.4)
         self.ordered = not self.monotone and self.chance()  # a decision records whether some node has moved on
+        self.record = "flag" if number % 2 else "a.late"
 
     def one(self, *choices: str) -> str:
         return self.random.choice(choices)
@@ -119,7 +121,7 @@ class _Writer:
         guard = self.one("a.busy", "not a.yes", "a.round == r", "a.round <= r", "a.round == zero", self.closing("r"))
         effects = ["a.round := r", "a.yes := true", "a.yes := v", "a.round := max(a.round, r)", "a.busy := v"]
         effects += [f"send Done({round_}, v)", "send Vote(zero, v) from a"][: self.random.choice([0, 1, 1, 2])]
-        body = self.step(guard, round_, effects) + ["    flag := sent Moved"] * self.ordered
+        body = self.step(guard, round_, effects) + [f"    {self.record} := sent Moved"] * self.ordered
         return [f"action {name}(a in Node, r in Round, v in Bool)", *body]
 
     def without_node(self, name: str) -> list[str]:

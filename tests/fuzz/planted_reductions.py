@@ -5,13 +5,13 @@ from __future__ import annotations
 import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
 from quorate.language.analysis import conjuncts
-from quorate.reduction import lifetimes, polarity
+from quorate.reduction import lifetimes, polarity, split
 from quorate.reduction.native import library
 
 
@@ -24,6 +24,10 @@ class Fault:
     edits: tuple[tuple[str, str], ...] = ()
     kind: str = "protocols"
     attribute: tuple[object, str, object] | None = None
+
+
+def _all_readers(spec, places, uses, right=split._delayable):
+    return right(spec, places, [replace(use, cause=None) for use in uses])
 
 
 def _all_conjuncts(walk, binders, conditions):
@@ -53,6 +57,7 @@ REDUCTION_FAULTS = {
     "each_guard_closes": Fault(23, attribute=(lifetimes, "is_monotone", lambda *_: True), kind="guards"),
     "assignments_keep_guards": Fault(113, attribute=(lifetimes._Walk, "is_as_before", lambda *_: True), kind="guards"),
     "partial_guards_commute": Fault(28, attribute=(lifetimes._Walk, "leading", _all_conjuncts), kind="guards"),
+    "each_reading_can_wait": Fault(12, attribute=(split, "_delayable", _all_readers), kind="guards"),
     "one_watcher_is_enough": Fault(19, "components.h", (("is_live = is_live || ", "is_live = "),), kind="guards"),
 }
 

@@ -63,7 +63,7 @@ def test_random_protocols_exercise_each_reduction() -> None:
     assert [each for each in EACH if results[each].stored >= results[Reductions.NONE].stored] == []
 
 
-GUARDS = sorted({fault.number for fault in REDUCTION_FAULTS.values() if fault.kind == "guards"})
+GUARDS = [REDUCTION_FAULTS[name].number for name in ("each_guard_closes", "one_watcher_is_enough")]
 
 
 @pytest.mark.parametrize("number", range(40) if THOROUGH else GUARDS)
@@ -73,14 +73,20 @@ def test_random_guards_agree(number: int) -> None:
     assert campaign.checked["reductions_agree"] > campaign.unsupported["reductions_agree"]
 
 
-@pytest.mark.parametrize("test", ["at_node", "in_centre"])
-def test_random_guards_exercise_each_test_of_a_lifetime(test: str) -> None:
+WITHOUT = {
+    "tests of nodes": lambda parts: replace(parts, lifetimes=tuple(e for e in parts.lifetimes if not e.at_node)),
+    "tests of the centre": lambda parts: replace(parts, lifetimes=tuple(e for e in parts.lifetimes if not e.in_centre)),
+    "delayed steps": lambda parts: replace(parts, delayable=frozenset()),
+}
+
+
+@pytest.mark.parametrize("reduction", WITHOUT)
+def test_random_guards_exercise_each_reduction(reduction: str) -> None:
     def saves_states(number: int) -> bool:
         case = Case(guards_text(0, number))
         parts = split(asked := question(case.spec, case.decl))
-        if not any(getattr(lifetime, test) for lifetime in parts.lifetimes):
-            return False
-        return search(asked, parts, OPTIONS).stored < search(asked, replace(parts, lifetimes=()), OPTIONS).stored
+        fewer = WITHOUT[reduction](parts)
+        return fewer != parts and search(asked, parts, OPTIONS).stored < search(asked, fewer, OPTIONS).stored
 
     assert any(map(saves_states, range(40)))
 

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from quorate.explore.engine import require
 from quorate.explore.problem import Goal, Problem
 from quorate.interpret.replay import text
 from quorate.language import ir
+from quorate.language.traverse import reached
 from quorate.reduction import ghost_fields, locality, polarity
 from quorate.reduction.lifetimes import lifetimes
 from quorate.reduction.native.task import Observed, Split
@@ -24,7 +25,20 @@ def split(problem: Problem) -> Split:
     uses = uses_of_sent(spec, problem.goals, problem.stop_on)
     observed = (Observed(use.kind, use.pattern, use.cause is not None) for use in uses)
     mortal = lifetimes(spec, problem.goals, places, uses)
-    return Split(places.local, places.owners, tuple(dict.fromkeys(observed)), mortal)
+    return Split(places.local, places.owners, tuple(dict.fromkeys(observed)), mortal, _delayable(spec, places, uses))
+
+
+def _delayable(spec: ir.Spec, places: locality.Locality, uses: Sequence[SentUse]) -> frozenset[int]:
+    """No step of another node can disable or change these actions. So their steps can be silent, like a handler's."""
+    shared = {v.name for v in spec.variables if v.kind != "sent"} - places.local
+
+    def is_delayable(action: ir.ActionDecl) -> bool:
+        if {use.cause for use in uses if use.owner is action} != {None}:
+            return False
+        accesses = (part for part in reached(spec, action) if isinstance(part, ir.Read | ir.Assign))
+        return shared.isdisjoint(part.name if isinstance(part, ir.Read) else part.variable for part in accesses)
+
+    return frozenset(i for i, a in enumerate(spec.actions) if places.owners[i] is not None and is_delayable(a))
 
 
 _FIELD = "let a handler store what the step needs in a field of its node"

@@ -36,7 +36,7 @@ class KindRow(ctypes.Structure):
 
 
 class ActionRow(ctypes.Structure):
-    _fields_ = _words("nodes kind shared")
+    _fields_ = _words("nodes kind shared delayable")
 
 
 class PartRow(ctypes.Structure):

@@ -61,6 +61,8 @@ class Split:
     """The messages that the centre keeps."""
     lifetimes: tuple[Lifetime, ...] = ()
     """For the kinds that it need not keep forever."""
+    delayable: frozenset[int] = frozenset()
+    """The actions of nodes that read only messages in the centre, and that no further message disables or changes."""
 
     def lifetime(self, message: str | None) -> Lifetime:
         return next(

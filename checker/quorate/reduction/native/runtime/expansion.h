@@ -1,7 +1,8 @@
 /* The expansion of a reduced state: the closures of its nodes under silent steps, and the other steps from these.
  *
  * A state has a *component* for each node, its variables and inbox, and one for the *centre*, which has all other
- * variables. A step is *silent* if it does not use the centre and changes no other component, and otherwise *visible*.
+ * variables. A step is *silent* if it changes no other component, and otherwise *visible*. A silent step does not use the
+ * centre, unless its action is `delayable` (interface.h).
  * The *closure* of a component has all *members* that silent steps lead to. As in decoupled search, a stored state
  * stands for the *product* of its closures, and only visible steps make successors.
  *
@@ -14,6 +15,24 @@
 #include "goals.h"
 #include "store.h"
 
+/* Add the members that silent steps with the centre lead to, from the one at this position. */
+static void add_delayed(Worker *w, Component *const *state, Members *members, size_t at)
+{
+    Component *from = members->items[at].component;
+    const Moves *moves = moves_of(w, from);
+    forget_steps(w);
+    for (const Need *need = moves->needs; need < moves->needs + moves->need_count; need++)
+        if (w->task->actions[need->action].delayable) take(w, need->action, from->local, need->message, state[w->centre]);
+    w->delayed.count = 0;
+    APPEND(w, w->delayed, w->steps.items, w->steps.count);
+    FOR_EACH_ITEM(step, w->delayed) {
+        step->from = from;
+        Move move = shared_move(w, step);
+        if (is_old_news(w, state, from->local->node, move.news) && stamp(w, &w->members_seen, move.to->entry.number))
+            PUSH(w, *members, (Member){move.to, step->centre, step->sent, at});
+    }
+}
+
 /* Set `members` and `members_seen` to the closure of a node. The other moves are added to `visibles`, unless it is NULL. */
 static void find_closure(Worker *w, Component *const *state, uint32_t node, Members *members, Visibles *visibles)
 {
@@ -22,7 +41,7 @@ static void find_closure(Worker *w, Component *const *state, uint32_t node, Memb
     members->count = 0;
     clear_stamps(&w->members_seen);
     stamp(w, &w->members_seen, state[node]->entry.number);
-    PUSH(w, *members, (Member){state[node], NULL, 0});
+    PUSH(w, *members, (Member){.component = state[node]});
     for (size_t i = 0; i < members->count && node != w->centre; i++) {
         Component *from = members->items[i].component;
         const Moves *moves = moves_of(w, from);
@@ -30,11 +49,13 @@ static void find_closure(Worker *w, Component *const *state, uint32_t node, Memb
         transitions += moves->count;
         for (const Move *move = moves->moves; move < moves->moves + moves->count; move++) {
             if (lazy && is_old_news(w, state, node, move->news)) {
-                if (stamp(w, &w->members_seen, move->to->entry.number)) PUSH(w, *members, (Member){move->to, move, i});
+                if (stamp(w, &w->members_seen, move->to->entry.number))
+                    PUSH(w, *members, (Member){move->to, NULL, move->sent, i});
             } else if (visibles) {
                 PUSH(w, *visibles, (Visible){{from, move->to->local, NULL, move->sent}, *move});
             }
         }
+        if (lazy && moves->need_count) add_delayed(w, state, members, i);
     }
     SET(w->transitions, GET(w->transitions) + transitions);
 }

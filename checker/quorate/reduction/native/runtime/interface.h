@@ -66,6 +66,7 @@ typedef struct {
     uint64_t nodes;  /* a bit for each node that has the action, or the bit of the centre */
     uint64_t kind;   /* that it handles, or NO_KIND */
     uint64_t shared; /* whether it may use the centre */
+    uint64_t delayable; /* it only reads messages there, and more of any kind never disable or change a step */
 } Action;
 
 /* A reason for a goal to be hit or undefined. It depends only on the bits in `mask`, and there only on the centre (if

@@ -41,7 +41,7 @@ static void add_silent_steps(Worker *w, Run *run, const Stored *state, const Com
     RESERVE(w, run->steps, count);
     Step *step = run->steps.items + (run->steps.count += count);
     for (size_t i = at; i; i = members->items[i].before)
-        *--step = (Step){NULL, members->items[i].component->local, NULL, members->items[i].move->sent};
+        *--step = (Step){NULL, members->items[i].component->local, members->items[i].centre, members->items[i].sent};
 }
 
 static const Batch *batch_image(Worker *w, const Batch *batch, uint32_t renaming)

@@ -8,7 +8,7 @@
  * - A *component* is a local state with an inbox. A reduced state has one for each node and for the centre.
  * - A message is *exact* if sending it may disable or change a step, or hide a finding. Others only enable more.
  * - A step is *eager* if it changes no variable and sends no exact message. It is always taken at once.
- * - A step is *silent* if it does not use the centre and changes no other component, and otherwise *visible*.
+ * - A step is *silent* if no other component can see or disable it, and otherwise *visible*.
  * - The *closure* of a component has all that silent steps lead to. A stored state stands for the product of these.
  * - An *image* is the result of a renaming of the symmetric sorts.
  * - A *round* is one search with fixed *classes* of equivalent messages (classes.h, search.c).
@@ -234,10 +234,11 @@ typedef struct {
     size_t room;
 } Stamps;
 
-/* A component of a closure, with the move from the member `before` by which it was reached. */
+/* A component of a closure, with the step from the member `before` by which it was reached. */
 typedef struct {
     Component *component;
-    const Move *move;
+    Local *centre; /* as in a Step */
+    const Batch *sent;
     size_t before;
 } Member;
 
@@ -296,6 +297,7 @@ struct Worker {
     Stamps sent, members_seen, covered, views_seen;
     VECTOR(Move) moves;
     VECTOR(Need) needs;
+    VECTOR(Step) delayed;
     Members closures[MOST_NODES + 1], sibling_closure;
     Visibles visibles[MOST_NODES + 1];
     VECTOR(Component *) successors, images, choices[MOST_NODES + 1];

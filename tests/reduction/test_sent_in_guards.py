@@ -1,4 +1,4 @@
-"""Messages that guards read with `sent` are dropped when, and only when, no step and no goal can read them."""
+"""Guards that read `sent`: when their messages are dropped, and when their steps can be delayed."""
 
 from __future__ import annotations
 
@@ -97,6 +97,19 @@ def test_messages_that_close_a_guard_are_kept() -> None:
 def test_a_note_says_that_exact_messages_can_die() -> None:
     (note,) = obstacles(problem_with("require not sent Vote(a.round)"))
     assert note.startswith("`Vote` messages are not reduced while a step can read them, because of ")
+
+
+@pytest.mark.parametrize(
+    ("body", "delayable"),
+    [
+        ("require sent Vote(r)\nsend Done(r)", True),
+        ("require sent Vote(r) and not sent Done(r)", False),
+        ("require sent Vote(r) and flag", False),
+        ("require sent Vote(r)\nflag := true", False),
+    ],
+)
+def test_a_step_can_be_delayed_only_if_no_other_can_disable_or_see_it(body: str, delayable: bool) -> None:
+    assert bool(split(problem_with(body, "reachable Exact\n    not sent Vote(zero)")).delayable) is delayable
 
 
 @compiled
