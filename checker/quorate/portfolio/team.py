@@ -83,7 +83,7 @@ class Team:
             end = NoVerdict(f"it cannot be started: {error}")
         finally:
             seat.seconds += clock.seconds
-            seat.charged += clock.seconds / self.policy.weight(seat.attempt and seat.attempt.pulse.progress)
+            seat.charged += clock.seconds / self.policy.weight(seat.attempt.pulse.progress if seat.attempt else None)
         if isinstance(end, NoVerdict) and end.error:
             self.notes.append(f"the engine `{seat.member.name}` failed: {end.error}")
         if end is not None:
