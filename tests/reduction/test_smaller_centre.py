@@ -125,6 +125,14 @@ def test_limits_of_zero_are_reported_with_the_steps_that_they_forbid() -> None:
     assert [bound for bound, _ in verdict.census.bounds] == ["crashes <= 0", "partitions <= 0"]
 
 
+@compiled
+def test_a_constraint_is_evaluated_after_a_partition_that_a_limit_forbids() -> None:
+    constraint = "constraint forall a, b in Node: a.reaches(b) or 3 / (3 - a.count) > 0"
+    assert (
+        statuses(reduced(text("partitions <= 0", constraint, fault="fault partition")))["Undefined"] is Status.VIOLATED
+    )
+
+
 # --- constraints
 
 

@@ -40,10 +40,10 @@ def with_working_links(problem: Problem) -> Problem:
     can_fail = not all(_is_forbidden(action) for action in spec.actions if action.kind == "partition")
     links = _Links(Analysis(spec), cut, can_fail)
     actions = tuple(links.idle(action) if _is_fault(action) else links.unguarded(action) for action in spec.actions)
-    if links.can_fail:
-        are_plain = all(map(links.changes_only_links, filter(_is_fault, spec.actions)))
-        if not are_plain or links.occur_in((actions, spec.variables, spec.initially, decl.constraints, problem.goals)):
-            return problem
+    if not all(map(links.changes_only_links, filter(_is_fault, spec.actions))):
+        return problem  # such as the test of a constraint, which can be undefined even in a step that a limit disables
+    if can_fail and links.occur_in((actions, spec.variables, spec.initially, decl.constraints, problem.goals)):
+        return problem
     return with_actions(problem, actions)
 
 
