@@ -222,10 +222,11 @@ def test_the_members_get_more_time_while_the_plain_search_grows():
 
 def test_a_member_that_is_near_its_end_has_more_weight():
     policy = Policy()
-    weights = [policy.weight(Progress(900, 0, 0, frontier, 0.0)) for frontier in (900, 600, 450, 300, 1)]
+    weights = [policy.weight(REDUCED, policy.trial, Progress(900, 0, 0, n, 0.0)) for n in (900, 600, 450, 300, 1)]
     assert weights == [1 / policy.bias, 0.25, 1, 4, policy.bias]
-    assert policy.weight(None) == policy.weight(Progress(900, 0, 50, 0, 0.0)) == 1
-    assert policy.weight(Progress(900, 0, 50, 0, 0.0, found=(2,))) == policy.bias
+    assert policy.weight(REDUCED, 0, Progress(900, 0, 0, 900, 0.0)) > 1
+    assert policy.weight(HUNT, 0, None) == policy.weight(HUNT, 0, Progress(900, 0, 50, 0, 0.0)) == 1
+    assert policy.weight(HUNT, 0, Progress(900, 0, 50, 0, 0.0, found=(2,))) == policy.bias
 
 
 @pytest.mark.parametrize(

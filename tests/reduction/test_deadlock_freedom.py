@@ -127,3 +127,10 @@ def test_random_specs_agree(kind):
     for number in range(count):
         assert campaign.compare_text(KINDS[kind][0](0, number), ["conditions_enable", "no_deadlock_is_missed"]) is None
     assert sum(n for (check, _), n in campaign.accounts.omitted.items() if check == "no_deadlock_is_missed") < count
+
+
+@pytest.mark.slow
+@needs_compiler
+def test_a_guess_that_cannot_be_compiled_costs_no_verdict():
+    too_wide = "terminal\n    forall n in Node: (size(n.heard) + 1) * 999999999999999999 * 9 > 0\ninstance"
+    assert status(ECHO.replace("instance", too_wide)) == (None, Outcome.PASSED)

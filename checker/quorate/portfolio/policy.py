@@ -14,7 +14,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from math import exp, log
+from math import exp, log, sqrt
 
 from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
@@ -34,6 +34,8 @@ class Policy:
     """The members together never get more than this multiple of the time of the plain search."""
     bias: float = 8.0
     """The most factor by which the weight of a member differs from 1. So none is ever left without time."""
+    trial: float = 4.0
+    """The first seconds of an exhaustive member. Each search begins with a large frontier, so this says little then."""
     turn: float = 0.25
     """The most seconds of one turn."""
     grace: float = 5.0
@@ -57,16 +59,17 @@ class Policy:
         growth = max(1, now.states) / max(1, now.states - now.frontier)
         return min(self.most, self.fraction * exp(min(log(growth) * now.depth / 4, 10)))
 
-    def weight(self, now: Progress | None) -> float:
-        """The weight of a member that has come this far.
+    def weight(self, member: Member, seconds: float, now: Progress | None) -> float:
+        """The weight of a member that has come this far in these seconds.
 
         One with a finding only has to report it. A search whose frontier is larger than the part that it has explored
         is still growing fast, and seldom ends soon. Walks have no frontier, and nothing says how near their end is.
         """
+        least = sqrt(self.bias) if member.is_exhaustive and seconds < self.trial else 1 / self.bias
         if now is None or not (now.found or now.frontier):
-            return 1.0
+            return max(least, 1.0)
         promise = self.bias if now.found else ((now.states - now.frontier) / now.frontier) ** 2
-        return min(self.bias, max(1 / self.bias, promise))
+        return min(self.bias, max(least, promise))
 
 
 def needs_plain_search(decl: ir.InstanceDecl, options: Options) -> bool:

@@ -83,7 +83,8 @@ class Team:
             end = NoVerdict(f"it cannot be started: {error}")
         finally:
             seat.seconds += clock.seconds
-            seat.charged += clock.seconds / self.policy.weight(seat.attempt.pulse.progress if seat.attempt else None)
+            now = seat.attempt.pulse.progress if seat.attempt else None
+            seat.charged += clock.seconds / self.policy.weight(seat.member, seat.seconds, now)
         if isinstance(end, NoVerdict) and end.error:
             self.notes.append(f"the engine `{seat.member.name}` failed: {end.error}")
         if end is not None:

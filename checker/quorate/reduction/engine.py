@@ -58,7 +58,10 @@ def explore(
     for guess in guesses(problem, wider, with_messages=is_all) if problem.deadlock else ():
         asked = guess.added_to(declared, ends_search=is_all)
         searched = asked if wider is declared else guess.added_to(wider, ends_search=is_all)
-        answer = guess.concluded(problem, _solve(asked, searched, options, progress, reductions, clock))
+        try:
+            answer = guess.concluded(problem, _solve(asked, searched, options, progress, reductions, clock))
+        except Unavailable:  # perhaps only the guess cannot be compiled
+            break
         if not is_all or answer.found or answer.preserves or answer.end not in (End.FOUND, End.COMPLETE):
             return answer
     return _solve(declared, wider, options, progress, reductions, clock)
