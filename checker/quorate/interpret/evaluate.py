@@ -358,7 +358,15 @@ def _with_place(record: Eval, index: int, value: Eval) -> Eval:
 
 
 def _tuple(parts: list[Eval]) -> Eval:
-    return lambda s, e: tuple([part(s, e) for part in parts])
+    match parts:  # a comprehension takes twice as long
+        case [a]:
+            return lambda s, e: (a(s, e),)
+        case [a, b]:
+            return lambda s, e: (a(s, e), b(s, e))
+        case [a, b, c]:
+            return lambda s, e: (a(s, e), b(s, e), c(s, e))
+        case _:
+            return lambda s, e: tuple([part(s, e) for part in parts])
 
 
 def _map_of(uid: int, keys: Sequence[Value], body: Eval) -> Eval:
@@ -477,18 +485,12 @@ def _each(uid: int, choices: Eval, inner: _Fill) -> _Fill:
 
 def _sent(messages: Eval, fields: list[Eval | None]) -> Eval:
     """Whether a message with these fields was sent. None matches any value (`_`)."""
-    given = [(i, field) for i, field in enumerate(fields) if field is not None]
+    given = {i: field for i, field in enumerate(fields) if field is not None}
+    parts = [*given.values()]
+    wanted = _tuple(parts)
     if len(given) == len(fields):
-        return lambda s, e: tuple([field(s, e) for _, field in given]) in messages(s, e)
-
-    def matches(s: StateValues, e: Env) -> bool:
-        wanted = [(i, field(s, e)) for i, field in given]
-        for message in messages(s, e):
-            for i, value in wanted:
-                if message[i] != value:
-                    break
-            else:
-                return True
-        return False
-
-    return matches
+        return lambda s, e: wanted(s, e) in messages(s, e)
+    if not given:
+        return lambda s, e: bool(messages(s, e))
+    project, key = operator.itemgetter(*given), wanted if len(parts) > 1 else parts[0]  # one item is not in a tuple
+    return lambda s, e: key(s, e) in map(project, messages(s, e))
