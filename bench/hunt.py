@@ -16,7 +16,6 @@ import shutil
 import tempfile
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass, replace
-from functools import partial
 from pathlib import Path
 from statistics import median
 
@@ -30,7 +29,6 @@ from quorate.hunt.rounds import Hunt
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.load import load, load_source
-from quorate.portfolio.members import HUNT, REDUCED, hunt_with_seed
 from quorate.portfolio.policy import Policy
 from quorate.portfolio.turns import take_turns
 from quorate.support.budget import Budget
@@ -119,11 +117,10 @@ def one_hunt(bug: Bug, seed: int, seconds: float) -> int | None:
     return steps_of(bug, hunt(*bug.loaded(), Hunt(seed), Options(threads=1), watch))
 
 
-def one_check(bug: Bug, seed: int, seconds: float) -> int | None:
-    """The steps of the run that a check finds within so many elapsed seconds. A user's check has the seed 0."""
-    policy = Policy((REDUCED, replace(HUNT, solve=partial(hunt_with_seed, seed=seed))))
+def one_check(bug: Bug, seconds: float) -> int | None:
+    """The steps of the run that a check finds within so many elapsed seconds. It draws its own seed."""
     options = Options(threads=1, budget=Budget(seconds, 2 << 30))
-    return steps_of(bug, take_turns(*bug.loaded(), options, None, engine("auto"), policy))
+    return steps_of(bug, take_turns(*bug.loaded(), options, None, engine("auto"), Policy()))
 
 
 def steps_of(bug: Bug, verdict: Verdict) -> int | None:
@@ -159,7 +156,8 @@ def main(directory: Path | None, seeds: int, only: str, check: bool, task: str |
     """Hunt for each bug with several seeds, and print the times as ratios to a plain search."""
     if task is not None:
         fields, seed, seconds, check = json.loads(task)
-        click.echo(json.dumps((one_check if check else one_hunt)(Bug(**fields), seed, seconds)))
+        bug = Bug(**fields)
+        click.echo(json.dumps(one_check(bug, seconds) if check else one_hunt(bug, seed, seconds)))
         return
     with tempfile.TemporaryDirectory() as warm:
         run([*python(ROOT, warm), "-c", WARM_UP], ROOT)
@@ -168,7 +166,7 @@ def main(directory: Path | None, seeds: int, only: str, check: bool, task: str |
         click.echo(f"T = {unit:.1f} CPU s\n{'bug':56} within T  median/T  most MB  known  steps")
         ratios: list[float] = []
         for bug in (bug for bug in (listed_bugs(directory) if directory else own_bugs()) if only in bug.file):
-            hunts = [in_process(bug, seed, limit, Path(warm), check=check) for seed in range(seeds)]
+            hunts = [in_process(bug, seed, limit, Path(warm), check=check) for seed in range(1, seeds + 1)]
             lengths = [json.loads(each.output) for each in hunts]
             times = [each.cpu / unit if steps else float("inf") for each, steps in zip(hunts, lengths, strict=True)]
             ratios += times

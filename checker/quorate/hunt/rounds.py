@@ -11,6 +11,7 @@ import random
 from collections import Counter, deque
 from collections.abc import Callable, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from contextlib import ExitStack, closing
 from dataclasses import dataclass, field, replace
 from operator import add
 
@@ -21,6 +22,7 @@ from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.simulate import WalkProgress
 from quorate.hunt.novelty import NoveltyWalker
+from quorate.hunt.optimiser import Optimiser
 from quorate.hunt.shortening import shortened, tidied
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy
 from quorate.interpret.interpreter import State
@@ -86,7 +88,8 @@ def search(
     `after_round` gets the number of rounds so far, and can do other work. If it returns True, the hunt ends as FOUND.
     """
     hunter = _Hunter(question, plan, options, progress, after_round)
-    return hunter.answer(hunter.run())
+    with hunter.compilers:
+        return hunter.answer(hunter.run())
 
 
 @frozen
@@ -113,6 +116,7 @@ class _Hunter:
     """The rounds after these that have started, in order."""
     found: dict[int, tuple[NoveltyWalker, Strategy | None, LabelledRun]] = field(default_factory=dict)
     """The first run to each subject, with the walker and the strategy that found it."""
+    compilers: ExitStack = field(default_factory=ExitStack)
     states: int = 0
     steps: int = 0
     depth: int = 0
@@ -145,6 +149,8 @@ class _Hunter:
         while self.pending:
             self.pending.pop().walking.stop()
         self.walker = NoveltyWalker.compiled(self.question, room, self._starts(0))
+        self.compilers.close()
+        self.optimiser = self.compilers.enter_context(closing(Optimiser(self.walker)))
         self.unchanged_since = self.number, self.steps, self.dropped
         free = self.options.budget.memory_left
         self.threads = max(1, min(self.threads, free // LEAST_MEMORY))
@@ -160,6 +166,7 @@ class _Hunter:
         if self.options.budget.is_late:
             return End.TIME
         wait(self._running(), EVERY, FIRST_COMPLETED)
+        self.optimiser.look()
         if self.report is not None:
             counts = [each.walking.counts for each in self.pending]
             states = max([self.states, *(each.states for each in counts)])
@@ -264,6 +271,7 @@ class _Hunter:
             if stops:
                 raise stop_for(stops[0])
             budget.check_time()
+            self.optimiser.look()
             if self.report is not None:
                 stage = f"shortening a run of {length:,} steps"
                 now = WalkProgress(self.states, self.steps, self.depth, 0, self.clock.seconds, stage=stage)

@@ -55,14 +55,13 @@ def _reduce(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: On
     return check(spec, decl, options, progress, engine=engine("reduced"))
 
 
-def hunt_with_seed(
-    spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress, seed: int = 0
-) -> Verdict:
-    """The verdict of a hunt without a limit of its own."""
+def _hunt(spec: ir.Spec, decl: ir.InstanceDecl, options: Options, progress: OnProgress) -> Verdict:
+    """It has a new seed each time, so that a check that is repeated takes other walks."""
+    from quorate.explore.simulate import fresh_seed
     from quorate.hunt.hunt import hunt
     from quorate.hunt.rounds import Hunt
 
-    return hunt(spec, decl, Hunt(seed), options, progress)
+    return hunt(spec, decl, Hunt(fresh_seed()), options, progress)
 
 
 _SAFETY = frozenset({"invariant", "step"})
@@ -80,4 +79,4 @@ REDUCED = Member(
 """Witnesses and lemmas come late, because they often read the sent messages, which prevents the reduction of those. So
 does the deadlock check, if it is not decided by the way."""
 
-HUNT = Member("hunt", hunt_with_seed, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS)
+HUNT = Member("hunt", _hunt, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS)

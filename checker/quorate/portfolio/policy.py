@@ -16,6 +16,7 @@ from __future__ import annotations
 from dataclasses import replace
 from math import exp, log, sqrt
 
+from quorate.explore.forecast import states_ahead
 from quorate.explore.problem import Options
 from quorate.explore.progress import Progress
 from quorate.language import ir
@@ -55,9 +56,12 @@ class Policy:
         """The seconds that the members may have for each second of a plain search that has come this far.
 
         The estimate is that the search keeps its present growth until it is a quarter deeper, and then ends.
+        The forecast from the last levels counts instead if it is higher, as for very few levels that grow very fast.
         """
         growth = max(1, now.states) / max(1, now.states - now.frontier)
-        return min(self.most, self.fraction * exp(min(log(growth) * now.depth / 4, 10)))
+        ahead = 0.0 if now.growth is None else states_ahead(now.growth.levels, now.depth, Options())
+        factor = max(exp(min(log(growth) * now.depth / 4, 10)), ahead / max(1, now.states))
+        return min(self.most, self.fraction * factor)
 
     def weight(self, member: Member, seconds: float, now: Progress | None) -> float:
         """The weight of a member that has come this far in these seconds.

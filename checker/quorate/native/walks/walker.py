@@ -132,6 +132,11 @@ class Walker:
         self.model, self.searches = model, searches
         self.subjects = problem.subjects
 
+    @property
+    def optimised(self) -> Work:
+        """The work for a `model` that takes longer to compile, and takes the same steps in less time."""
+        return Work(self.program.text, (), "-O2", WALKER)
+
     def sweep(self, task: WalkTask) -> Walking:
         """A breadth-first search."""
         return Walking(self, task, self.searches.sweep)

@@ -1,0 +1,41 @@
+"""Gives a long hunt a faster model, as the plain search gets one. A seed takes the same steps with both."""
+
+from __future__ import annotations
+
+import time
+from contextlib import suppress
+
+from quorate.native.build import BuildError, Compilation
+from quorate.native.engine import SECONDS_PER_CHARACTER
+from quorate.native.walks.walker import Walker
+
+PATIENCE = 4
+"""The processor time before the compiler starts, as a multiple of its own. It saves at most half of a step's time."""
+
+LEAST_SECONDS = 4.0
+"""Most hunts that find something are over by then."""
+
+
+class Optimiser:
+    """Compiles the model of a walker again in the background. Call `look` from time to time, and `close` at the end."""
+
+    def __init__(self, walker: Walker) -> None:
+        self._walker = walker
+        wait = max(LEAST_SECONDS, PATIENCE * SECONDS_PER_CHARACTER * len(walker.program.text))
+        self._due: float | None = time.process_time() + wait  # not the clock, which runs on between turns
+        self._compilation: Compilation | None = None
+
+    def look(self) -> None:
+        """Start the compiler when it is due. When it is done, the walks that start afterwards use its result."""
+        if self._due is not None and time.process_time() > self._due:
+            self._due = None
+            with suppress(BuildError):  # the current code is also correct, only slower
+                self._compilation = Compilation(self._walker.optimised)
+        if self._compilation is not None and self._compilation.done:
+            self._walker.model = self._compilation.library() or self._walker.model
+            self.close()
+
+    def close(self) -> None:
+        if self._compilation is not None:
+            self._compilation.close()
+            self._compilation = None
