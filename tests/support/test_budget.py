@@ -73,7 +73,6 @@ def test_all_other_modules_leave_the_clock_to_a_budget_or_a_stopwatch():
         "support/host.py",
         "cli/proving.py",
         "explore/search.py",
-        "portfolio/turns.py",
         "prove/cross_check.py",
         "prove/solver/process/worker.py",
         "prove/solver/profile.py",

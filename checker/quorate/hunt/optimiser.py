@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from contextlib import suppress
 
 from quorate.native.build import BuildError, Compilation
 from quorate.native.engine import SECONDS_PER_CHARACTER
 from quorate.native.walks.walker import Walker
+from quorate.support.budget import Stopwatch
 
 PATIENCE = 4
 """The processor time before the compiler starts, as a multiple of its own. It saves at most half of a step's time."""
@@ -20,14 +20,13 @@ class Optimiser:
     """Compiles the model of a walker again in the background. Call `look` from time to time, and `close` at the end."""
 
     def __init__(self, walker: Walker) -> None:
-        self._walker = walker
-        wait = max(LEAST_SECONDS, PATIENCE * SECONDS_PER_CHARACTER * len(walker.program.text))
-        self._due: float | None = time.process_time() + wait  # not the clock, which runs on between turns
+        self._walker, self._clock = walker, Stopwatch()
+        self._due: float | None = max(LEAST_SECONDS, PATIENCE * SECONDS_PER_CHARACTER * len(walker.program.text))
         self._compilation: Compilation | None = None
 
     def look(self) -> None:
         """Start the compiler when it is due. When it is done, the walks that start afterwards use its result."""
-        if self._due is not None and time.process_time() > self._due:
+        if self._due is not None and self._clock.processor_seconds >= self._due:
             self._due = None
             with suppress(BuildError):  # the current code is also correct, only slower
                 self._compilation = Compilation(self._walker.optimised)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from contextlib import closing, suppress
 from dataclasses import dataclass, field, replace
 
@@ -38,8 +37,8 @@ class _Turns:
     progress: OnProgress
     plain: Engine
     clock: Stopwatch = field(default_factory=Stopwatch)
-    first_report: tuple[float, float] | None = None
-    """The time on the clock and on the processors when the plain search first reported its progress."""
+    searching: Stopwatch | None = None
+    """It runs since the plain search first reported its progress."""
     has_begun: bool = False
     """Whether the moment of the plain search is over."""
     of_plain: dict[str, Decision] = field(default_factory=dict)
@@ -94,14 +93,14 @@ class _Turns:
 
     def _pause(self, now: Progress) -> None:
         """Give the members the time that is due to them. Raises Stopped if the plain search is no longer needed."""
-        began, used = self.first_report = self.first_report or (self.clock.seconds, time.process_time())
+        searching = self.searching = self.searching or Stopwatch()
         if not self.has_begun:
-            alone = min(self.clock.seconds - began, time.process_time() - used)
+            alone = min(searching.seconds, searching.processor_seconds)
             self.has_begun = alone >= self.team.policy.moment and has_compiler()
         self._report(now)
         if not self.has_begun:
             return
-        due = (self.clock.seconds - began - self.team.seconds) * self.team.policy.share(now)
+        due = (searching.seconds - self.team.seconds) * self.team.policy.share(now)
         while not self._is_over():
             ready = self.team.ready(self._open())
             if not ready or self.team.seconds >= due or self.options.budget.is_late:

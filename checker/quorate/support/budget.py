@@ -49,11 +49,16 @@ class Stopwatch:
     """Measures the time since it was made."""
 
     def __init__(self) -> None:
-        self._began = time.monotonic()
+        self._began, self._used = time.monotonic(), time.process_time()
 
     @property
     def seconds(self) -> float:
         return time.monotonic() - self._began
+
+    @property
+    def processor_seconds(self) -> float:
+        """The time that the threads of this process have had. It stands still while the process is suspended."""
+        return time.process_time() - self._used
 
 
 @frozen
