@@ -305,8 +305,10 @@ def test_the_command_announces_each_property_and_names_its_engine(tmp_path, monk
 @pytest.mark.slow
 @pytest.mark.usefixtures("children")
 def test_a_member_that_never_ends_holds_up_nobody():
-    """The reduced search evaluates the sum on all combinations of levels."""
-    spec = quorate.loads(TANKS.format("Fits\n    (sum t in Tank: t.level) < 144") + "    check Fits\n")
+    """The reduced search evaluates a sum over pairs on all combinations of levels."""
+    spec = quorate.loads(
+        TANKS.format("Fits\n    (sum t, u in Tank: t.level * u.level) < 144 * 144") + "    check Fits\n"
+    )
     found = spec.check(memory=2 << 30, threads=1)
     assert table(found) == {"Fits": ("violated", "hunt")} and found.outcome is Outcome.VIOLATED and not found.cut
 

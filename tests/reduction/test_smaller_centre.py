@@ -126,6 +126,14 @@ def test_limits_of_zero_are_reported_with_the_steps_that_they_forbid() -> None:
 
 
 @compiled
+def test_no_run_passes_a_constraint_that_is_undefined() -> None:
+    cuts, undefined = "forall n in Node: n.heard == {}", "forall n in Node: 2 / (2 - n.count) > 0"
+    low = "invariant Low\n    forall n in Node: n.count < 2"
+    found = statuses(reduced(text(f"constraint {cuts}", f"constraint {undefined}", more=low), stop_at_first=False))
+    assert (found["Undefined"], found["Low"]) == (Status.VIOLATED, Status.UNKNOWN)
+
+
+@compiled
 def test_a_constraint_is_evaluated_after_a_partition_that_a_limit_forbids() -> None:
     constraint = "constraint forall a, b in Node: a.reaches(b) or 3 / (3 - a.count) > 0"
     assert (

@@ -88,6 +88,8 @@ def _solve(
         answer = solved(problem, local := with_local_constraints(wider))
         if answer.end is not End.COMPLETE or not has_cut_steps(answer):
             return answer
+        if FAULT in answer.unconfirmed.union(each.subject for each in answer.found):
+            return answer  # nothing holds then, and the second search could pass a constraint that is undefined
         both = with_cuts(answer, local)
         return both if local is wider or both.unconfirmed <= answer.unconfirmed else with_cuts(answer, wider)
 
