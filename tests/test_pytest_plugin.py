@@ -130,6 +130,7 @@ def test_an_instance_for_the_reduced_search_has_no_test_for_deadlocks(project: P
     assert set(ITEMS) - set(ran.stdout.splitlines()) == {"light.spec::broken::Deadlock"}
 
 
+@pytest.mark.slow
 def test_a_violation_shows_the_counterexample_and_no_traceback(project: Path) -> None:
     ran = run(project, "-q", "--junitxml=o.xml")
     assert ran.returncode == 1

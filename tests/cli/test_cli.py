@@ -736,6 +736,7 @@ def test_output_without_unicode(toggle: str) -> None:
     assert "on: false -> true" in ran.stdout
 
 
+@pytest.mark.slow
 def test_progress_is_a_single_updated_line_on_a_terminal(endless: str) -> None:
     leader, follower = pty.openpty()
     shown = b""

@@ -113,6 +113,7 @@ def test_an_empty_entry_of_the_module_path_is_not_the_working_directory(hostile:
     assert_safe(hostile, quorate(hostile, *PROVE, PYTHONPATH=f"{os.pathsep}{hostile.parent}"))
 
 
+@pytest.mark.slow
 def test_modules_are_not_imported_with_the_package_run_as_a_module(hostile: Path) -> None:
     """`python -m` itself imports from the working directory, but the program does not."""
     for module in hostile.glob("**/*.py"):

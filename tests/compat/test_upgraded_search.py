@@ -81,6 +81,7 @@ def identify_as(**changes):
     CHECKPOINT.write_bytes(encode(replace(stored, identity=replace(stored.identity, **changes))))
 
 
+@pytest.mark.slow
 def test_a_small_search_is_computed_again_and_assumes_nothing(search):
     notes = search(UNIDENTIFIED).resumed()
     assert "all its states were computed again" in notes and ASSUMES not in notes

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import ROOT, loaded, one_in
+from catalogue import ROOT, loaded
 from quorate.conform.conformance import ConformanceOptions, conform
 from quorate.source import SpecError
 from quorate.verdict import Conformance, Conforms
@@ -158,7 +158,8 @@ def test_a_fault_in_the_published_example_is_reported(fault: Fault, example: Pat
     assert_reported(fault, [json.loads(line)["event"] for line in example.read_text().splitlines()], tmp_path)
 
 
-@pytest.mark.parametrize("fault", one_in(5, [*FAULTS, forgets_its_vote_in_a_restart, changes_its_log_between_steps]))
+@pytest.mark.parametrize("fault", [*FAULTS, forgets_its_vote_in_a_restart, changes_its_log_between_steps])
+@pytest.mark.slow
 def test_a_fault_in_the_recorded_trace_is_reported(fault: Fault, tmp_path: Path) -> None:
     assert_reported(fault, recorded(), tmp_path)
 

@@ -208,6 +208,7 @@ def test_other_properties_see_the_same_states() -> None:
     assert verdict(RETRY).census.states == verdict(RETRY.replace("fair lossy", "lossy")).census.states == 4
 
 
+@pytest.mark.slow
 def test_the_page_shows_the_same_fair_runs() -> None:
     def graph(text):
         loaded = spec(text)

@@ -296,7 +296,8 @@ def answers(found: LivenessResults) -> list[object]:
     return [*zip(names, traces, strict=True), found.vacuous]
 
 
-@pytest.mark.parametrize("seed", one_in(5, range(20)))
+@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.slow
 def test_compiled_code_agrees_with_the_reference(seed: int) -> None:
     spec = load_source(Source("random.spec", random_spec(Random(seed)))).spec
     reference = check_liveness(spec, first(spec), lambda steps: reference_runs(steps, Options()))
@@ -388,6 +389,7 @@ def test_a_ticket_lock_needs_each_fair_step(line: str) -> None:
 
 
 @pytest.mark.parametrize("engine_name", ["interpreter", "native"])
+@pytest.mark.slow
 def test_a_process_starves_in_the_filter_lock_if_another_stops_climbing(
     engine_name: Literal["interpreter", "native"],
 ) -> None:

@@ -208,6 +208,7 @@ def test_a_step_that_a_limit_also_cuts_is_not_checked(name):
 
 
 @pytest.mark.parametrize("name", ENGINES)
+@pytest.mark.slow
 def test_a_step_is_checked_if_the_constraint_passes_the_end_of_an_order(name):
     text = "spec Last\norder Term from zero\nstate t: Term = zero\naction up\n    t := t.next\n"
     text += "invariant First\n    t == zero\ninstance i\n    Term = 2\n    constraint t.next != zero\n"

@@ -59,6 +59,7 @@ def graph(path: str, name: str, most: int = 4000, depth: int | None = None) -> S
     ("path", "name", "states", "edges"),
     [("peterson.spec", "two", 42, 70), ("peterson.spec", "three_without_seats", 1428, 3432)],
 )
+@pytest.mark.slow
 def test_state_graph_has_the_states_of_the_search(path: str, name: str, states: int, edges: int) -> None:
     found = graph(path, name)
     spec = load(str(SPECS / path)).spec

@@ -21,6 +21,7 @@ def solvers() -> Iterator[None]:
 
 
 @pytest.mark.parametrize("name", FAULTS)
+@pytest.mark.slow
 def test_fault_is_found_in_its_spec(name: str) -> None:
     text = (FOUND / f"{name}.spec").read_text(encoding="utf-8")
     with planted(name):

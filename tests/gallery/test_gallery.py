@@ -31,6 +31,7 @@ def test_gallery_has_all_specs_and_mutants() -> None:
     assert [path.stem for path in MUTANTS if f"`{path.stem}`" not in page] == []
 
 
+@pytest.mark.slow
 def test_all_specs_are_formatted() -> None:
     """This is cheaper than `quorate fmt --check specs`, which parses them as well."""
     sources = (read_source(path) for path in sorted(SPECS.rglob("*.spec")))

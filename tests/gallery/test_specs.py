@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import BUGS, PROTOCOLS, ROOT, instance, loaded, names
+from catalogue import BUGS, PROTOCOLS, ROOT, by_spec, instance, loaded, names
 from catalogue import SPECS as FILES
 from quorate.ci.plan import find_specs, plan
 from quorate.ci.run_job import perform
@@ -57,6 +57,7 @@ def _explore(path: Path, name: str) -> Verdict:
 
 
 @pytest.mark.parametrize(("path", "name"), INSTANCES, ids=[f"{_name(p)}-{n}" for p, n in INSTANCES])
+@pytest.mark.slow
 def test_every_instance_expects_a_count_or_a_violation(path: Path, name: str) -> None:
     """The reduced search has no count. Its instances show by a `reachable` property that their steps are enabled."""
     spec = loaded(path).spec
@@ -68,7 +69,7 @@ def test_every_instance_expects_a_count_or_a_violation(path: Path, name: str) ->
         assert kinds & {ir.ExpectStates, ir.ExpectViolated} or (_name(path), name) in UNCOUNTED
 
 
-@pytest.mark.parametrize("path", FILES, ids=_name)
+@pytest.mark.parametrize("path", by_spec(FILES))
 def test_every_spec_has_a_reachable_and_no_warnings(path: Path) -> None:
     found = loaded(path)
     assert any(p.kind == "reachable" for p in found.spec.properties)
@@ -76,7 +77,7 @@ def test_every_spec_has_a_reachable_and_no_warnings(path: Path) -> None:
     assert [decl.name for decl in found.spec.instances] == names(found.spec.source.text), "some would not be tested"
 
 
-@pytest.mark.parametrize("path", FILES, ids=_name)
+@pytest.mark.parametrize("path", by_spec(FILES))
 def test_every_reachable_of_a_proved_spec_is_reached_in_some_instance(path: Path) -> None:
     """A proof ignores `reachable` properties. An instance of a base counts if the extension changes no step."""
     spec = loaded(path).spec

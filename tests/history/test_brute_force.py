@@ -172,6 +172,7 @@ def test_all_histories_of_three_operations() -> None:
 
 @given(registers(keys=("x",)))
 @settings(max_examples=400)
+@pytest.mark.slow
 def test_linearizable_registers(operations: list[Operation]) -> None:
     assert is_linearizable(operations, REGISTER) == explained(operations, REGISTER, in_time)
 

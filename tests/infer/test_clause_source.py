@@ -6,6 +6,7 @@ import random
 import subprocess
 from functools import cache
 
+import pytest
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed_state
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.gates import GateList
@@ -124,6 +125,7 @@ def texts(source: ClauseSource, *states: ObservedState, **options) -> list[str]:
     return [clause_text(source.spec, each.conjecture.formula) for each in found]
 
 
+@pytest.mark.slow
 def test_the_clause_that_excludes_an_unreachable_state_is_found():
     state = changed(lock(), holds=(True, False), owner=0, sent_Grant=frozenset({(0,)}))
     assert texts(lock(), state)[0] == "forall n in Node: free => not holds[n]"

@@ -31,6 +31,7 @@ BRANCHES = ("action a\n", "    if n == 0\n        b := not b\n")
     [DEFINITIONS, ARGUMENTS, PROCEDURES, RECORDS, LETS, ASSIGNMENTS, BRANCHES],
     ids=["definitions", "arguments", "procedures", "records", "lets", "assignments", "branches"],
 )
+@pytest.mark.slow
 def test_exponential_growth_is_reported_once(way: tuple[str, str]) -> None:
     assert spec(HEAD + doubling(8, *way)).name == "Large"
     (found,) = {d.code for d in diagnostics(HEAD + doubling(40, *way))}

@@ -34,6 +34,7 @@ instance i
         ("(sum n in owners: weight[n] - old(weight[n])) == 1", False),
     ],
 )
+@pytest.mark.slow
 def test_old_does_not_change_the_item_of_a_sequence(claim, holds, engine):
     verdict = quorate.loads(CHANGES.format(claim)).check(engine=engine)
     assert [each.name for each in verdict.violations] == ([] if holds else ["Claim"])

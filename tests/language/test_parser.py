@@ -549,6 +549,7 @@ def test_nesting_up_to_the_limit_is_accepted(make: Any) -> None:
 
 
 @pytest.mark.parametrize("word", ["and", "or", "<"])
+@pytest.mark.slow
 def test_chains_can_be_long(word: str) -> None:
     tree = expression(f" {word} ".join(["a"] * 5000))
     assert len(tree.items if word != "<" else tree.operands) == 5000
@@ -627,6 +628,7 @@ def test_tables_are_cached_and_a_damaged_cache_is_replaced(tmp_path: Path) -> No
     assert list(tmp_path.iterdir()) == [cached]
 
 
+@pytest.mark.slow
 def test_the_parser_works_without_a_cache(tmp_path: Path) -> None:
     occupied = tmp_path / "file"
     occupied.write_text("not a directory")

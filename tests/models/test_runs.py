@@ -23,6 +23,7 @@ def test_runs_conform(options: str) -> None:
     assert "seeds from 20000: 25 runs: all conform, all histories are linearizable" in result.output
 
 
+@pytest.mark.slow
 def test_a_failing_run_can_be_reproduced(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(PROTOCOLS, "zab", zab_protocol(SkipsSynchronisation))
     result = CliRunner().invoke(runs.main, ["--protocol", "zab", "--runs", "2"])

@@ -77,6 +77,7 @@ def test_an_interrupted_compiler_leaves_no_process(driver: Path) -> None:
 
 
 @pytest.mark.skipif(build.find_compiler() is None, reason="no C compiler")
+@pytest.mark.slow
 def test_switching_to_optimised_code_does_not_change_the_result(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

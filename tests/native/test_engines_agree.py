@@ -89,6 +89,7 @@ def agree(spec: Spec, name: str, **options: object) -> None:
 
 
 @pytest.mark.parametrize(("source", "name"), instances(map(read_source, LITTLE), quick=lambda number, _: number == 0))
+@pytest.mark.slow
 def test_little_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name, stop_at_first=False)
     agree(spec_of(source), name, depth=3)

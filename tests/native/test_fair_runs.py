@@ -12,7 +12,7 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from catalogue import one_in, seeds
+from catalogue import seeds
 from quorate.explore.liveness.fair_graph import FairGraph, GraphStep
 from quorate.explore.liveness.fair_runs import Lasso, Wanted, fair_run
 from quorate.native import library as native
@@ -177,7 +177,8 @@ def agreed(
     return runs[0]
 
 
-@pytest.mark.parametrize("seed", one_in(25, range(50)))
+@pytest.mark.parametrize("seed", range(50))
+@pytest.mark.slow
 def test_a_fair_run_is_found_exactly_if_there_is_one(seed: int, compiled: CompiledRuns | None) -> None:
     random, found = Random(seed), 0
     for _ in range(200):

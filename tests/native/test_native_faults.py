@@ -254,6 +254,7 @@ def test_conditions_of_final_states(condition: str) -> None:
 
 
 @pytest.mark.parametrize("guard", ["false", "opt != none"])
+@pytest.mark.slow
 def test_a_guard_does_not_hide_an_undefined_domain(guard: str) -> None:
     agree(f"\naction go(a in Node, b in {{the opt}})\n    require {guard}\n" + INSTANCE + "    allow deadlock\n")
 

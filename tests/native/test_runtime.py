@@ -116,6 +116,7 @@ def without_memory(answer: dict[str, Any]) -> dict[str, Any]:
 @pytest.mark.parametrize("threads", [1, 2, 4])
 @pytest.mark.parametrize("slots", [1024, 1 << 20])
 @pytest.mark.parametrize("flags", [(), ("-DHASH_COMPACT",), (COMPRESSED,)])
+@pytest.mark.slow
 def test_counts_of_the_whole_space_are_the_formulas(toy: Toy, threads: int, slots: int, flags: tuple[str, ...]) -> None:
     answer = toy(Run(threads, slots=slots), *flags)
     assert answer["outcome"] == COMPLETE

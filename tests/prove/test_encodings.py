@@ -31,6 +31,7 @@ def test_each_literal_of_a_circuit_is_satisfiable_exactly_where_its_formula_is_t
             assert (check.model([x, *values]) is not None) == (row in true_in[x])
 
 
+@pytest.mark.slow
 def test_clauses_are_sent_again_if_another_query_lost_the_process() -> None:
     p = t.app(Uninterpreted(Stored("p")), (), t.BOOL)
     with closing(FiniteCheck(FiniteScope({}, ()), 10.0)) as check:

@@ -28,7 +28,8 @@ def lengths(verdict: Verdict) -> dict[str, int]:
     return {p.name: len(p.trace.steps) for p in verdict.properties if p.status in found and p.trace is not None}
 
 
-@pytest.mark.parametrize("path", one_in(4, BOUNDED), ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", BOUNDED, ids=lambda path: path.stem)
+@pytest.mark.slow
 def test_bounded_check_and_exploration_find_the_same_shortest_violation(path: Path) -> None:
     mutant = load_source(load_mutant(path).source).spec
     explored = check(mutant, mutant.instances[0], Options(deadlock=False), engine=INTERPRETER)

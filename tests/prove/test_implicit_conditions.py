@@ -286,6 +286,7 @@ def test_a_ghost_that_may_have_no_value_is_no_assumption(lines):
         "ghost g: Set[Node] = any; initially g == {}",
     ],
 )
+@pytest.mark.slow
 def test_a_ghost_that_always_has_a_value(lines):
     text = with_ghost(lines)
     assert proof(text).assurance is Assurance.PROVED

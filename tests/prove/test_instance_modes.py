@@ -422,6 +422,7 @@ instance i
         "a != b or b != c or c != d or d != e or e != f or a == f",
     ],
 )
+@pytest.mark.slow
 def test_the_limit_of_work_ends_the_grounding(body: str) -> None:
     read = spec(LARGE.format(body))
     found = prove_instance(read, read.instances[0], 1, 0.1)

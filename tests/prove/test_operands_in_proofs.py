@@ -81,9 +81,10 @@ instance one
         ("synchronous", "send B(copies(flying A)) from z to z", "d == c"),
         ("reordering", "flying A and c == 2", "d == 2"),
         ("reordering", "forall m in flying A: send B(2) from z to m.to", "d == c"),
-        pytest.param("fifo", "c == copies(flying A)", "d == 2", marks=pytest.mark.slow),
+        ("fifo", "c == copies(flying A)", "d == 2"),
     ],
 )
+@pytest.mark.slow
 def test_a_start_that_counts_messages_is_neither_proved_nor_refuted(network, line, invariant):
     found = verdict(START.format(network=network, line=line, invariant=invariant), explore=0.2)
     assert found.assurance is Assurance.INCONCLUSIVE and not found.violations

@@ -151,6 +151,7 @@ def test_only_the_simulation_refuses_the_false_proof(name):
             verdict(planted.spec)
 
 
+@pytest.mark.slow
 def test_proof_of_an_instance_is_refused_too():
     planted = FALSE_PROOFS["an empty bag does not need the pattern"]
     with planted.planted(), solving_here(), pytest.raises(FalseProof, match="the network of the proof differs"):
@@ -165,6 +166,7 @@ def test_planted_fault_is_an_alarm(name, seed):
         compared(planted.spec, seed=seed)
 
 
+@pytest.mark.slow
 def test_specs_of_planted_faults_cause_no_alarm_without_them():
     for planted in (*FALSE_PROOFS.values(), *(planted for _, planted in FAULTS.values())):
         assert compared(planted.spec, work=40_000), planted.spec

@@ -21,6 +21,7 @@ def solvers():
         yield
 
 
+@pytest.mark.slow
 def test_an_unnamed_terminal_is_not_a_premise():
     text = """define d = x >= 0
 folded d

@@ -54,6 +54,7 @@ def test_false_proof_is_refused_if_its_repair_is_reverted(name):
 
 @pytest.mark.parametrize("seed", seeds(range(3), 1))
 @pytest.mark.parametrize("name", FORMULAS)
+@pytest.mark.slow
 def test_planted_fault_is_an_alarm(name, seed):
     with FORMULAS[name].planted(), pytest.raises(FalseProof):
         validate(planned(spec(FORMULAS[name].spec)), seed)

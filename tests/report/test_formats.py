@@ -250,6 +250,7 @@ def test_the_summary_has_a_table_a_diagram_and_the_trace() -> None:
     assert "<details><summary>Full report</summary>\n\n```text\nAgreement is violated" in text
 
 
+@pytest.mark.slow
 def test_a_truncated_summary_says_what_is_missing() -> None:
     long = tuple(replace(result(Outcome.VIOLATED), name=f"i{n}") for n in range(600))
     text = summary(Report(long, exit_code=1))

@@ -240,6 +240,7 @@ def test_no_reduction_loses_or_invents_anything(name, reductions):
             assert shows(question, found.subject, before, last)
 
 
+@pytest.mark.slow
 def test_the_specs_have_the_findings_that_they_were_written_for():
     def names(text):
         goals = problem_of(text).goals
