@@ -172,9 +172,9 @@ class Endless(Graph):
 
 
 def test_time_limit_ends_an_infinite_search() -> None:
-    answer = run(Endless({}, [0]), limits=Limits(budget=Budget(0.2)))
+    answer = run(Endless({}, [0]), limits=Limits(budget=(budget := Budget(0.2))))
     assert answer.end is End.TIME
-    assert answer.frontier > 0 and answer.seconds >= 0.2
+    assert answer.frontier > 0 and budget.is_late
 
 
 def test_memory_limit_ends_an_infinite_search() -> None:

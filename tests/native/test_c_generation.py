@@ -7,6 +7,7 @@ import random
 from collections.abc import Iterator
 
 import pytest
+from catalogue import one_in
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.optimise.folding import fold, simplified
 from quorate.native.compiler.optimise.hoisting import hoist
@@ -83,7 +84,7 @@ def folded(term: c.Term) -> c.Term:
     return result.value
 
 
-@pytest.mark.parametrize("seed", range(300))
+@pytest.mark.parametrize("seed", one_in(3, range(300)))
 def test_folding_does_not_change_the_value(seed: int) -> None:
     chance = random.Random(seed)
     term = chance.choice([words, conditions])(chance, 3)

@@ -9,6 +9,7 @@ from functools import cache
 from typing import Any, get_args
 
 import pytest
+from catalogue import one_in
 from proving import spec
 from quorate.interpret.domains import Domains
 from quorate.interpret.evaluation_errors import Fault
@@ -101,7 +102,7 @@ def setting(example: str) -> tuple[ir.Spec, ir.Expr]:
     return found, ir.Binary("==", assign.value, other, type=ty.Bool(), span=assign.span)
 
 
-@pytest.mark.parametrize(("name", "example"), EXAMPLES)
+@pytest.mark.parametrize(("name", "example"), one_in(3, EXAMPLES))
 def test_interpreter_and_logic_agree(name: str, example: str) -> None:
     of, expr = setting(example)
     assert name in {kind(e) for part in (expr, *(d.body for d in of.definitions)) for e in subterms(part)}

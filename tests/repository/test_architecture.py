@@ -108,6 +108,7 @@ def test_every_package_has_a_rule() -> None:
     assert {package(path) for path in MODULES} - {"__init__", "__main__"} <= set(MAY_IMPORT)
 
 
+@pytest.mark.slow
 def test_imports_have_one_direction() -> None:
     for path, name in [(module, each) for module in MODULES for each in imported(module)]:
         here = package(path)

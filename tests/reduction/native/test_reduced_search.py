@@ -253,6 +253,7 @@ def test_the_specs_have_the_findings_that_they_were_written_for():
     assert names(WIDE) == {"Disarmed"}
 
 
+@pytest.mark.slow
 def test_each_reduction_saves_states():
     plain, *alone, together = (searched(ELECTION, reductions).expanded for reductions in ALONE)
     assert plain == expected(ELECTION)[0]
