@@ -13,8 +13,10 @@ import xml.etree.ElementTree as ET
 from pathlib import Path
 
 import itf_py
-import jsonschema
+import jsonschemafrom types import SimpleNamespace
+
 import pytest
+from quorate.ci import job_process
 from junitparser import JUnitXml
 from processes import interruptible
 from projects import BROKEN, PROVED, Project, Ran, good, ten_specs
@@ -379,6 +381,17 @@ def test_a_killed_job_is_reported_as_an_internal_error(project: Project) -> None
     assert "internal error: the process was killed by SIGKILL, probably because memory ran out" in out
     assert "holds: all 3 reachable states" in out
     assert err.count("error[Q0720]: internal error in a.spec huge") == 1
+
+
+def test_an_interrupt_at_the_start_of_a_job_is_no_error(monkeypatch: pytest.MonkeyPatch) -> None:
+    sent, before = [], signal.getsignal(signal.SIGINT)
+    monkeypatch.setattr(job_process, "collect_garbage_rarely", lambda: None)
+    monkeypatch.setattr(job_process.os, "setpgid", lambda *_: signal.raise_signal(signal.SIGINT))
+    try:
+        job_process.main(SimpleNamespace(send=sent.append), None, 1)
+        assert sent == [] and signal.getsignal(signal.SIGINT) is signal.SIG_IGN
+    finally:
+        signal.signal(signal.SIGINT, before)
 
 
 def _leader_of_a_group(ancestor: int) -> int:

@@ -23,14 +23,18 @@ _EVERY = 0.5  # seconds between progress messages
 
 
 def main(pipe: Connection, job: Job, threads: int) -> None:
-    """Runs the job and sends the answer through the pipe."""
+    """Runs the job and sends the answer through the pipe. There is none after an interrupt just before or after it."""
     collect_garbage_rarely()
-    with suppress(OSError):
-        os.setpgid(0, 0)
-    signal.signal(signal.SIGINT, signal.default_int_handler)  # shells disable it for background jobs
-    answer = _answer(pipe, job, threads)
-    with suppress(OSError):
-        pipe.send(Finished(job, answer))
+    with suppress(KeyboardInterrupt):
+        try:
+            signal.signal(signal.SIGINT, signal.default_int_handler)  # shells disable it for background jobs
+            with suppress(OSError):
+                os.setpgid(0, 0)  # from now on, the parent interrupts this process instead of killing it
+            answer = _answer(pipe, job, threads)
+        finally:
+            signal.signal(signal.SIGINT, signal.SIG_IGN)
+        with suppress(OSError):
+            pipe.send(Finished(job, answer))
 
 
 def _answer(pipe: Connection, job: Job, threads: int) -> JobAnswer:

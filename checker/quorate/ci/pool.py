@@ -71,7 +71,10 @@ class Pool:
         for running in self.running:
             running.end = min(running.end, time.monotonic() + _GRACE)
             with suppress(OSError):
-                os.kill(running.process.pid or 0, signal.SIGINT)
+                pid = running.process.pid
+                assert pid is not None
+                has_begun = os.getpgid(pid) == pid  # before that, an interrupt would end it with a traceback
+                os.kill(pid, signal.SIGINT if has_begun else signal.SIGKILL)
 
     def stop(self) -> None:
         """Kills all running jobs, which then have no answer."""
