@@ -11,15 +11,15 @@ import subprocess
 import time
 import xml.etree.ElementTree as ET
 from pathlib import Path
+from types import SimpleNamespace
 
 import itf_py
-import jsonschemafrom types import SimpleNamespace
-
+import jsonschema
 import pytest
-from quorate.ci import job_process
 from junitparser import JUnitXml
 from processes import interruptible
 from projects import BROKEN, PROVED, Project, Ran, good, ten_specs
+from quorate.ci import job_process
 
 ROOT = Path(__file__).parents[2]
 SARIF = jsonschema.Draft4Validator(json.loads((ROOT / "tests/report/sarif-schema-2.1.0.json").read_text()))
