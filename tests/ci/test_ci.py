@@ -256,6 +256,7 @@ def test_a_skipped_spec_is_not_a_success(project: Project) -> None:
         ("paths = [\n", "is not valid TOML"),
     ],
 )
+@pytest.mark.slow
 def test_invalid_settings_are_errors(project: Project, text: str, message: str) -> None:
     project.write("quorate.toml", text)
     ran = project.quorate("ci")

@@ -75,6 +75,7 @@ def test_the_engines_refuse_the_listed_pairs(engine: Engine, pair: Pair) -> None
 
 
 @pytest.mark.parametrize("feature", sorted({*F} - {F.DEADLOCK, F.SYMMETRY}))
+@pytest.mark.slow
 def test_a_feature_is_recognised_only_where_it_is(feature: F) -> None:
     def features(case: Case) -> set[F]:
         return case.features | of_claims(case.spec, case.spec.claims)

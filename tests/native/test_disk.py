@@ -79,6 +79,7 @@ def scenario(name: str, directory: Path, *before: str, program: str = "on_disk")
 
 
 @pytest.mark.parametrize("threads", [1, 3])
+@pytest.mark.slow
 def test_a_search_moves_to_disk_without_starting_again(
     threads: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -61,6 +61,7 @@ def claiming(claim: str, assumed: str = "true") -> str:
         ("size(colours) == size(Colour) <=> {red, green, blue} subset colours", "true"),
     ],
 )
+@pytest.mark.slow
 def test_true_claim_is_proved(claim: str, assumed: str) -> None:
     assert verdict(claiming(claim, assumed)).assurance is Assurance.PROVED
 
