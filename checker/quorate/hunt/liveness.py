@@ -62,8 +62,6 @@ BEYOND_ROUNDS = 12
 MOST_RUNS = 16
 """The runs of a round, after one was not confirmed. They keep such runs from hiding the others."""
 
-"""The message for a property that was hunted without any finding."""
-
 _UNDEFINED = "not checked in all states: a liveness formula is undefined in one. `quorate check` shows the run to it"
 
 _Outcome: TypeAlias = tuple[WalkResult, list[tuple[ir.LeadsTo, FoundRun]]]

@@ -77,6 +77,6 @@ REDUCED = Member(
     incidental=_DEADLOCK,
 )
 """Witnesses and lemmas come late, because they often read the sent messages, which prevents the reduction of those. So
-does the deadlock check, if it is not decided by the way."""
+does the deadlock check, unless an earlier search decides it."""
 
 HUNT = Member("hunt", _hunt, (_CLAIMS | {"lemma", "deadlock", "liveness"},), _FINDINGS)

@@ -67,7 +67,7 @@ class Policy:
         """The weight of a member that has come this far in these seconds.
 
         One with a finding only has to report it. A search whose frontier is larger than the part that it has explored
-        is still growing fast, and seldom ends soon. Walks have no frontier, and nothing says how near their end is.
+        is still growing fast, and seldom ends soon. Walks have no frontier, so their weight stays 1.
         """
         least = sqrt(self.bias) if member.is_exhaustive and seconds < self.trial else 1 / self.bias
         if now is None or not (now.found or now.frontier):

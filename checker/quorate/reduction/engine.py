@@ -89,7 +89,7 @@ def _solve(
         if answer.end is not End.COMPLETE or not has_cut_steps(answer):
             return answer
         if FAULT in answer.unconfirmed.union(each.subject for each in answer.found):
-            return answer  # nothing holds then, and the second search could pass a constraint that is undefined
+            return answer  # no property can hold now, and the second search could pass an undefined constraint
         both = with_cuts(answer, local)
         return both if local is wider or both.unconfirmed <= answer.unconfirmed else with_cuts(answer, wider)
 

@@ -112,7 +112,7 @@ class _Summariser:
         return [key for key in keys if not any(_is_use(key, name) for name in self.chosen)]
 
     def opened(self, expr: ir.Expr) -> ir.Expr:
-        """An equal expression that is no call, and in which `x in {n in S | p}` is `n in S where p`, if possible."""
+        """An equal expression that is not a call, and in which `x in {n in S | p}` is `n in S where p`, if possible."""
         if isinstance(expr, ir.Call) and all(map(self.analysis.total, expr.arguments)):
             return self.opened(self.analysis.unfolded(expr, self.uids))
         if isinstance(expr, _Aggregate) and _AGGREGATES.has_root(expr) and len(_names(expr)) == 1:
