@@ -278,6 +278,14 @@ def test_a_ghost_that_may_have_no_value_is_no_assumption(lines):
 
 
 @pytest.mark.parametrize(
+    "claim", ["step Positive;     N > 0", "invariant Positive;     N > 0; proof Positive from Always"]
+)
+def test_the_range_of_a_ghost_without_a_value_proves_nothing(claim):
+    found = proof(with_ghost(f"ghost g: 1..N = any; invariant Always;     true; {claim}"), "", BRIEF)
+    assert not holding(found)
+
+
+@pytest.mark.parametrize(
     "lines",
     [
         "ghost g: 1..N = any; assume N > 0",

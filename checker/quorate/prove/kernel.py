@@ -90,11 +90,15 @@ def _premises(o: Obligation, answer: Discharged) -> set[str]:
 
 
 def _failed(lost: list[Obligation], needs: Mapping[Obligation, set[str]], doubted: AbstractSet[str]) -> set[str]:
-    """The subjects of the `lost` obligations, and of all that rest on one. A goal rests on its step being defined."""
+    """The subjects of the `lost` obligations, and of all that rest on one.
+
+    A goal rests on its step being defined. All rest on the initial states being defined: only then do the ranges hold.
+    """
     failed, undefined, left = set(doubted), set[_Moment](), list(needs)
 
     def stands(o: Obligation) -> bool:
-        return needs[o].isdisjoint(failed) and (o.decided == "frame" or _moment(o) not in undefined)
+        moments = (_State.INITIAL,) if o.decided == "frame" else (_State.INITIAL, _moment(o))
+        return needs[o].isdisjoint(failed) and undefined.isdisjoint(moments)
 
     while True:
         failed |= {o.about for o in lost}
