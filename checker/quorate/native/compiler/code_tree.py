@@ -119,12 +119,14 @@ class Select(Node):
 class Exists(Node):
     """Whether the condition holds for some value of the name.
 
-    `every`: the condition has partial operations, so the loop does not stop at the first such value.
+    `partial`: the condition has partial operations. `every`: one may fail, so the loop does not stop at the first such
+    value.
     """
 
     name: Name
     source: Source
     condition: Term
+    partial: bool = False
     every: bool = False
 
 

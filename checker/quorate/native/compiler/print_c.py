@@ -342,7 +342,7 @@ class _Writer:
                 return _bits(word, self.text(at), width)
             case c.Select():
                 return self.select(term)
-            case c.Exists(name, source, condition, every):
+            case c.Exists(name, source, condition, every=every):
                 return self.exists(name, source, condition, every)
             case c.Filter(name, source, condition):
                 mask = self.fresh("mask")

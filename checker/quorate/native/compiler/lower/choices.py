@@ -50,12 +50,12 @@ def nested(openings: Sequence[Opening], body: c.Body) -> c.Body:
     return body
 
 
-def exists(openings: Sequence[Opening], condition: c.Term, every: bool = False) -> c.Term:
-    """Whether the condition holds for one of the choices. `every`: evaluate it for all of them."""
+def exists(openings: Sequence[Opening], condition: c.Term, *, partial: bool = False, every: bool = False) -> c.Term:
+    """Whether the condition holds for one of the choices. For `partial` and `every`, see `c.Exists`."""
     for opening in reversed(openings):
         match opening:
             case c.Loop(name, source):
-                condition = c.Exists(name, source, condition, every)
+                condition = c.Exists(name, source, condition, partial, every)
             case c.When(test):
                 condition = c.Select(test, condition, c.FALSE)
             case c.Let():

@@ -68,6 +68,10 @@ class Lowering(ABC):
         """Whether the expressions are defined in all states."""
         return all(expr is None or self.encoding.analysis.total(expr) for expr in exprs)
 
+    def may_fail(self, expr: ir.Expr) -> bool:
+        """Whether the expression has a partial operation that no test in it protects."""
+        return not self.encoding.protection.is_defined(expr)
+
     def fail_unless(self, condition: c.Term) -> c.When:
         """Treat the operation as undefined unless the condition holds."""
         return c.When(c.negated(condition), self.escape.undefined)

@@ -5,11 +5,13 @@ from __future__ import annotations
 import itertools
 from collections.abc import Sequence
 from dataclasses import field
+from functools import cached_property
 
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.instance import Instance
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.protection import Protection
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.values import Lowered, lookup
@@ -34,6 +36,10 @@ class Encoding:
     layout: Layout
     analysis: Analysis
     uids: itertools.count[int] = field(default_factory=lambda: itertools.count(-(1 << 40), -1))
+
+    @cached_property
+    def protection(self) -> Protection:
+        return Protection(self.analysis)
 
     def shape_of(self, type_: ty.Type) -> sh.Shape | None:
         """The shape of a type, or None if it contains integers without bounds."""

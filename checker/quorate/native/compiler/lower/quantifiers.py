@@ -29,10 +29,9 @@ def quantified(lower: Lowering, expr: ir.Quantified) -> c.Term:
     binders, guards, rest = _taken_apart(lower, expr)
     plan = _Plan(lower, binders, guards)
     plan.open()
-    every = not lower.total(expr)
-    if expr.kind == "exists":
-        return exists(plan.openings, c.TRUE if rest is None else lower.condition(rest), every)
-    return c.negated(exists(plan.openings, c.TRUE if rest is None else c.negated(lower.condition(rest)), every))
+    sign = c.negated if expr.kind == "forall" else lambda term: term
+    sought = c.TRUE if rest is None else sign(lower.condition(rest))
+    return sign(exists(plan.openings, sought, partial=not lower.total(expr), every=lower.may_fail(expr)))
 
 
 def _taken_apart(lower: Lowering, expr: ir.Quantified) -> tuple[list[ir.Binder], list[ir.Expr], ir.Expr | None]:

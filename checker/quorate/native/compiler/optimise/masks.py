@@ -74,12 +74,12 @@ class _Masks:
             found = _looked_up(node.name, size, condition, inverted)
             if found is not None:
                 return found
-        mask = mask_of(condition, node.name, size, guarded=node.every)
+        mask = mask_of(condition, node.name, size, guarded=node.partial)
         if mask is None and self.pays(node):
             mask = c.Filter(node.name, c.Range(c.ZERO, c.Constant(size)), condition)
         if mask is None:
             return node
-        kept = c.Kept(c.Name("mask", c.WORD), mask, movable=not node.every)
+        kept = c.Kept(c.Name("mask", c.WORD), mask, movable=not node.partial)
         return simplified(c.operation("!=", simplified(c.operation("&~" if inverted else "&", domain, kept)), 0))
 
     def pays(self, node: c.Exists) -> bool:

@@ -57,7 +57,8 @@ def _violated(lower: ExpressionLowering, binder: ir.Binder, condition: ir.Expr) 
     shape, name = lower.encoding.shapes.of(binder.type), c.Name(binder.name, c.WORD)
     lower.names[binder.uid] = Lowered(shape, name)
     nodes = c.Range(c.Select(NODE, NODE - 1, c.ZERO), c.Select(NODE, NODE, c.Constant(size(shape))))
-    return c.Exists(name, nodes, c.negated(lower.condition(condition)), not lower.total(condition))
+    violated = c.negated(lower.condition(condition))
+    return c.Exists(name, nodes, violated, partial=not lower.total(condition), every=lower.may_fail(condition))
 
 
 def terminal_function(encoding: Encoding, properties: Sequence[ir.Property], deadlock: bool) -> c.Function:
