@@ -175,7 +175,7 @@ def failure(
     plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteCheck, budget: Budget
 ) -> InductionFailure | None:
     """A small counterexample, derived from a structure; None if the interpreter confirms none in its scope."""
-    scope = with_all_sets(plan, model.scope)
+    scope = with_all_sets(plan, replace(model.scope, slots={}))
     found = confirmed(plan, o, model, check) or _another(plan, o, scope)
     if found is None:
         return None

@@ -21,6 +21,7 @@ from quorate.prove.logic.terms import Choice, Name, Term
 from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import Grounder
+from quorate.prove.solver.slots import SlotGrounder
 from quorate.support.frozen import frozen
 
 
@@ -31,6 +32,12 @@ class Structure:
         self.scope = model.scope
         self.true = model.literals
         self.grounder = grounder
+        self.messages: dict[Name, set[tuple[int, ...]]] = {}
+        """The members of the sets that have slots."""
+        for name, slots in grounder.slots.items() if isinstance(grounder, SlotGrounder) else ():
+            if slots:
+                used = (slot for slot in slots if self.value(slot.used, {}))
+                self.messages[name] = {tuple(self.value(x, {}) for x in slot.fields) for slot in used}
 
     def value(self, x: Term, env: Mapping[Name, int]) -> int:
         """The element that a scalar denotes, or 0 or 1 for a formula. `env` has the elements of bound variables."""
@@ -95,6 +102,8 @@ class Structure:
         return self.known(x.name, values, x.sort)
 
     def known(self, name: Name, values: tuple[int, ...], sort: Sort) -> int:
+        if name in self.messages:
+            return int(values in self.messages[name])
         if isinstance(sort, ty.Bool):
             return int(self.grounder.truths.get((name, values), 0) in self.true)
         cases = self.grounder.scalars.get((name, values, sort), {})

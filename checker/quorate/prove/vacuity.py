@@ -18,7 +18,14 @@ from quorate.prove.assumptions import Assumption
 from quorate.prove.logic import terms as t
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.size_limits import size_limits
-from quorate.prove.solver.finite_scope import FiniteCheck, contradiction, counted_scopes, further_scopes, scope
+from quorate.prove.solver.finite_scope import (
+    FiniteCheck,
+    contradiction,
+    counted_scopes,
+    further_scopes,
+    scope,
+    without_slots,
+)
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult, Status
@@ -98,7 +105,9 @@ def _size_limit(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> str:
 
 def _possible_anywhere(plan: ProofPlan, checks: Sequence[FiniteCheck], *alternatives: Sequence[Assumption]) -> bool:
     """Whether the facts are satisfiable in one of the usual scopes, or with fewer or more elements."""
-    return _possible(checks, *alternatives) or _possible_in(_other_scopes(plan, *alternatives), *alternatives)
+    return _possible(checks, *alternatives) or _possible_in(
+        chain(without_slots(checks), _other_scopes(plan, *alternatives)), *alternatives
+    )
 
 
 def _other_scopes(plan: ProofPlan, *alternatives: Sequence[Assumption]) -> Iterator[FiniteScope]:

@@ -12,6 +12,7 @@ from quorate.prove.logic.values import NotInLogic
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.prove.solver.profile import Profile
+from quorate.prove.solver.slots import with_slots
 from quorate.prove.structure import Decoder, Structure
 from quorate.source import SpecError
 
@@ -19,11 +20,11 @@ _SECONDS = 2.0  # of work for one query; the prover decides the goals that need 
 
 
 class ScopeSolver:
-    """A SAT solver for the goals of one plan. It learns from each query."""
+    """A SAT solver for the goals of one plan. It learns from each query. Large sets of messages get slots."""
 
     def __init__(self, goals: Goals, scope: FiniteScope, profile: Profile) -> None:
         self.goals, self.scope = goals, scope
-        self.check = FiniteCheck(scope, _SECONDS, profile)
+        self.check = FiniteCheck(scope if scope.slots else with_slots(scope, goals.plan.spec), _SECONDS, profile)
 
     def close(self) -> None:
         self.check.close()

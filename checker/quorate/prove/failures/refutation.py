@@ -17,11 +17,13 @@ from quorate.prove.solver.finite_scope import (
     counted_scopes,
     further_scopes,
     scope,
+    without_slots,
 )
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.queries import ObligationWork
 from quorate.prove.solver.results import Discharged
+from quorate.prove.solver.slots import with_slots
 
 _MOST = 10.0  # seconds of work for one query
 _BRIEF = 0.3  # for one whose core is not needed: most structures are found at once, but their absence can take long
@@ -34,7 +36,7 @@ class Refuter:
 
     def __init__(self, plan: ProofPlan, timeout: float, budget: Budget, profile: Profile) -> None:
         self.plan, self.seconds = plan, min(_MOST, timeout)
-        self.checks = {n: FiniteCheck(scope(plan, n), self.seconds, profile) for n in (2, 3)}
+        self.checks = {n: FiniteCheck(with_slots(scope(plan, n), plan.spec), self.seconds, profile) for n in (2, 3)}
         self.budget, self.least_explore = budget, budget.explore / 10
 
     def structure(self, work: ObligationWork, size: int) -> FiniteModel | None:
@@ -62,7 +64,8 @@ class Refuter:
     def elsewhere(self, work: ObligationWork) -> Iterator[Discharged | None]:
         """The result of each further scope, for an obligation that holds with two and with three elements."""
         o = _plain(work.obligation)
-        for other in further_scopes(self.plan, [*(f.formula for f in o.facts), o.goal]):
+        formulas = [*(f.formula for f in o.facts), o.goal]
+        for other in (*without_slots(self.checks.values()), *further_scopes(self.plan, formulas)):
             yield self._within(other, work, _limit(work))[1]
         for other in counted_scopes(self.plan, o.facts, o.goal):
             outcome, found = self._within(other, work, _COUNTED)

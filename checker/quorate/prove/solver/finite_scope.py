@@ -25,6 +25,7 @@ from quorate.prove.solver.grounding import YES, FiniteScope, Grounder, instances
 from quorate.prove.solver.process.requests import Shrink, Solve, SolverAnswer
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.profile import Profile
+from quorate.prove.solver.slots import SlotGrounder
 from quorate.support.frozen import frozen
 
 _MOST_LITERALS = 8
@@ -72,13 +73,18 @@ class FiniteCheck:
     def __init__(self, scope: FiniteScope, seconds: float, profile: Profile | None = None) -> None:
         self.scope = scope
         self.steps = steps(seconds)
-        self.grounder = Grounder(scope)
+        self.grounder = SlotGrounder(scope) if scope.slots else Grounder(scope)
         self.profile = profile or Profile()
         self.child = Child(self.profile)
         self.given = 0
         self.losses = 0
         self.spent = 0
         self.lock = threading.Lock()
+
+    @property
+    def is_exact(self) -> bool:
+        """Whether the queries so far were about all structures with these sizes."""
+        return not isinstance(self.grounder, SlotGrounder) or not any(self.grounder.slots.values())
 
     def decide(
         self,
@@ -178,6 +184,11 @@ def scope(plan: ProofPlan, each: int) -> FiniteScope:
     sizes |= dict.fromkeys(plan.evaluator.signature.reified, each)
     integers = range(each + 2)
     return FiniteScope(sizes, tuple(sorted({*integers, *_beyond(integers, spec)})))
+
+
+def without_slots(checks: Iterable[FiniteCheck]) -> list[FiniteScope]:
+    """The scopes with the structures that these checks have missed."""
+    return [replace(check.scope, slots={}) for check in checks if not check.is_exact]
 
 
 def further_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:

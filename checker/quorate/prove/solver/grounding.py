@@ -124,10 +124,14 @@ _Table = dict[tuple[int | None, ...], int | Cases]  # the results for one term, 
 
 @frozen
 class FiniteScope:
-    """The number of elements of each sort, and the integers that symbols can have."""
+    """The number of elements of each sort, and the integers that symbols can have.
+
+    `slots`: for variables that are sets of messages, the most members that a large one has (see `slots`).
+    """
 
     sizes: Mapping[Sort, int]
     integers: Sequence[int]
+    slots: Mapping[str, int] = field(default_factory=dict)
 
     def elements(self, sort: Sort) -> Sequence[int]:
         return self.integers if isinstance(sort, ty.Int) else range(self.sizes[sort])
