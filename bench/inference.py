@@ -1,4 +1,4 @@
-"""`python -m bench.inference`: how often `prove --repair` and `infer` find the lemmas that are deleted from a spec.
+"""`python -m bench.inference`: how often `prove --repair` and `infer` find the lemmas that a spec lacks.
 
 Each case is a whole command with one solver process and an empty cache. Its CPU time is given in R, the CPU time of
 `quorate prove specs/raft.spec`, so that figures from different machines are comparable.
@@ -7,8 +7,8 @@ Each case is a whole command with one solver process and an empty cache. Its CPU
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
 from pathlib import Path
 from random import Random
 from shutil import copytree
@@ -22,10 +22,24 @@ from quorate.language.load import load
 from bench.measure import Failed, Finished, python, run
 
 ROOT = Path(__file__).parent.parent
-SPECS = ROOT / "specs"
+SPECS, PROTOCOLS, EDITS = ROOT / "specs", ROOT / "bench" / "protocols", ROOT / "bench" / "edits"
 
 LARGE = ("paxos", "raft", "viewstamped_replication", "zab")
 DRAWN, SEED = 60, 1
+
+SAFETY = ("ElectionSafety", "LogMatching", "LeaderCompleteness", "StateMachineSafety")
+INSIGHTS = ("AckedIsKept", "VoterAsksForIt", "LaterLeaderHasIt", "LaterLeadersHaveIt", "CommitIsCommitted")
+RAFT_PARTS = ("election", "matching", "no_helpers", "insights", "four")
+
+
+@dataclass(frozen=True)
+class Case:
+    """A spec that is proved in a copy of the gallery, so it can extend those specs. `search`: it lacks lemmas."""
+
+    name: str
+    text: str
+    search: bool = True
+    seed: int = 0
 
 
 @dataclass(frozen=True)
@@ -35,16 +49,19 @@ class Deletion:
     spec: str
     lemma: str = ""
 
-    def __str__(self) -> str:
-        return f"{self.spec}, {self.lemma}" if self.lemma else self.spec
+    def case(self) -> Case:
+        return Case(f"{self.spec}, {self.lemma}" if self.lemma else self.spec, self.text())
 
     def text(self) -> str:
         """The spec without comments. No `proof` names a deleted lemma."""
         spec = _loaded(self.spec)
         gone = [self.lemma] if self.lemma else _lemmas(spec)
         lines = [] if self.lemma else [p for p in (*spec.proofs, *spec.step_proofs) if p.name not in gone]
-        left = patched(spec, [], [Premises(p.name, (), p.action) for p in lines], gone)
-        return re.sub(r"^ *#.*\n", "", left.text, flags=re.MULTILINE)
+        return _without_comments(patched(spec, [], [Premises(p.name, (), p.action) for p in lines], gone).text)
+
+
+def _without_comments(text: str) -> str:
+    return re.sub(r"^ *#.*\n| *#.*", "", text, flags=re.MULTILINE)
 
 
 def _loaded(name: str) -> ir.Spec:
@@ -68,32 +85,74 @@ def gallery() -> Iterator[Deletion]:
             yield Deletion(path.stem)
 
 
-def _command(cache: str, *arguments: str) -> Finished:
-    return run([*python(ROOT, cache), "-m", "quorate", *arguments, "--jobs", "1"], ROOT)
+def files(directory: Path, names: Sequence[str] = ()) -> list[Case]:
+    """The specs of a directory with these names, or else all."""
+    paths = [directory / f"{name}.spec" for name in names] or sorted(directory.glob("*.spec"))
+    return [Case(path.stem, path.read_text(encoding="utf-8")) for path in paths]
 
 
-def seconds(case: Deletion, patience: float) -> float | None:
-    """The CPU seconds until the spec is proved again; None if this takes more than `patience` elapsed seconds."""
-    with TemporaryDirectory() as cache, TemporaryDirectory() as directory:
-        path = Path(copytree(SPECS, Path(directory) / "specs")) / f"{case.spec}.spec"
-        path.write_text(case.text(), encoding="utf-8")
+def raft_part(name: str) -> Case:
+    """Raft with some of its properties and lemmas."""
+    spec = _loaded("raft")
+    helpers = {proof.name for proof in spec.proofs}.intersection(_lemmas(spec))
+    properties = {
+        "election": SAFETY[:1],
+        "matching": SAFETY[:2],
+        "no_helpers": [claim.name for claim in spec.claims if claim.name not in helpers],
+        "insights": SAFETY + INSIGHTS,
+        "four": SAFETY,
+    }[name]
+    text = _reduced(spec.source.text, properties, ghosts=name != "election")
+    return Case(name, text, search=name != "no_helpers")
+
+
+def _reduced(text: str, properties: Sequence[str], ghosts: bool) -> str:
+    """The text with only these properties, and without assertions, proofs, instances and what only they mention."""
+    kept: list[str] = []
+    for declaration in re.split(r"\n(?=\S)", _without_comments(text)):
+        match re.findall(r"\w+", declaration):
+            case ["invariant" | "lemma" | "step" | "reachable", name, *_] if name not in properties:
+                pass
+            case ["ghost" | "after", *words] if not ghosts or "assert" in words:
+                pass
+            case ["proof" | "instance", *_]:
+                pass
+            case _:
+                kept.append(declaration)
+    for declaration in kept[::-1]:
+        named = re.match(r"(?:define|record) (\w+)", declaration)
+        if named and not any(re.search(rf"\b{named[1]}\b", other) for other in kept if other != declaration):
+            kept.remove(declaration)
+    return "\n".join(kept)
+
+
+def _prove(checkout: Path, path: Path, *options: str) -> Finished:
+    with TemporaryDirectory() as cache:
+        return run([*python(checkout, cache), "-m", "quorate", "prove", str(path), *options, "--jobs", "1"], checkout)
+
+
+def seconds(case: Case, patience: float) -> float | None:
+    """The CPU seconds until the case is proved; None if it is not, or the search takes `patience` elapsed seconds."""
+    search = ("--repair", "--write", "--total", f"{patience:.0f}") if case.search else ()
+    with TemporaryDirectory() as directory:
+        path = Path(copytree(SPECS, Path(directory) / "specs")) / "case.spec"
+        path.write_text(case.text, encoding="utf-8")
         try:
-            return _command(cache, "prove", str(path), "--repair", "--write", "--total", f"{patience:.0f}").cpu
+            return _prove(ROOT, path, *search, "--seed", str(case.seed)).cpu
         except Failed:
             return None
 
 
-def table(cases: Sequence[Deletion], limit: float) -> None:
-    with TemporaryDirectory() as cache:
-        unit = _command(cache, "prove", str(SPECS / "raft.spec"))
-    click.echo(f"R = {unit.cpu:.1f} CPU s\n\n| deleted | CPU s | R | within {limit:g} R |\n|---|--:|--:|---|")
-    proved = 0
+def table(cases: Iterable[Case], limit: float, baseline: Path) -> None:
+    unit = _prove(baseline, baseline / "specs" / "raft.spec")
+    click.echo(f"R = {unit.cpu:.1f} CPU s\n\n| case | CPU s | R | within {limit:g} R |\n|---|--:|--:|---|")
+    proved: list[bool] = []
     for case in cases:
         cpu = seconds(case, limit * max(unit.wall, unit.cpu))  # the elapsed time of R shows the load of the machine
-        proved += (within := cpu is not None and cpu <= limit * unit.cpu)
+        proved.append(cpu is not None and cpu <= limit * unit.cpu)
         times = "- | -" if cpu is None else f"{cpu:.1f} | {cpu / unit.cpu:.1f}"
-        click.echo(f"| {case} | {times} | {'proved' if within else 'no'} |")
-    click.echo(f"\n{proved} of {len(cases)} are proved within {limit:g} R")
+        click.echo(f"| {case.name} | {times} | {'proved' if proved[-1] else 'no'} |")
+    click.echo(f"\n{sum(proved)} of {len(proved)} are proved within {limit:g} R")
 
 
 @click.group()
@@ -101,21 +160,64 @@ def main() -> None:
     """Measure the search for lemmas."""
 
 
-@main.command()
+def _measurement(limit: float) -> Callable[[Callable[..., None]], click.Command]:
+    """The decorator of a command with the options of `table`, and with this default limit."""
+    positive = click.FloatRange(0, min_open=True)
+    checkout = click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path)
+    limited = click.option("--limit", type=positive, default=limit, show_default=True, help="For each case, in R.")
+    compared = click.option("--baseline", type=checkout, default=ROOT, help="Measure R with this checkout of Quorate.")
+    return lambda function: main.command()(limited(compared(function)))
+
+
+def _stems(directory: Path) -> click.Choice[str]:
+    return click.Choice(sorted(path.stem for path in directory.glob("*.spec")))
+
+
+@_measurement(limit=8)
 @click.option("--first", type=click.IntRange(1, DRAWN), default=1, help="The first case of the draw to run.")
 @click.option("--last", type=click.IntRange(1, DRAWN), default=DRAWN, help="The last case of the draw to run.")
-@click.option("--limit", type=click.FloatRange(0, min_open=True), default=8.0, help="For each case, in R.")
-def repair(first: int, last: int, limit: float) -> None:
+def repair(first: int, last: int, limit: float, baseline: Path) -> None:
     """Delete each of 60 lemmas of Paxos, Raft, Viewstamped Replication and Zab alone."""
-    table(drawn()[first - 1 : last], limit)
+    table(map(Deletion.case, drawn()[first - 1 : last]), limit, baseline)
 
 
-@main.command()
+@_measurement(limit=50)
 @click.argument("names", nargs=-1)
-@click.option("--limit", type=click.FloatRange(0, min_open=True), default=50.0, help="For each spec, in R.")
-def nothing(names: Sequence[str], limit: float) -> None:
+def nothing(names: Sequence[str], limit: float, baseline: Path) -> None:
     """Delete all lemmas of the specs NAMES (default: all that extend no other)."""
-    table([Deletion(name) for name in names] or list(gallery()), limit)
+    table(map(Deletion.case, [Deletion(name) for name in names] or gallery()), limit, baseline)
+
+
+@_measurement(limit=10)
+@click.argument("names", nargs=-1, type=_stems(PROTOCOLS), metavar="[NAMES]...")
+@click.option("--seeds", type=click.IntRange(1), default=1, help="Run each protocol with this many seeds.")
+def protocols(names: Sequence[str], seeds: int, limit: float, baseline: Path) -> None:
+    """Prove the protocols NAMES of bench/protocols (default: all), which have no lemmas."""
+    cases = files(PROTOCOLS, names)
+    seeded = [replace(case, name=f"{case.name}, seed {seed}", seed=seed) for case in cases for seed in range(seeds)]
+    table(seeded if seeds > 1 else cases, limit, baseline)
+
+
+@_measurement(limit=5)
+@click.argument("names", nargs=-1, type=_stems(EDITS), metavar="[NAMES]...")
+def edits(names: Sequence[str], limit: float, baseline: Path) -> None:
+    """Repair the proofs of Raft and Zab after the changes NAMES of bench/edits (default: all)."""
+    table(files(EDITS, names), limit, baseline)
+
+
+@_measurement(limit=25)
+@click.argument("parts", nargs=-1, type=click.Choice(RAFT_PARTS), metavar="[PARTS]...")
+def raft(parts: Sequence[str], limit: float, baseline: Path) -> None:
+    """Prove the PARTS of Raft (default: all).
+
+    \b
+    election    election safety, without lemmas or ghost state
+    matching    election safety and log matching, with the ghost state
+    no_helpers  all properties, with only the inductive lemmas and no search
+    insights    the four safety invariants, with the ghost state and the five lemmas that need insight
+    four        the same without these lemmas
+    """
+    table(map(raft_part, parts or RAFT_PARTS), limit, baseline)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,49 @@
+"""The cases of the benchmark of the search for lemmas are specs, and have the parts that they should."""
+
+from __future__ import annotations
+
+import pytest
+from quorate.language import ir
+from quorate.language.load import load_source
+from quorate.source import Source
+
+from bench.inference import EDITS, INSIGHTS, PROTOCOLS, RAFT_PARTS, SAFETY, SPECS, Case, files, raft_part, seconds
+
+
+def loaded(case: Case) -> ir.Spec:
+    return load_source(Source(str(SPECS / "case.spec"), case.text)).spec
+
+
+def lemmas(spec: ir.Spec) -> set[str]:
+    return {p.name for p in spec.properties if p.kind == "lemma"}
+
+
+@pytest.mark.parametrize("case", files(PROTOCOLS), ids=lambda case: case.name)
+def test_a_protocol_has_properties_and_no_lemmas(case: Case) -> None:
+    spec = loaded(case)
+    assert spec.properties and not lemmas(spec)
+
+
+@pytest.mark.parametrize("case", files(EDITS), ids=lambda case: case.name)
+def test_an_edit_inherits_a_proof_and_adds_no_lemma(case: Case) -> None:
+    assert lemmas(loaded(case)) and "\nlemma " not in case.text
+
+
+@pytest.mark.parametrize("name", RAFT_PARTS)
+def test_a_part_of_raft_has_only_its_properties(name: str) -> None:
+    spec = loaded(raft_part(name))
+    names = {p.name for p in spec.properties}
+    assert not spec.proofs and not spec.step_proofs
+    assert ("elected" in {variable.name for variable in spec.variables}) == (name != "election")
+    if name == "no_helpers":
+        assert names > {*SAFETY, *INSIGHTS} and "WinnerHasIt" not in names
+    else:
+        expected = {"election": SAFETY[:1], "matching": SAFETY[:2], "four": SAFETY, "insights": SAFETY + INSIGHTS}
+        assert names == set(expected[name])
+
+
+@pytest.mark.slow
+def test_a_case_has_a_time_only_if_it_is_proved() -> None:
+    (case,) = files(PROTOCOLS, ["toy_consensus_epr"])
+    assert seconds(case, 600) is not None
+    assert seconds(Case(case.name, case.text, search=False), 600) is None
