@@ -54,6 +54,8 @@ HOT bool accepts(const Worker *w)
     return true;
 }
 
+HOT void begin_step(Worker *w) {}
+
 int main(void)
 {
     State state = {{0}};

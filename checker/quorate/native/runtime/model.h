@@ -17,7 +17,7 @@
  *     #define STILL 0          // bits of the step properties that a step without any change can violate
  *     #define SORTS 2          // only with symmetry: number of permuted sorts, at most MAX_SORTS
  *     #define FAIRNESS 1       // only if it calls `fair`
- *     #define WALKS 1          // only if it has `expand_action`, and calls `admits`, `offer` and `accepts`
+ *     #define WALKS 1          // only if it has `expand_action`, and calls `admits`, `offer`, `accepts` and `begin_step`
  *
  * Rules for generated code. Its functions have no side effects, except through calls of functions in this header:
  * no static variables (several threads run them), no allocation, no input or output. They have no undefined behaviour
@@ -147,10 +147,12 @@ static inline bool is_fault(uint32_t action); /* of the model: whether the actio
 HOT bool admits(const Worker *w, uint64_t node);
 
 /* After the guards of a step. `key` is a hash of all its choices, and `party` stands for the nodes in them. `costly`: the
- * step is a fault, or uses up an element of an order. The model computes the next state only if the kernel then
- * `accepts`. That work ends with one call of `emit`, `emit_still`, `undefined` or `cut`. */
+ * step is a fault, or uses up an element of an order. The model goes on only if the kernel then `accepts`, so a guard
+ * that is seldom false can wait until then. The work on the next state starts with `begin_step`, and ends with one call
+ * of `emit`, `emit_still`, `undefined` or `cut`. */
 static inline void offer(Worker *w, uint64_t key, uint64_t party, bool costly);
 HOT bool accepts(const Worker *w);
+HOT void begin_step(Worker *w);
 #endif
 
 /* In `expand`: a bound of the instance disabled a step. */

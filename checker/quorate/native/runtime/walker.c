@@ -13,7 +13,8 @@
 #define LATE (UINT64_C(1) << 62) /* added to a rank, so that the step is taken only if there is no other */
 
 HOT bool admits(const Worker *w, uint64_t node) { return w->admitted[node]; }
-HOT bool accepts(const Worker *w) { return w->building; }
+HOT bool accepts(const Worker *w) { return w->choice == EACH || w->rank < w->least; }
+HOT void begin_step(Worker *w) { w->building = true; }
 static inline bool wanted(const Worker *w, uint32_t finding) { return w->wanted[finding] || w->wanted[FAULT]; }
 
 static inline void offer(Worker *w, uint64_t key, uint64_t party, bool costly)
@@ -29,7 +30,6 @@ static inline void offer(Worker *w, uint64_t key, uint64_t party, bool costly)
         w->rank = w->offered.party != w->like.party ? NO_RANK : key == w->like.key ? 0 : LATE + (draw(w) >> 2);
     else if (w->choice == LAST)
         w->rank = w->offered.party != w->like.party ? NO_RANK : w->least - 1;
-    w->building = w->choice == EACH || w->rank < w->least;
 }
 
 static inline void overflow(Worker *w)

@@ -39,7 +39,7 @@ struct Worker {
     bool faulty;      /* a step from the state, or `terminal`, is undefined */
     uint64_t cuts;    /* the bounds that disabled a step */
     uint64_t dropped; /* steps that were left out because a list was full */
-    uint64_t offers;  /* steps whose guards were true: a measure of the work */
+    uint64_t offers;  /* steps that were offered: a measure of the work */
 
     /* What `check` found: at most one entry for each finding. */
     uint32_t *hits, hit_count;

@@ -127,10 +127,14 @@ class _Steps:
     touch: Touch
     gates: Gates | None = None
     check: str | None = None
+    postponed: cp.Guard | None = None
 
     def function_body(self, parameters: Sequence[ir.Binder], empty: Sequence[bool], tree: Fork) -> c.Body:
-        slots = schedule(parameters, tree.items, self.lower.encoding.analysis, empty)
-        return self.choose(list(parameters), slots, tree)
+        analysis, last = self.lower.encoding.analysis, None
+        if self.gates is not None and isinstance(tree.end, cp.Path):
+            last = self.gates.postponed(tree.items, analysis)
+        slots = schedule(parameters, tree.items if last is None else tree.items[:-1], analysis, empty)
+        return replace(self, postponed=last).choose(list(parameters), slots, tree)
 
     def in_groups(self, left: Sequence[ir.Binder], action: ir.ActionDecl, leader: int, tree: Fork) -> c.Body:
         """The steps inside loops for all parameters. No guard comes before the group, which depends on them all: a
@@ -216,7 +220,8 @@ class _Steps:
     def step(self, path: cp.Path) -> c.Body:
         """Statements that compute the state after the step and report it."""
         still = c.Do(c.operation("emit_still", THE_WORKER, self.number))
-        offer = () if self.gates is None else self.gates.offer(path)
+        tests = () if self.postponed is None else self.item(self.postponed)
+        offer = () if self.gates is None else self.gates.offer(path, tests)
         if not path.updates and not path.limits and self.check is None:
             return (*offer, still)
         layout, state, after = self.lower.encoding.layout, self.lower.state, c.Name("n", c.STATE)

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analysis import Analysis
 from quorate.language.specialise import LIMITED
 from quorate.language.traverse import subterms
 from quorate.native.compiler import code_tree as c
@@ -39,8 +40,16 @@ class Gates:
         """Statements that skip the last choice if it involves a node that does not take part."""
         return tuple(_unless(c.operation("admits", THE_WORKER, node)) for node in self._involved(self.made[-1]))
 
-    def offer(self, path: cp.Path) -> c.Body:
-        """Statements that name the step along a path, and skip it unless the kernel wants its state."""
+    def postponed(self, items: Sequence[cp.Item], analysis: Analysis) -> cp.Guard | None:
+        """The last item of a path, if it can wait for the offer. Lies are many, and few of them were sent before."""
+        match self.action.kind, items:
+            case "lie", [*_, cp.Guard(condition) as last] if analysis.total(condition):
+                return last
+            case _:
+                return None
+
+    def offer(self, path: cp.Path, tests: Sequence[c.Statement]) -> c.Body:
+        """Statements that name the step along a path, and skip it unless the kernel wants it and the tests pass."""
         key: c.Term = c.ZERO
         party: c.Term = c.ZERO
         for choice in self.made:
@@ -49,7 +58,7 @@ class Gates:
             for node in self._involved(choice):
                 party = party * (self.nodes.count + 1) + node + 1
         offered = c.Do(c.operation("offer", THE_WORKER, key, party, int(self._is_costly(path))))
-        return offered, _unless(c.operation("accepts", THE_WORKER))
+        return offered, _unless(c.operation("accepts", THE_WORKER)), *tests, c.Do(c.operation("begin_step", THE_WORKER))
 
     def _is_costly(self, path: cp.Path) -> bool:
         """Whether the step is a fault, or uses up an element of an order without being asked by a message."""
