@@ -67,9 +67,9 @@ class _Masks:
         if isinstance(node, c.Filter):
             mask = mask_of(node.condition, node.name, size, guarded=node.partial)
             return node if mask is None else simplified(domain & mask)
-        condition, inverted = _opened(node.condition), False
+        condition, inverted = _opened(node.condition, node.partial), False
         while isinstance(condition, c.Operation) and condition.operator == "!":
-            condition, inverted = _opened(condition.operands[0]), not inverted
+            condition, inverted = _opened(condition.operands[0], node.partial), not inverted
         if isinstance(node.source, c.Range):  # the table is about all numbers, and not only those in a set
             found = _looked_up(node.name, size, condition, inverted)
             if found is not None:
@@ -126,19 +126,22 @@ def _looked_up(name: c.Name, count: int, condition: c.Term, inverted: bool) -> c
     return c.entry("has quorum", answers, c.Bits(mask, c.ZERO, width), 1)
 
 
-def _opened(term: c.Term) -> c.Term:
+def _opened(term: c.Term, guarded: bool) -> c.Term:
     """The term without the names of its outermost parts, if it contains only declarations of constants."""
     match term:
         case c.Kept(_, value):
-            return _opened(value)
+            return _opened(value, guarded)
         case c.Block(body, value) if all(isinstance(statement, c.Let) for statement in body):
-            return _opened(_without_names(body, value))
+            return _opened(_without_names(body, value, guarded), guarded)
         case _:
             return term
 
 
-def _without_names(lets: c.Body, value: c.Term) -> c.Term:
-    """The value of a block, with the values of the declared names in place of the names."""
+def _without_names(lets: c.Body, value: c.Term, guarded: bool) -> c.Term:
+    """The value of a block, with the values of the declared names in place of the names.
+
+    `guarded`: these values may be defined only here, so what contains one must not move.
+    """
     values: dict[c.Name, c.Term] = {}
 
     def change(node: Any) -> Any:
@@ -146,7 +149,7 @@ def _without_names(lets: c.Body, value: c.Term) -> c.Term:
             return values.get(node, node)
         changed = c.rebuilt(node, change)
         if isinstance(node, c.Kept) and changed is not node:  # it is a different value now, so it gets another name
-            return replace(changed, name=c.Name(node.name.wish, node.name.type))
+            return replace(changed, name=c.Name(node.name.wish, node.name.type), movable=node.movable and not guarded)
         return changed
 
     for let in lets:
@@ -171,7 +174,7 @@ def mask_of(condition: c.Term, name: c.Name, size: int, *, guarded: bool = False
             has_loop = any(isinstance(part, c.Exists | c.Filter | c.Loop) for part in c.inside(condition))
             return None if has_loop else c.Select(condition, everything, c.ZERO)
         match condition:
-            case c.Kept() | c.Block() if (opened := _opened(condition)) is not condition:
+            case c.Kept() | c.Block() if (opened := _opened(condition, guarded)) is not condition:
                 return go(opened)
             case c.Operation("!", (operand,)):
                 return _combined("&~", everything, go(operand))
