@@ -73,7 +73,7 @@ def test_clauses_are_written_in_the_style_of_the_spec() -> None:
 def test_lemmas_are_named_after_their_content_and_share_equal_premises() -> None:
     lines = [*list(STYLE)[:3], "forall x in Acceptor, y in Ballot: sent Prepare(y) or not sent Promise(y, _) from x"]
     found = patched(paxos(), read(paxos(), *lines))
-    both = "PromiseMeansPromisedAndPrepare"
+    both = "PromiseMeansAtMostPromisedAndPrepare"
     assert found.names == (both, "OneValuePerAccept", "AcceptedMeansAccept", both)
     assert found.lemmas[0].text == (
         f"lemma {both}\n"
@@ -83,6 +83,72 @@ def test_lemmas_are_named_after_their_content_and_share_equal_premises() -> None
     assert formatted(found.spec.source) == found.text
     again = patched(found.spec, read(found.spec, lines[1]))
     assert again.names == ("OneValuePerAccept2",)
+
+
+STORE = """
+spec Store
+sort Node
+order Time from zero
+constant origin: Node
+record Parcel(sender: Node, time: Time)
+state owned: Set[Node] = {origin}
+state active: Set[Node] = {origin}
+state underway: Map[Node, Set[Node]] = [n in Node -> {}]
+state clock: Map[Node, Time] = [n in Node -> zero]
+state up: Map[Node, Bool] = [n in Node -> true]
+state parcels: Set[Parcel] = {}
+action pass(m in Node, n in Node, k in Node)
+    skip
+"""
+PLAIN = {
+    "x == y or underway[x] == {} or underway[y] == {}": "underway[m] != {} and underway[n] != {} => m == n",
+    "x in owned or underway[x] == {}": "underway[m] != {} => m in owned",
+    "underway[x] == {} or x not in owned": "m in owned => underway[m] == {}",
+    "underway[x] == owned or underway[x] == {}": "underway[m] != {} => underway[m] == owned",
+    "x in owned or forall z in Node: z in active or x not in underway[z]": (
+        "m not in owned => forall n in Node: m in underway[n] => n in active"
+    ),
+}
+NAMES = {
+    "x == y or underway[x] == {} or underway[y] == {}": "OneNodePerUnderway",
+    "x in owned => underway[y] == {}": "OwnedMeansNoUnderway",
+    "x in owned => underway[y] != {}": "OwnedMeansUnderway",
+    "x in owned => x not in underway[y]": "OwnedExcludesUnderway",
+    "x in owned => underway[x] == underway[y]": "OwnedMeansSameUnderway",
+    "x in owned => underway[x] subset active": "OwnedMeansUnderwayPartOfActive",
+    "x in owned => x not in active and up[x]": "OwnedMeansNotActiveAndUp",
+    "x in owned => up[x] == false": "OwnedMeansNotUp",
+    "x in owned => forall z in Node: z not in underway[x]": "OwnedMeansNotUnderway",
+    "x in owned => clock[y] <= clock[x]": "OwnedMeansClockOrdered",
+    "x in owned => zero < clock[x]": "OwnedMeansZeroBelowClock",
+    "x in underway[y] => y in underway[x]": "UnderwayIsClosed",
+    "x in underway[y] => underway[x] == {}": "UnderwayExcludesOtherUnderway",
+    "x in underway[y] => x != y": "NeverUnderwayForItself",
+    "underway[origin] == {}": "AlwaysNoUnderwayForOrigin",
+    "x in underway[y] => x in owned or x in active or up[x]": "UnderwayMeansActiveOrOwnedOrUp",
+    "x != y => x in underway[y]": "DifferentNodeMeansUnderway",
+    "underway[x] == owned or underway[x] == {}": "UnderwayMeansUnderwayIsOwned",
+    "origin in owned": "OriginIsInOwned",
+    "origin in active": "OriginIsInActive",
+    "x not in owned": "NeverOwned",
+    "forall p in parcels: p.sender in owned": "ParcelsMeansSenderInOwned",
+}
+
+
+@cache
+def store() -> ir.Spec:
+    return load_source(Source("store.spec", STORE)).spec
+
+
+@pytest.mark.parametrize(("body", "expected"), PLAIN.items())
+def test_a_clause_about_sets_is_written_as_an_implication(body: str, expected: str) -> None:
+    (formula,) = read(store(), f"forall x, y in Node: {body}")
+    assert clause_text(store(), formula).partition(": ")[2] == expected
+
+
+@pytest.mark.parametrize(("body", "name"), NAMES.items())
+def test_a_name_has_the_relations_and_negations_of_its_lemma(body: str, name: str) -> None:
+    assert patched(store(), read(store(), f"forall x, y in Node: {body}")).names == (name,)
 
 
 ANY_STATE = """
@@ -95,6 +161,7 @@ state a: Time? = any
 state t: Pair? = any
 state kind: Kind = any
 state on: Map[Node, Bool] = any
+state seen: Set[Node] = any
 define lit(n in Node) = on[n]
 action nothing
     skip
@@ -104,10 +171,15 @@ instance small
     Node = 2
     Time = 2
 """
+INNER = (
+    "(forall z in Node: on[z] or z not in seen or not on[y])",
+    "(forall z in Node: z in seen or t == none or not t.up)",
+)
 LITERALS = (
     *("on[x]", "on[y]", "x == y", "i < j", "j <= i", "i == j", "i == zero", "a == none", "a == i", "a < j", "j > a"),
     *("t == Pair(i, true)", "kind == idle", "kind is done", "kind == busy(j)", "on[x] == on[y]", "t == none"),
     *("(exists z in Node: not on[z])", "(forall z in Node: on[z] or z == x)", "(on[x] and a == j)"),
+    *("seen == {}", "seen == {x}", "x in seen", *INNER),
 )
 GUARDED = (
     "t == none or {}(t.time < i)",
@@ -121,10 +193,11 @@ GUARDED = (
 
 def test_the_text_of_a_random_clause_has_its_meaning_in_every_state() -> None:
     rng, spec, lines = random.Random(1), load_source(Source("any.spec", ANY_STATE)).spec, []
-    for _ in range(60):
+    for _ in range(100):
         parts = [rng.choice(("{}", "not ({})")).format(text) for text in rng.sample(LITERALS, rng.randint(1, 3))]
         parts += [text.format(rng.choice(("", "not "))) for text in rng.sample(GUARDED, rng.randint(0, 2))]
         lines.append(f"forall x, y in Node, i, j in Time: {' or '.join(rng.sample(parts, len(parts)))}")
+    lines += [f"forall x, y in Node: {literal} or {inner}" for literal in ("on[x]", "seen == {}") for inner in INNER]
     formulas = read(spec, *lines)
     texts = clause_texts(spec, formulas)
     interpreter = Interpreter(instantiate(spec, spec.instances[0]))

@@ -15,6 +15,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import has_range
 from quorate.language.formula_printer import ASCENDING, FormulaPrinter, plain
+from quorate.language.ir import build
 from quorate.language.traverse import children, free, rebuild, substitute, subterms
 from quorate.support.frozen import frozen
 
@@ -53,8 +54,10 @@ def implication(style: NamingStyle, formula: ir.Expr) -> Implication:
 
     conclusions = [x for x in others if not _is_flexible(x) and not _is_negative(x)]
     conclusions = conclusions or [min(sorted(others, key=order)[::-1], key=lambda x: _awkwardness(style, x))]
-    premises = [negated(x) for x in sorted(literals, key=order) if x not in conclusions]
-    conclusions.sort(key=order)
+    premises = [_with_arrows(style, negated(x)) for x in sorted(literals, key=order) if x not in conclusions]
+    conclusions = [_with_arrows(style, x) for x in sorted(conclusions, key=order)]
+    if not premises and isinstance(conclusions[-1], ir.Quantified):
+        premises, conclusions = [negated(x) for x in conclusions[:-1]], conclusions[-1:]
     used = _in_order_of_use(style.spec, bound, [*premises, *conclusions])
     return Implication(used, _chained(premises), tuple(conclusions))
 
@@ -110,6 +113,20 @@ def _tidied(expr: ir.Expr) -> ir.Expr:
             return expr
 
 
+def _with_arrows(style: NamingStyle, expr: ir.Expr) -> ir.Expr:
+    """The expression with `forall x: A => B` for `forall x: B or not A`, where no literal protects another."""
+    expr = rebuild(expr, [_with_arrows(style, child) for child in children(expr)])
+    match expr:
+        case ir.Quantified("forall", _, _, ir.Or(items) as body) if style.analysis.total(body):
+            premises = [negated(item) for item in items if isinstance(item, ir.Not)]
+            conclusions = [item for item in items if not isinstance(item, ir.Not)]
+            if premises and conclusions:
+                return replace(expr, body=build.compare(build.all_of(premises), "=>", build.any_of(conclusions)))
+            return expr
+        case _:
+            return expr
+
+
 def _oriented(expr: ir.Binary) -> ir.Expr:
     """The smaller operand of `<` is on the left. The simpler operand of `==` is on the right."""
     left, right = expr.left, expr.right
@@ -141,10 +158,17 @@ def _is_flexible(literal: ir.Expr) -> bool:
     if not isinstance(literal, ir.Binary):
         return False
     if literal.operator in ("==", "!="):
-        right = plain(literal.right)
-        blank = isinstance(right, ir.Const) and not isinstance(right.type, ty.Enum | ty.Bool)
-        return blank or isinstance(right, ir.NoneValue) or isinstance(plain(literal.left), ir.Local)
+        return is_blank(plain(literal.right)) or isinstance(plain(literal.left), ir.Local)
     return literal.operator in ASCENDING
+
+
+def is_blank(value: ir.Expr) -> bool:
+    """Whether the value is `none`, an empty collection, a number or `zero`."""
+    match value:
+        case ir.NoneValue() | ir.SetLiteral(()) | ir.SeqLiteral(()):
+            return True
+        case _:
+            return isinstance(value, ir.Const) and not isinstance(value.type, ty.Enum | ty.Bool)
 
 
 def _tests_case(spec: ir.Spec, literal: ir.Expr) -> bool:

@@ -1,16 +1,31 @@
-"""Names for lemmas, from the messages, fields and values that they mention: `PromiseMeansPromised`."""
+"""Names for lemmas, from the messages, fields and values that they mention: `PromiseMeansBallotAtMostPromised`.
+
+A bare word, such as `Voted`, says that something is true, present or not empty. Each other claim has its relation or
+its negation in the name, so that no name says the opposite of its lemma.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from itertools import count
 
-from quorate.infer.text.implications import Implication
+from quorate.infer.text.implications import Implication, is_blank, negated
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.formula_printer import ASCENDING, plain
+from quorate.language.formula_printer import plain
 from quorate.language.traverse import subterms
+
+_RELATIONS = {
+    # with a subject on both sides, only on the right, only on the left, and with the same one on both
+    "==": ("{left}Is{right}", "{right}", "{left}", "Same{left}"),
+    "!=": ("{left}IsNot{right}", "Other{right}", "Other{left}", "Different{left}"),
+    "<": ("{left}{verb}Below{right}", "Below{right}", "Above{left}", "{left}{verb}Ordered"),
+    "<=": ("{left}{verb}AtMost{right}", "AtMost{right}", "AtLeast{left}", "{left}{verb}Ordered"),
+    "in": ("{left}{verb}In{right}", "{right}", "With{left}", "{left}{verb}InItself"),
+    "subset": ("{left}{verb}PartOf{right}", "AllIn{right}", "WithAll{left}", "{left}{verb}Nested"),
+}
+_ENDS = {"from": "Sender", "to": "Receiver"}
 
 
 def lemma_name(spec: ir.Spec, clauses: Sequence[Implication], taken: Container[str]) -> str:
@@ -21,73 +36,112 @@ def lemma_name(spec: ir.Spec, clauses: Sequence[Implication], taken: Container[s
 
 
 def _names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:
-    messages = [_camel(b.type.name) for b in clauses[0].binders if isinstance(b.type, ty.Message)]
-    causes = _distinct([*messages, *(_word(spec, premise) for premise in clauses[0].premises)])
-    first = clauses[0].conclusions
-    effects = _distinct(["Or".join(_distinct([_word(spec, x) for x in c.conclusions])[:2]) for c in clauses])
-    effect = "And".join(effects[:2])
+    clause, first = clauses[0], clauses[0].conclusions[0]
+    domains = (_subject(binder.domain) for binder in clause.binders if binder.domain is not None)
+    causes = _distinct([*domains, *(_word(spec, premise) for premise in clause.premises)])
+    causes = causes or _distinct(map(_of_variables, clause.premises))
+    effects = _distinct("Or".join(_words(spec, each.conclusions)) for each in clauses)
+    effect, alone = "And".join(effects[:2]), len(effects) == len(clause.conclusions) == 1
     if not causes:
-        yield _fact(spec, first[0]) if len(first) == 1 else effect or "Lemma"
+        yield _fact(spec, first) if alone else effect or "Lemma"
     for number in range(1, len(causes) + 1):
         cause = "And".join(causes[:number])
-        match first[0]:
+        match first:
             case ir.Binary("==", left) if not effect:
                 yield f"One{_camel(ty.show(left.type))}Per{cause}"
-            case _ if not effect:
+            case ir.Binary("<" | "<=") if not effect:
                 yield "OrderOf" + "And".join(causes[: number + 1])
-            case _ if len(effects) == len(first) == 1 and _is_negation(first[0]):
-                yield f"{cause}Excludes{effect.removeprefix('Not')}"
+            case _ if not effect:
+                yield f"{cause}Means{_of_variables(first)}"
             case _ if effect == cause:
-                subject = _subject(first[0])
-                yield f"{cause}IsConsistent" if subject == cause else f"{cause}Means{subject}"
+                yield f"{cause}IsClosed"
+            case _ if alone and (opposite := _word(spec, negated(first))) in causes[:number]:
+                yield f"{cause}Excludes{'Other' * (number == 1)}{opposite}"
+            case ir.Not(operand) if alone:
+                yield f"{cause}Excludes{_word(spec, operand)}"
             case _:
                 yield f"{cause}Means{effect}"
 
 
 def _fact(spec: ir.Spec, literal: ir.Expr) -> str:
     """The name of a lemma without premises."""
-    if isinstance(literal, ir.Binary) and literal.operator in (*ASCENDING, "subset", "=="):
-        left, right = _subject(literal.left), _subject(literal.right)
-        if left and right:
-            return left + {"<": "IsBelow", "<=": "IsAtMost", "subset": "IsPartOf", "==": "Is"}[literal.operator] + right
-    word = _word(spec, literal)
-    return f"Never{word.removeprefix('Not')}" if _is_negation(literal) else f"Always{word}"
+    sentence, word = _word(spec, literal, "Is"), _word(spec, literal)
+    if sentence != word and not isinstance(literal, ir.Not):
+        return sentence
+    claim = f"Never{_word(spec, literal.operand)}" if isinstance(literal, ir.Not) else f"Always{word}"
+    keys = _distinct(_subject(part.key) for part in subterms(literal) if isinstance(part, ir.At))
+    variables = [part.uid for part in subterms(literal) if isinstance(part, ir.Local)]
+    reflexive = len(variables) == 2 and variables[0] == variables[1] and not keys
+    return claim + ("ForItself" if reflexive else _prefixed("For", "And".join(keys)))
 
 
-def _distinct(words: Sequence[str]) -> list[str]:
+def _distinct(words: Iterable[str]) -> list[str]:
     return [word for word in dict.fromkeys(words) if word]
 
 
-def _is_negation(literal: ir.Expr) -> bool:
-    if isinstance(literal, ir.Binary) and literal.operator == "!=":
-        return isinstance(plain(literal.right).type, ty.Enum) and isinstance(plain(literal.right), ir.Const)
-    return isinstance(literal, ir.Not)
+def _words(spec: ir.Spec, literals: Iterable[ir.Expr]) -> list[str]:
+    return _distinct(_word(spec, literal) for literal in literals)
 
 
-def _word(spec: ir.Spec, literal: ir.Expr) -> str:
-    """The meaning of a literal, in a word or two; empty if it only compares variables."""
+def _word(spec: ir.Spec, literal: ir.Expr, verb: str = "") -> str:
+    """The meaning of a literal in a few words; empty if it only compares variables. `verb` precedes a relation."""
     match literal:
         case ir.Not(operand):
-            word = _word(spec, operand)
-        case ir.Binary("==" | "!=", _, right) if isinstance(value := plain(right), ir.Const) and (
-            isinstance(value.type, ty.Enum)
-        ):
-            word = _camel(next(enum.values[value.value] for enum in spec.enums if enum.name == value.type.name))
-        case ir.Binary("==", left, ir.NoneValue() | ir.SetLiteral(()) | ir.SeqLiteral(()) | ir.Const(0)):
-            word = "No" + _subject(left)
+            return _prefixed("Not", _word(spec, operand))
+        case ir.And(items):
+            return "And".join(_words(spec, items)[:2])
+        case ir.Or(items):
+            return "Or".join(_words(spec, items))
+        case ir.Binary("=>", left, right):
+            return "If".join(_words(spec, (right, left))) if _word(spec, right) else _word(spec, negated(left))
+        case ir.Binary("<=>", left, right):
+            return "Iff".join(_words(spec, (left, right)))
         case ir.Quantified(_, (first, *_), _, body):
-            word = ("Quorum" if isinstance(first.type, ty.Quorum) else "") + _word(spec, body)
+            return _prefixed("Quorum" if isinstance(first.type, ty.Quorum) else "", _word(spec, body))
+        case ir.Binary(operator) if operator in _RELATIONS:
+            return _comparison(spec, literal, verb)
+        case ir.Read() | ir.At() | ir.FieldOf() | ir.Call() | ir.SentMatch():
+            return _subject(literal)
         case _:
-            word = _subject(literal)
-    return f"Not{word}" if word and _is_negation(literal) else word
+            return _prefixed("RuleFor", _subject(literal))
+
+
+def _comparison(spec: ir.Spec, literal: ir.Binary, verb: str) -> str:
+    left, right, value = _subject(literal.left), _subject(literal.right), plain(literal.right)
+    if literal.operator in ("==", "!="):
+        equal = literal.operator == "=="
+        if isinstance(value, ir.Const) and isinstance(value.type, ty.Enum):
+            case = _camel(next(enum.values[value.value] for enum in spec.enums if enum.name == value.type.name))
+            return case if equal else f"Not{case}"
+        if isinstance(value, ir.Const) and isinstance(value.type, ty.Bool):
+            return _prefixed("" if equal == value.value else "Not", left)
+        if is_blank(value) and (not isinstance(value, ir.Const) or value.value == 0):
+            return _prefixed("No" if equal else "", left)
+    both, only_right, only_left, same = _RELATIONS[literal.operator]
+    form = (same if left == right else both) if left and right else only_left if left else only_right if right else ""
+    return form.format(left=left, right=right, verb=verb)
+
+
+def _of_variables(literal: ir.Expr) -> str:
+    """The meaning of a comparison of two variables."""
+    if not isinstance(literal, ir.Binary):
+        return ""
+    adjective = {"==": "Same", "!=": "Different", "<": "Lower", "<=": "Lower"}.get(literal.operator, "")
+    return adjective + _camel(ty.show(literal.left.type))
+
+
+def _prefixed(prefix: str, word: str) -> str:
+    return word and prefix + word
 
 
 def _subject(expr: ir.Expr) -> str:
     """The first message, definition, variable or field of a message that the expression mentions."""
+    if isinstance(value := plain(expr), ir.Const) and value.value == 0 and isinstance(value.type, ty.Order | ty.Int):
+        return "Zero"
     for part in subterms(expr):
         match part:
             case ir.Read(type=ty.Set(ty.Message(name))) | ir.FieldOf(ir.Local(), name):
-                return _camel(name)
+                return _ENDS.get(name) or _camel(name)
             case ir.Read(name) | ir.Call(name):
                 return _camel(name.rpartition(".")[2])
             case _:
