@@ -110,7 +110,8 @@ PLAIN = {
     ),
 }
 NAMES = {
-    "x == y or underway[x] == {} or underway[y] == {}": "OneNodePerUnderway",
+    "x == y or underway[x] == {} or underway[y] == {}": "OneNodeWithUnderway",
+    "x in owned and y in owned => x == y": "OneNodePerOwned",
     "x in owned => underway[y] == {}": "OwnedMeansNoUnderway",
     "x in owned => underway[y] != {}": "OwnedMeansUnderway",
     "x in owned => x not in underway[y]": "OwnedExcludesUnderway",

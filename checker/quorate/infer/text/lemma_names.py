@@ -48,7 +48,8 @@ def _names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:
         cause = "And".join(causes[:number])
         match first:
             case ir.Binary("==", left) if not effect:
-                yield f"One{_camel(ty.show(left.type))}Per{cause}"
+                link = "With" if left in _keys(clause.premises) else "Per"
+                yield f"One{_camel(ty.show(left.type))}{link}{cause}"
             case ir.Binary("<" | "<=") if not effect:
                 yield "OrderOf" + "And".join(causes[: number + 1])
             case _ if not effect:
@@ -69,10 +70,14 @@ def _fact(spec: ir.Spec, literal: ir.Expr) -> str:
     if sentence != word and not isinstance(literal, ir.Not):
         return sentence
     claim = f"Never{_word(spec, literal.operand)}" if isinstance(literal, ir.Not) else f"Always{word}"
-    keys = _distinct(_subject(part.key) for part in subterms(literal) if isinstance(part, ir.At))
+    keys = _distinct(map(_subject, _keys([literal])))
     variables = [part.uid for part in subterms(literal) if isinstance(part, ir.Local)]
     reflexive = len(variables) == 2 and variables[0] == variables[1] and not keys
     return claim + ("ForItself" if reflexive else _prefixed("For", "And".join(keys)))
+
+
+def _keys(literals: Iterable[ir.Expr]) -> list[ir.Expr]:
+    return [part.key for literal in literals for part in subterms(literal) if isinstance(part, ir.At)]
 
 
 def _distinct(words: Iterable[str]) -> list[str]:
