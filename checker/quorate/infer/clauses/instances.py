@@ -1,7 +1,8 @@
-"""The small instances whose states test the clauses. They are chosen by rule, not taken from the spec.
+"""The small instances whose states test the clauses. Most are chosen by rule.
 
 A clause can be true in an instance only because it lacks elements, or because its quorums are majorities. So instances
-differ in their sizes, and one has a quorum with a single member.
+differ in their sizes, one has a quorum with a single member, and in others the kinds of quorums differ. One comes from
+the spec, whose author may know constants and quorums that make the protocol work.
 """
 
 from __future__ import annotations
@@ -14,6 +15,7 @@ from functools import cache
 from itertools import chain, combinations, islice, product
 
 from quorate.infer.clauses.blocks import LoadedCircuit
+from quorate.infer.clauses.families import sparse_families
 from quorate.infer.clauses.tables import Untabulated
 from quorate.infer.clauses.worlds import random_worlds
 from quorate.interpret.instance import Instance, World, default_instance, instantiate
@@ -43,12 +45,14 @@ class Proportions:
     """The size of each other order."""
     lopsided: bool = False
     """Whether one quorum has a single member, if the assumptions allow it."""
+    sparse: bool = False
+    """Whether several kinds of quorums differ as much as the assumptions allow."""
 
 
 PROPORTIONS = (
-    Proportions(3, 3, 5),
-    Proportions(3, 2, 4, lopsided=True),
-    Proportions(4, 4, 4),
+    Proportions(3, 3, 5, sparse=True),
+    Proportions(3, 3, 4, lopsided=True),
+    Proportions(4, 4, 4, sparse=True),
     Proportions(2, 2, 6),
     Proportions(1, 1, 3),
 )
@@ -66,9 +70,15 @@ def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[I
             return _guessed(circuit, bare, decl, chance) or _listed(bare, decl, chance)
         return None
 
+    def by_rule(proportions: Proportions) -> Instance | None:
+        found = _closest(spec, proportions, made)
+        if found is None or not proportions.sparse or len(spec.quorums) < 2:
+            return found
+        return made(replace(found.decl, quorums=sparse_families(found, chance))) or found
+
+    own = (each for each in _declared(spec) if each.constants or (each.quorums and len(spec.quorums) > 1))
     seen = set()
-    for proportions in PROPORTIONS:
-        instance = _closest(spec, proportions, made)
+    for instance in chain(map(by_rule, PROPORTIONS), islice(filter(None, map(made, own)), 1)):
         if instance is not None and instance not in seen:
             seen.add(instance)
             yield instance
@@ -82,16 +92,21 @@ def _closest(
     def with_sizes(sizes: Mapping[str, int]) -> Instance | None:
         return next(filter(None, map(made, _declarations(spec, sizes, proportions))), None)
 
-    wanted, empty = dict(_sizes(spec, proportions)), default_instance(spec)
-    declared = (replace(empty, sizes=d.sizes, quorums=d.quorums, constants=d.constants) for d in spec.instances)
+    wanted = dict(_sizes(spec, proportions))
     plain = map(with_sizes, (wanted, dict.fromkeys(wanted, 2), dict.fromkeys(wanted, 1)))
-    found = next(filter(None, chain(plain, map(made, declared))), None)
+    found = next(filter(None, chain(plain, map(made, _declared(spec)))), None)
     for name, size in wanted.items():
         if found is not None:
             sizes = {each: dict(found.decl.sizes)[each] for each in wanted}
             larger = (with_sizes(sizes | {name: more}) for more in range(size, sizes[name], -1))
             found = next(filter(None, larger), found)
     return found
+
+
+def _declared(spec: ir.Spec) -> Iterator[ir.InstanceDecl]:
+    """The instances of the spec without their limits."""
+    empty = default_instance(spec)
+    return (replace(empty, sizes=d.sizes, quorums=d.quorums, constants=d.constants) for d in spec.instances)
 
 
 def _guessed(circuit: LoadedCircuit, spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Instance | None:
