@@ -12,7 +12,7 @@ from enum import IntEnum
 
 from quorate.infer.clauses.core import LANES, CCircuit, CConditions, CPacking, CPart, CTable, core, integers
 from quorate.infer.clauses.gates import GateList
-from quorate.infer.clauses.tables import Slots, Tables, Tabulated
+from quorate.infer.clauses.tables import Slots, Subsets, Tables, Tabulated
 from quorate.interpret.domains import Value
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
@@ -127,7 +127,8 @@ def packing_of(tables: Tables, instance: Instance, layout: Layout) -> CPacking:
     parts = list(_parts([(stored, field.shape) for stored, field, _ in placed]))
     roots = [number for i, (_, field, constant) in enumerate(placed) for number in (i, field.at, constant)]
     lows = [domains.bounds(each)[0] if isinstance(each, ty.Range) else 0 for each in tables.domains]
-    sizes = [-1 if isinstance(each, Slots) else min(MOST_ELEMENTS, domains.size(each)) for each in tables.domains]
+    types = (ty.Set(each.of) if isinstance(each, Subsets) else each for each in tables.domains)
+    sizes = [-1 if isinstance(each, Slots) else min(MOST_ELEMENTS, domains.size(each)) for each in types]
     world = layout.by_name.get(WORLD)
     return CPacking(
         (CPart * (len(parts) + 1))(*parts),

@@ -7,7 +7,7 @@ from enum import IntEnum
 from functools import partial, reduce
 from typing import Any, TypeAlias
 
-from quorate.infer.clauses.tables import Tables, Tabulated, Untabulated, is_scalar
+from quorate.infer.clauses.tables import Subsets, Tables, Tabulated, Untabulated, is_scalar
 from quorate.language import types as ty
 from quorate.support.frozen import frozen_by_identity
 
@@ -31,9 +31,10 @@ class Gate(IntEnum):
     ADD = 9
     SUBTRACT = 10
     MULTIPLY = 11
-    SELECT = 12
-    SOME = 13  # register, domain, body
-    SUM = 14  # register, domain, body
+    BIT = 12  # number, position
+    SELECT = 13
+    SOME = 14  # register, domain, body
+    SUM = 15  # register, domain, body
 
 
 Wires: TypeAlias = Any
@@ -164,6 +165,9 @@ class GateList:
                 return self.some(fields[len(values)][1], lambda value: chosen((*values, value)))
 
             return chosen(())
+        if isinstance(type_, ty.Set):
+            subsets = self.tables.domain(Subsets(type_.item))
+            return self.over(Gate.SOME, subsets, lambda bits: test(self.bit_set(type_.item, bits)))
         return self.over(Gate.SOME, self.tables.domain(type_), test)
 
     # --- values
@@ -203,6 +207,11 @@ class GateList:
             return self.over(Gate.SOME, stored.domain, passes)
 
         return SetWires(has, some)
+
+    def bit_set(self, item: ty.Type, bits: int) -> SetWires:
+        """The set of scalars whose bits are set in a number."""
+        domain, has = self.tables.domain(item), partial(self.gate, Gate.BIT, bits)
+        return SetWires(has, lambda test: self.over(Gate.SOME, domain, lambda each: self.both(has(each), test(each))))
 
     def _load(self, stored: Tabulated, keys: tuple[int, ...]) -> int:
         link = FALSE

@@ -110,7 +110,7 @@ class ClauseSource:
     def notes(self) -> tuple[str, ...]:
         """The states in which the clauses were tested, and the limits of their grammar."""
         found = [f"candidates were tested in {self.states:,} states of {len(self._samples)} small instances"]
-        if left_out := self._circuit.tables.left_out:
+        if left_out := (*self._circuit.tables.left_out, *self._vocabulary.left_out):
             found.append(f"candidates cannot mention {', '.join(f'`{name}`' for name in left_out)}")
         ranges = [each for each in self._circuit.tables.domains if isinstance(each, ty.Range)]
         bounds = (each.instance.worlds[0].domains.bounds(range_) for each in self._samples for range_ in ranges)

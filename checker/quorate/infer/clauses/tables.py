@@ -29,6 +29,13 @@ class Slots:
 
 
 @frozen
+class Subsets:
+    """The domain of the sets of elements of a sort, each as a number with a bit for each element."""
+
+    of: ty.Type
+
+
+@frozen
 class Tabulated:
     """Where a value is: its own table and the domain of its keys or slots, if it has them, and its parts."""
 
@@ -51,7 +58,7 @@ class Tables:
         """For each table, the domains of its keys."""
         self.values: list[int] = []
         """For each table, the domain of its cells."""
-        self.domains: dict[ty.Type | Slots, int] = {ty.Bool(): 0}
+        self.domains: dict[ty.Type | Slots | Subsets, int] = {ty.Bool(): 0}
         self.roots: dict[str, Tabulated] = {}
         """The variables and constants, except those in `left_out`."""
         self.left_out: list[str] = []
@@ -60,12 +67,14 @@ class Tables:
         named += (*map(ty.Quorum, _names(spec.quorums)), *map(ty.Enum, _names(spec.enums)))
         for type_ in named:
             self._added(type_)
+        for sort in spec.sorts:
+            self.domains[Subsets(ty.Sort(sort.name))] = len(self.domains)
         self.ends = self._add(spec.variables), self._add(spec.constants)
         """The number of tables after those of the variables, and after those of the constants."""
         self.members = {q.name: self._stored(ty.Map(ty.Quorum(q.name), ty.Set(q.of)), ()) for q in spec.quorums}
         """For each kind of quorums, the members of each quorum."""
 
-    def domain(self, type_: ty.Type) -> int:
+    def domain(self, type_: ty.Type | Subsets) -> int:
         """The domain of the values of a type. Raises Untabulated if it has none."""
         if type_ not in self.domains:
             raise Untabulated

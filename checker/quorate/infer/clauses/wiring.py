@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field, replace
-from functools import reduce
+from functools import partial, reduce
 from typing import Literal, assert_never
 
 from quorate.infer.clauses.gates import FALSE, TRUE, Gate, GateList, OptionWires, SequenceWires, SetWires, Test, Wires
@@ -94,6 +94,10 @@ class Wiring:
                 values = [self.of(item) for item in items]
                 item_type = items[0].type if items else ty.Int()
                 return self._set(item_type, lambda test: reduce(gates.either, map(test, values), FALSE))
+            case ir.Subsets(operand=operand):
+                is_part = partial(gates.subset, whole=self._members(operand))
+                part_type = self._item(expr.type)
+                return SetWires(is_part, lambda test: gates.some(part_type, lambda s: gates.both(is_part(s), test(s))))
             case ir.MapOf(binder=binder, body=body):
                 return lambda key: self.binding(binder, key).of(body)
             case ir.SentMatch(messages=messages, fields=fields):
@@ -130,7 +134,7 @@ class Wiring:
                 self._need(FALSE)
                 return self._extreme(expr)
             case (
-                ir.SeqLiteral() | ir.Suffix() | ir.Concat() | ir.Divide() | ir.Interval() | ir.Subsets() | ir.Fold()
+                ir.SeqLiteral() | ir.Suffix() | ir.Concat() | ir.Divide() | ir.Interval() | ir.Fold()
                 | ir.Closure() | ir.Recursive() | ir.Recur() | ir.BagWith() | ir.BagWithAll() | ir.BagWithout()
                 | ir.BagItems() | ir.InTransit() | ir.Heads() | ir.Enqueue() | ir.Dequeue() | ir.QueueLength()
                 | ir.Empty()

@@ -5,12 +5,14 @@ from __future__ import annotations
 import itertools
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from enum import IntEnum
 from functools import cache
 from typing import TypeAlias
 
 from quorate.infer.clauses.grammar.operators import FIELD, GUARD, Operators
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase, applied, with_holes
+from quorate.infer.clauses.grammar.quorums import Quorums
 from quorate.infer.clauses.grammar.usage import Usage
 from quorate.language import ir
 from quorate.language import types as ty
@@ -82,12 +84,12 @@ class Atoms:
         self._tests = [each for each in usable if each.type == ty.Bool() and not isinstance(each.expr, ir.Const)]
         functions = [each for each in usable if each not in self._tests]
         holes = [Phrase(type_) for type_ in operators.variables]
-        plain = self._terms_of(filter(_is_plain, functions), holes)
-        others = [each for each in functions if not _is_plain(each)]
+        plain = self._terms_of(filter(self._is_plain, functions), holes)
+        others = [each for each in functions if not self._is_plain(each)]
         self._arguments = [*holes, *plain, *self._terms_of(others, [*holes, *plain])]
         self._terms = [*holes, *plain, *self._terms_of(others, self._arguments)]
 
-    def in_order(self, quoted: Iterable[Operator]) -> Iterator[AtomPattern]:
+    def in_order(self, quoted: Iterable[Operator], quorums: Quorums) -> Iterator[AtomPattern]:
         waiting: dict[int, list[AtomPattern]] = defaultdict(list)
         for each in quoted:
             waiting[each.cost].append(AtomPattern(with_holes(each), (each.cost, each.cost)))
@@ -104,13 +106,17 @@ class Atoms:
             if cost <= MOST_QUANTIFIED:
                 simple += found
             if cost == MOST_QUANTIFIED:
-                found += self._quantified(simple)
+                found += self._quantified(simple, quorums)
             for atom in found:
                 waiting[min(atom.costs)].append(atom)
             for due in sorted(each for each in waiting if each <= ATOM + cost):
                 yield from waiting.pop(due)
 
     # --- applications
+
+    def _is_plain(self, operator: Operator) -> bool:
+        """Whether the operator has no parameters, except perhaps a message or the item of a set of records."""
+        return all(each.type in self._operators.messages for each in operator.parameters)
 
     def _terms_of(self, operators: Iterable[Operator], terms: Sequence[Phrase]) -> list[Phrase]:
         choices = self._choices(operators, terms, MOST_TERM)
@@ -227,21 +233,23 @@ class Atoms:
 
     # --- quantifiers
 
-    def _quantified(self, simple: Sequence[AtomPattern]) -> Iterator[AtomPattern]:
+    def _quantified(self, simple: Sequence[AtomPattern], quorums: Quorums) -> Iterator[AtomPattern]:
         """Atoms that say that something exists. They are only conclusions: as premises, they need no quantifier."""
         make = self._make
         simple = [a for a in simple if not a.phrase.messages and not a.twins and a.costs[0] > VARIABLES]
         simple = sorted(
             (a for a in simple if not any(isinstance(h, ty.Quorum) for h in a.phrase.holes)), key=lambda a: a.costs[0]
         )
-        for quorum in self._spec.quorums:
-            whole = make.binder(ty.Quorum(quorum.name))
-            member = make.binder(quorum.of, make.local(whole))
+        for kind in (*quorums.declared, *quorums.counted):
+            member = make.binder(kind.of)
+            for cost, parameters, formula in (each for atom in simple for each in self._literals(atom, member)):
+                atom = _conclusion(parameters, kind.some(member, formula), cost + BY_QUORUM)
+                yield atom if kind.is_enough is None else replace(atom, costs=(atom.costs[0], atom.costs[0]))
+        for kind in quorums.declared:
+            whole = make.binder(kind.whole.type)
+            member = make.binder(kind.of, make.local(whole))
             literals = [each for atom in simple for each in self._literals(atom, member)]
             for cost, parameters, formula in literals:
-                yield _conclusion(
-                    parameters, _some(whole, build.quantified("forall", (member,), formula)), cost + BY_QUORUM
-                )
                 yield _conclusion((whole, *parameters), _some(member, formula), cost + IN_QUORUM)
             for (p, first, a), (q, second, b) in itertools.combinations(literals[:MOST_IN_QUORUMS], 2):
                 if len(first) + len(second) < MOST_HOLES and (not first or first != second):
@@ -303,11 +311,6 @@ def _conclusion(parameters: tuple[ir.Binder, ...], formula: ir.Expr, cost: int) 
 
 def _item(type_: ty.Type) -> ty.Type:
     return type_.item if isinstance(type_, ty.Option) else type_
-
-
-def _is_plain(operator: Operator) -> bool:
-    """Whether the operator has no parameters, except perhaps a message."""
-    return all(isinstance(each.type, ty.Message) for each in operator.parameters)
 
 
 def _is_constant(term: Phrase) -> bool:

@@ -42,7 +42,10 @@ class _Path:
 
 
 class Operators:
-    """`variables` has the types over which clauses quantify. `messages` has the set that a message is from."""
+    """`variables` has the types over which clauses quantify.
+
+    `messages` has the set over which a variable for a message or a record ranges. For a record, it is the first one.
+    """
 
     def __init__(self, tables: Tables, make: ExpressionMaker, usage: Usage) -> None:
         self.spec, self._tables, self._make, self._usage = tables.spec, tables, make, usage
@@ -50,8 +53,11 @@ class Operators:
         sets = [(v, v.type.item) for v in self._stored if v.holds_messages and isinstance(v.type, ty.Set)]
         self._networks = [(v, kind) for v, kind in sets if isinstance(kind, ty.Message)]
         self.messages: dict[ty.Type, ir.VariableDecl] = {
-            kind: v for v, kind in self._networks if v.kind == "sent" and len(ty.fields(self.spec, kind)) > 2
+            kind: v for v, kind in self._networks if v.kind == "sent" and self._is_long(kind)
         }
+        for v in self._stored:
+            if isinstance(v.type, ty.Set) and isinstance(item := v.type.item, ty.Record) and self._is_long(item):
+                self.messages.setdefault(item, v)
         roles = {"", *(role.name for role in self.spec.roles)}
         self._names = {each.name for each in self.spec.definitions if each.name.rpartition(".")[0] in roles}
         self._names |= {each.name for each in (*self._stored, *self.spec.constants)}
@@ -88,9 +94,13 @@ class Operators:
         for variable, kind in self._networks:
             yield from self._patterns(variable, kind)
 
-    def can_write(self, name: str) -> bool:
-        """Whether the text of a lemma can name this variable, constant or definition."""
-        return name in self._names
+    def can_quote(self, expr: ir.Expr) -> bool:
+        """Whether the text of a lemma can name all variables, constants and definitions in the expression."""
+        return all(part.name in self._names for part in subterms(expr) if isinstance(part, ir.Read | ir.Call))
+
+    def _is_long(self, kind: ty.Message | ty.Record) -> bool:
+        """Whether one variable for an item is better than one for each field."""
+        return len(ty.fields(self.spec, kind)) > 2 and not ty.union(self.spec, kind)
 
     def _operator(self, path: _Path) -> Operator:
         uses = [use for part in subterms(path.expr) for use in self._usage.places(part)]
@@ -111,7 +121,7 @@ class Operators:
 
     def _definitions(self) -> Iterator[_Path]:
         for each in self.spec.definitions:
-            if self.can_write(each.name) and not is_alias(each):
+            if each.name in self._names and not is_alias(each):
                 parameters = tuple(self._make.binder(binder.type) for binder in each.parameters)
                 arguments, span = tuple(map(self._make.local, parameters)), self._make.span
                 yield _Path(

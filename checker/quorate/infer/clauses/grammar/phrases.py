@@ -50,7 +50,7 @@ class Phrase:
         self.holes: tuple[ty.Type, ...] = (type_,) if operator is None else ()
         self.messages: frozenset[str] = frozenset()
         self.head: Head = "" if operator is None else operator.head
-        if operator is None and isinstance(type_, ty.Message):
+        if operator is None and isinstance(type_, ty.Message | ty.Record):
             self.messages = frozenset((type_.name,))
         for argument in arguments:
             self.holes += argument.holes

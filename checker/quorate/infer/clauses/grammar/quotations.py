@@ -69,7 +69,7 @@ class Quotations:
         parameters = tuple(make.binder(self._declared[uid].type) for uid in uids if uid in self._declared)
         if len(parameters) < len(uids) or any(each.type not in self._operators.variables for each in parameters):
             return
-        if not all(self._operators.can_write(part.name) for part in parts if isinstance(part, ir.Read | ir.Call)):
+        if not self._operators.can_quote(expr):
             return
         names = {uid: make.local(binder) for uid, binder in zip(uids, parameters, strict=True)}
         guards = [guard for part in reversed(parts) if free(part) <= uids.keys() for guard in make.guards(part)]

@@ -53,6 +53,8 @@ class Usage:
                 return self.heads(operand)
             case ir.FieldOf(operand=ir.Local(type=ty.Message(kind)), field=field):
                 return [f"{kind}.{field}"]
+            case ir.FieldOf(operand=ir.Local(type=ty.Record(kind), uid=uid), field=field) if uid not in self._named:
+                return [f"{kind}.{field}"]
             case ir.FieldOf(operand=operand, field=field):
                 return [f"{head}.{field}" for head in self.heads(operand)]
             case ir.At(operand=operand):

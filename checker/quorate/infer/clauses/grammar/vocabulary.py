@@ -11,6 +11,7 @@ from quorate.infer.clauses.gates import MOST_HOLES, TRUE, Gate, GateList, Option
 from quorate.infer.clauses.grammar.atoms import AtomPattern, Atoms, Twins
 from quorate.infer.clauses.grammar.operators import Operators
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase
+from quorate.infer.clauses.grammar.quorums import Quorums
 from quorate.infer.clauses.grammar.quotations import Quotations
 from quorate.infer.clauses.grammar.usage import Usage
 from quorate.infer.clauses.tables import Untabulated, is_scalar
@@ -31,7 +32,7 @@ MESSAGE, SECOND_MESSAGE = 6, 4
 """The cost of a variable for a message, and the extra cost if an earlier one is for another kind."""
 MOST_TEMPLATE = 30
 """The greatest cost of all variables of a clause. Each variable multiplies the work to test it."""
-MOST_MESSAGES, MOST_QUORUMS, MOST_OF_TYPE = 2, 1, 3
+MOST_MESSAGES, MOST_QUORUMS, MOST_OF_TYPE = 2, 1, 4
 """The most variables for messages, for one kind of quorums, and for each other type."""
 
 
@@ -62,7 +63,10 @@ class CubeLiteral(NamedTuple):
 
 
 class ClauseGrammar:
-    """`families` and `templates` are in ascending order of cost. Unless `is_complete`, costly atoms are left out."""
+    """`families` and `templates` are in ascending order of cost. Unless `is_complete`, costly atoms are left out.
+
+    `left_out` has the definitions that no atom can call.
+    """
 
     def __init__(self, gates: GateList) -> None:
         spec = gates.spec
@@ -71,9 +75,14 @@ class ClauseGrammar:
         self._wired: dict[tuple[Phrase, int], tuple[Wires, int, frozenset[str]]] = {}
         self._reads: dict[Operator, frozenset[str]] = {}
         quoted = Quotations(self._operators, self._make)
-        usable = [each for each in (*self._operators.all(), *quoted.numbers()) if self._is_usable(each)]
+        operators = [*self._operators.all(), *quoted.numbers()]
+        usable = [each for each in operators if self._is_usable(each)]
         atoms = Atoms(self._operators, usable, self._make, usage)
-        found = self._families(atoms.in_order(filter(self._is_usable, quoted.atoms())))
+        quorums = Quorums(self._make, self._operators.variables)
+        possible = (each for each in quorums.atoms() if self._operators.can_quote(each.expr))
+        found = self._families(atoms.in_order(filter(self._is_usable, (*quoted.atoms(), *possible)), quorums))
+        offered, used = (_definitions(each) for each in (operators, usable))
+        self.left_out = [name for name in offered if name not in used]
         self.families = list(itertools.islice(found, MOST_FAMILIES))
         self.is_complete = next(found, None) is None
         self.templates = sorted(self._templates((), 0, self._operators.variables), key=lambda each: each.cost)
@@ -144,6 +153,8 @@ class ClauseGrammar:
             return OptionWires(self._any(ty.Bool(), registers), self._any(type_.item, registers))
         if isinstance(type_, ty.Record):
             return tuple(self._any(part, registers) for _, part in ty.fields(self._gates.spec, type_))
+        if isinstance(type_, ty.Set):
+            return self._gates.bit_set(type_.item, self._any(ty.Bool(), registers))
         raise Untabulated
 
     def _hole(self, type_: ty.Type, register: int) -> tuple[Wires, int, frozenset[str]]:
@@ -185,8 +196,8 @@ class ClauseGrammar:
         yield VariableList(types, cost)
         for i, type_ in enumerate(rest):
             earlier = types.count(type_)
-            if isinstance(type_, ty.Message):
-                earlier = sum(isinstance(each, ty.Message) for each in types)
+            if type_ in self._operators.messages:
+                earlier = sum(each in self._operators.messages for each in types)
                 more, most = MESSAGE + earlier * (0 if type_ in types else SECOND_MESSAGE), MOST_MESSAGES
             else:
                 more, most = (
@@ -195,6 +206,10 @@ class ClauseGrammar:
                 )
             if earlier < most and cost + more <= MOST_TEMPLATE:
                 yield from self._templates((*types, type_), cost + more, rest[i:])
+
+
+def _definitions(operators: Iterable[Operator]) -> dict[str, None]:
+    return dict.fromkeys(part.name for each in operators for part in subterms(each.expr) if isinstance(part, ir.Call))
 
 
 def _without(variable: ir.Binder, literals: Sequence[ir.Expr]) -> list[ir.Expr] | None:

@@ -20,7 +20,7 @@
 typedef int8_t Cell;
 
 /* See `Gate` in gates.py. */
-enum { CONSTANT, REGISTER, ELEMENTS, LOAD, KEY, NOT, AND, EQUAL, LESS, ADD, SUBTRACT, MULTIPLY, SELECT, SOME, SUM };
+enum { CONSTANT, REGISTER, ELEMENTS, LOAD, KEY, NOT, AND, EQUAL, LESS, ADD, SUBTRACT, MULTIPLY, BIT, SELECT, SOME, SUM };
 
 typedef struct {
     int32_t operation, a, b, c;
@@ -83,6 +83,7 @@ static int value_in_lane(Evaluation *e, int32_t number)
     case ADD: return (Cell)(value_in_lane(e, g->a) + value_in_lane(e, g->b));
     case SUBTRACT: return (Cell)(value_in_lane(e, g->a) - value_in_lane(e, g->b));
     case MULTIPLY: return (Cell)(value_in_lane(e, g->a) * value_in_lane(e, g->b));
+    case BIT: return value_in_lane(e, g->a) >> (value_in_lane(e, g->b) & 7) & 1;
     case SELECT: return value_in_lane(e, value_in_lane(e, g->a) ? g->b : g->c);
     default: {
         int32_t outer = e->registers[g->a], total = 0;
@@ -114,6 +115,7 @@ LANEWISE(lanes_less, a[i] < b[i])
 LANEWISE(lanes_add, a[i] + b[i])
 LANEWISE(lanes_subtract, a[i] - b[i])
 LANEWISE(lanes_multiply, a[i] * b[i])
+LANEWISE(lanes_bit, a[i] >> (b[i] & 7) & 1)
 
 static bool is_zero(const Cell *a)
 {
@@ -180,6 +182,7 @@ static const Cell *values(Evaluation *e, int32_t number, Cell *out)
     case ADD: return lanes_add(out, a, b);
     case SUBTRACT: return lanes_subtract(out, a, b);
     case MULTIPLY: return lanes_multiply(out, a, b);
+    case BIT: return lanes_bit(out, a, b);
     default: {
         Cell third[LANES], otherwise[LANES];
         lanes_or_and(memset(out, 0, LANES), b, a);

@@ -1,0 +1,156 @@
+"""The kinds of quorums of a spec, declared or counted, and the atoms that say that a quorum can still act.
+
+A proof about quorums often needs "each quorum has a member that has not done this, and no longer can". The spec says
+what members do, in its conditions on quorums. The guards of the steps that do it say who still can.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterator
+
+from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator
+from quorate.language import control_paths as cp
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analysis import Analysis
+from quorate.language.ir import build
+from quorate.language.traverse import bottom_up, children, everything, free, rebuild, substitute, subterms
+from quorate.support.frozen import frozen
+
+POSSIBLE = 8
+"""The cost of "the members of some quorum have done this, or still can". phrases.py explains the unit."""
+
+
+@frozen
+class QuorumKind:
+    """`whole` is a quorum of a declared kind, or a set for which `is_enough` is true."""
+
+    of: ty.Type
+    whole: ir.Binder
+    is_enough: ir.Expr | None = None
+
+    def some(self, member: ir.Binder, formula: ir.Expr) -> ir.Expr:
+        """The formula is true for all members of some quorum. `member` has no domain."""
+        if self.is_enough is not None:
+            return substitute(self.is_enough, {self.whole.uid: build.where(member, formula)})
+        inside = ir.Binder(member.name, member.uid, member.type, build.use(self.whole), member.span)
+        return build.quantified("exists", (self.whole,), build.quantified("forall", (inside,), formula))
+
+
+class Quorums:
+    """`variables` has the types over which clauses quantify."""
+
+    def __init__(self, make: ExpressionMaker, variables: list[ty.Type]) -> None:
+        spec = make.spec
+        self._make, self._analysis = make, Analysis(spec)
+        self._variables = [each for each in variables if isinstance(each, ty.Sort | ty.Order)]
+        stated = tuple(p for p in spec.properties if p.kind in ("invariant", "lemma", "step"))
+        written = everything((spec.actions, spec.procedures, spec.definitions, stated))
+        self._parts = [part for part in written if isinstance(part, ir.Expr)]
+        self._sets = {each: make.binder(ty.Set(each)) for each in variables if isinstance(each, ty.Sort)}
+        self._counts = list(self._counting())
+        self.declared = [QuorumKind(q.of, make.binder(ty.Quorum(q.name))) for q in spec.quorums]
+        self.counted = list(dict.fromkeys(kind for kind, _ in self._counts))
+
+    def atoms(self) -> Iterator[Operator]:
+        """For each kind: the members of some quorum have done something, or satisfy a guard of a step that does it."""
+        paths = [path for action in self._make.spec.actions for path in cp.paths(self._make.spec, action)]
+        for kind in (*self.declared, *self.counted):
+            for member, done in self._deeds(kind):
+                if (found := self._abstracted(done)) is None or build.use(member) not in found[1]:
+                    continue
+                (deed, parameters), reads = found, self._analysis.reads(done)
+                own, others = parameters.pop(build.use(member)), tuple(parameters.values())
+                guards = dict.fromkeys(g for path in paths if not reads.isdisjoint(path.writes) for g in _guards(path))
+                for guard in (each for each in guards if reads.isdisjoint(self._analysis.reads(each))):
+                    for can in self._matched(guard, own, others):
+                        yield Operator(others, kind.some(own, build.any_of((deed, can))), ty.Bool(), POSSIBLE)
+
+    def _counting(self) -> Iterator[tuple[QuorumKind, ir.Expr]]:
+        """Each test whether a set is large enough, and this set. It compares the size only with constants."""
+        bodies = {each.name: each.body for each in self._make.spec.definitions if len(each.parameters) == 1}
+        called = {bodies[p.name] for p in self._parts if isinstance(p, ir.Call) and self._is_of_a_set(p, bodies)}
+        for part in self._parts:
+            if isinstance(part, ir.Call) and self._is_of_a_set(part, bodies):
+                if (bound := _lower_bound(bodies[part.name])) is None or bound[0] != bodies[part.name]:
+                    continue
+                test, counted = part, part.arguments[0]
+            elif part not in called and (bound := _lower_bound(part)) is not None:
+                test, counted = bound
+            else:
+                continue
+            if isinstance(counted.type, ty.Set) and (whole := self._sets.get(counted.type.item)):
+                test = _replaced(test, counted, build.use(whole))
+                if free(test) == {whole.uid} and not self._analysis.reads(test):
+                    yield QuorumKind(counted.type.item, whole, test), counted
+
+    def _is_of_a_set(self, call: ir.Call, bodies: dict[str, ir.Expr]) -> bool:
+        return call.name in bodies and isinstance(call.arguments[0].type, ty.Set)
+
+    def _deeds(self, kind: QuorumKind) -> Iterator[tuple[ir.Binder, ir.Expr]]:
+        """The conditions on the state that the spec puts on each member of a quorum."""
+        sets = [counted for each, counted in self._counts if each == kind]
+
+        def is_quorum(expr: ir.Expr | None) -> bool:
+            return expr is not None and (expr in sets if sets else expr.type == kind.whole.type)
+
+        for part in self._parts:
+            if isinstance(part, ir.Quantified) and part.kind == "forall" and is_quorum(part.binders[0].domain):
+                if len(part.binders) == 1:
+                    yield from ((part.binders[0], each) for each in _conjuncts(part.body))
+            elif isinstance(part, ir.Binary) and part.operator == "subset" and is_quorum(part.left):
+                yield from self._members(part.right)
+            elif part in sets:
+                yield from self._members(part)
+
+    def _members(self, group: ir.Expr) -> Iterator[tuple[ir.Binder, ir.Expr]]:
+        if isinstance(group, ir.SetOf) and group.where is not None and len(group.binders) == 1:
+            yield from ((group.binders[0], each) for each in _conjuncts(group.where))
+        elif isinstance(group.type, ty.Set):
+            member = self._make.binder(group.type.item)
+            yield member, build.compare(build.use(member), "in", group)
+
+    def _abstracted(self, formula: ir.Expr) -> tuple[ir.Expr, dict[ir.Expr, ir.Binder]] | None:
+        """A formula about the state with a parameter for each free name, or field of one. None if that fails."""
+        outer, parameters = free(formula), dict[ir.Expr, ir.Binder]()
+
+        def abstracted(part: ir.Expr) -> ir.Expr:
+            name = part.operand if isinstance(part, ir.FieldOf) else part
+            if isinstance(name, ir.Local) and name.uid in outer and part.type in self._variables:
+                return build.use(parameters.setdefault(part, self._make.binder(part.type)))
+            return rebuild(part, [abstracted(each) for each in children(part)])
+
+        found = abstracted(formula)
+        return (found, parameters) if self._analysis.reads(found) and free(found).isdisjoint(outer) else None
+
+    def _matched(self, guard: ir.Expr, member: ir.Binder, others: tuple[ir.Binder, ...]) -> Iterator[ir.Expr]:
+        """The guard for a member, with some of the other names in place of its own."""
+        if (found := self._abstracted(guard)) is not None:
+            formula, own = found[0], found[1].values()
+            for names in itertools.permutations((member, *others), len(own)):
+                if member in names and [each.type for each in names] == [each.type for each in own]:
+                    yield substitute(formula, {a.uid: build.use(b) for a, b in zip(own, names, strict=True)})
+
+
+def _lower_bound(test: ir.Expr) -> tuple[ir.Expr, ir.Expr] | None:
+    """A comparison of the size of one set, or its negation, whichever is true for large sets; and this set."""
+    if not isinstance(test, ir.Binary) or test.operator not in ("<", "<=", ">", ">="):
+        return None
+    left, right = ({p.operand for p in subterms(side) if isinstance(p, ir.Size)} for side in (test.left, test.right))
+    counted = [each for each in (*left, *right) if not isinstance(each, ir.Read) or len(left | right) == 1]
+    if len(counted) != 1:
+        return None
+    return test if (counted[0] in left) == (test.operator in (">", ">=")) else build.negated(test), counted[0]
+
+
+def _replaced(expr: ir.Expr, old: ir.Expr, new: ir.Expr) -> ir.Expr:
+    return bottom_up(expr, lambda part: new if part == old else part)
+
+
+def _guards(path: cp.Path) -> Iterator[ir.Expr]:
+    return (each for item in path.items if isinstance(item, cp.Guard) for each in _conjuncts(item.condition))
+
+
+def _conjuncts(formula: ir.Expr) -> tuple[ir.Expr, ...]:
+    return formula.items if isinstance(formula, ir.And) else (formula,)
