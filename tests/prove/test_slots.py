@@ -6,7 +6,6 @@ from contextlib import closing
 
 import pytest
 from proving import spec, verdict
-
 from quorate.prove.counterexample import confirmed
 from quorate.prove.obligations import plan
 from quorate.prove.prove import growing
