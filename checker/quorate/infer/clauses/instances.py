@@ -51,7 +51,7 @@ class Proportions:
 
 PROPORTIONS = (
     Proportions(3, 3, 5, sparse=True),
-    Proportions(3, 3, 4, lopsided=True),
+    Proportions(4, 3, 4, lopsided=True),
     Proportions(4, 4, 4, sparse=True),
     Proportions(2, 2, 6),
     Proportions(1, 1, 3),

@@ -35,6 +35,9 @@ FIRST_STATES = 49_152
 MUTATED_STATES = 2_048
 """For one instance, the states by which clauses are compared. With fewer, more implications are guessed wrongly."""
 
+SCREEN_BLOCKS = 48
+"""The blocks in which thousands of formulas are tested. The few that are then used get the whole sample."""
+
 MOST_DOUBLINGS = 2
 """How often more effort doubles the sample. This limits its memory."""
 
@@ -99,6 +102,7 @@ class ClauseSource:
         self._gates: dict[Conjecture, int | None] = {}
         self._violated: dict[Conjecture, int] = {}
         self._sample(FIRST_STATES // len(self._samples))
+        self._screen = self._search.blocks[:SCREEN_BLOCKS]
         self._mutated = [block for each in self._samples[:2] for block in each.mutated(MUTATED_STATES)]
 
     @property
@@ -169,12 +173,29 @@ class ClauseSource:
 
     def survives(self, conjecture: Conjecture) -> bool:
         """Whether no sampled state is known to violate the clause. It can be any closed formula."""
+        if conjecture not in self._confirmed:
+            self._confirmed[conjecture] = self._is_true_in_sample(conjecture)
+        return self._confirmed[conjecture]
+
+    def _is_true_in_sample(self, conjecture: Conjecture) -> bool:
         if conjecture in self._cubes:
-            if conjecture not in self._confirmed:
-                self._confirmed[conjecture] = self._search.confirms(self._cubes[conjecture])
-            return self._confirmed[conjecture]
+            return self._search.confirms(self._cubes[conjecture])
         gate = self._gate(conjecture)
         return gate is None or not any(any(block.violations(gate)) for block in self._search.blocks)
+
+    def admits(self, formula: ir.Expr) -> bool:
+        """Whether a closed formula is always defined, is true in a part of the sample, and can be written."""
+        self._progress("testing derived clauses")
+        try:
+            gate = Wiring(self._circuit.gates, {}, frozenset()).of(formula)
+        except Untabulated:
+            return False
+        blocks = self._screen
+        for number, block in enumerate(blocks):
+            if any(block.violations(gate)):
+                blocks.insert(0, blocks.pop(number))  # similar formulas fail in the same states
+                return False
+        return self._vocabulary.can_quote(formula)
 
     def _gate(self, conjecture: Conjecture) -> int | None:
         if conjecture not in self._gates:
@@ -183,7 +204,8 @@ class ClauseSource:
                 self._gates[conjecture] = Wiring(self._circuit.gates, {}).of(conjecture.formula)
         return self._gates[conjecture]
 
-    def _excludes(self, conjecture: Conjecture, observed: ObservedState) -> bool:
+    def excludes(self, conjecture: Conjecture, observed: ObservedState) -> bool:
+        """Like `not holds`, but faster, and not reliable for large numbers."""
         gate = self._gate(conjecture)
         return not self.holds(conjecture, observed) if gate is None else any(observed.block.violations(gate))
 
@@ -228,7 +250,7 @@ class ClauseSource:
         if not costs and not exhausted and (latest or variants.count > 1):
             costs, exhausted = self._best(CubeQuery(observed.block, work // 2, extra_costs), most, without)
         best = [each for each in self._strongest(costs, most) if not self.holds(each, observed)]
-        found = (Exclusion(c, frozenset(i for i, o in enumerate(others) if self._excludes(c, o))) for c in best)
+        found = (Exclusion(c, frozenset(i for i, o in enumerate(others) if self.excludes(c, o))) for c in best)
         return Exclusions(tuple(found), exhausted and len(best) < most)
 
     def _variants(

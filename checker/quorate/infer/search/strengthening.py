@@ -12,9 +12,12 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
+from functools import cache
+from itertools import islice
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource, ObservedState
+from quorate.infer.derivation.candidates import DerivedClauses
 from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicState
 from quorate.infer.search.scopes import ScopeSolver
 from quorate.prove.obligations import Obligation
@@ -58,6 +61,7 @@ class Strengthening:
         working: Callable[[InductionGoal], None],
     ) -> None:
         self.goals, self.source, self.profile, self.working = goals, source, profile, working
+        self.derived = cache(lambda: DerivedClauses(source()))
         self.roots: dict[InductionGoal, None] = {}
         """The goals of the obligations of the spec, as an ordered set."""
         self.pools: dict[ScopeSolver, dict[Conjecture, None]] = {}
@@ -173,7 +177,12 @@ class Strengthening:
             if (model := self._supported(goal, solver, needed)) is None:
                 continue
             self.counterexamples += 1
-            is_excluded = self._exclude(goal, solver, model, limits.effort)
+            observed = self._observed(goal, solver, model)
+            if observed is not None and self._derive(solver, observed):
+                last += 1
+                continue
+            may_search = limits.effort > 0 or goal.origin not in self.derived().clauses
+            is_excluded = observed is not None and may_search and self._exclude(goal, solver, observed, limits.effort)
             if isinstance(goal.origin, Conjecture):
                 self.failures[goal.origin] += 1
                 if not is_excluded or self.failures[goal.origin] > limits.most_failures:
@@ -233,20 +242,33 @@ class Strengthening:
     def _withdraw(self, clauses: set[Conjecture]) -> None:
         self.supports = {pair: support for pair, support in self.supports.items() if support.isdisjoint(clauses)}
 
-    def _exclude(self, goal: InductionGoal, solver: ScopeSolver, model: FiniteModel, effort: int) -> bool:
-        """Add clauses that exclude a counterexample to the pool of its scope. False if there is none."""
-        plan, clause = self.goals.plan, goal.origin if isinstance(goal.origin, Conjecture) else None
+    def _observed(self, goal: InductionGoal, solver: ScopeSolver, model: FiniteModel) -> ObservedState | None:
+        """The state to exclude. There is none for a goal about the initial states, whose clause is rejected."""
+        plan = self.goals.plan
         if goal.initial:
-            if clause is not None:
+            if isinstance(goal.origin, Conjecture):
                 self._reachable(solver, model, plan.start.__getitem__)
-                self.reject([clause])
-            return False
-        if (state := solver.state(model, plan.state.__getitem__)) is None:
-            return False
-        source, pool = self.source(), self.pools[solver]
-        observed, earlier = source.observe(*state), self.earlier[clause][-_REMEMBERED:]
+                self.reject([goal.origin])
+            return None
+        state = solver.state(model, plan.state.__getitem__)
+        return None if state is None else self.source().observe(*state)
+
+    def _barred(self, solver: ScopeSolver) -> set[Conjecture]:
+        return self.aside | self.rejected | {*self.pools[solver], *self.needed()}
+
+    def _derive(self, solver: ScopeSolver, observed: ObservedState) -> bool:
+        """Add derived clauses that exclude a counterexample to the pool of its scope. False if there is none."""
+        found = list(islice(self.derived().excluding(observed, self._barred(solver)), _BATCH))
+        self.costs |= {clause: clause.cost for clause in found}
+        self.pools[solver] |= dict.fromkeys(found)
+        return bool(found)
+
+    def _exclude(self, goal: InductionGoal, solver: ScopeSolver, observed: ObservedState, effort: int) -> bool:
+        """The same with clauses of other pools, or else from a search."""
+        clause = goal.origin if isinstance(goal.origin, Conjecture) else None
+        source, pool, barred = self.source(), self.pools[solver], self._barred(solver)
+        earlier = self.earlier[clause][-_REMEMBERED:]
         self.earlier[clause].append(observed)
-        barred = self.aside | self.rejected | {*pool, *self.needed()}
         if known := [other for other in self.costs if other not in barred and not source.holds(other, observed)]:
             pool |= dict.fromkeys(self.by_cost(known)[:_BATCH])
             return True

@@ -73,10 +73,10 @@ class Quorums:
         called = {bodies[p.name] for p in self._parts if isinstance(p, ir.Call) and self._is_of_a_set(p, bodies)}
         for part in self._parts:
             if isinstance(part, ir.Call) and self._is_of_a_set(part, bodies):
-                if (bound := _lower_bound(bodies[part.name])) is None or bound[0] != bodies[part.name]:
+                if (bound := lower_bound(bodies[part.name])) is None or bound[0] != bodies[part.name]:
                     continue
                 test, counted = part, part.arguments[0]
-            elif part not in called and (bound := _lower_bound(part)) is not None:
+            elif part not in called and (bound := lower_bound(part)) is not None:
                 test, counted = bound
             else:
                 continue
@@ -133,7 +133,7 @@ class Quorums:
                     yield substitute(formula, {a.uid: build.use(b) for a, b in zip(own, names, strict=True)})
 
 
-def _lower_bound(test: ir.Expr) -> tuple[ir.Expr, ir.Expr] | None:
+def lower_bound(test: ir.Expr) -> tuple[ir.Expr, ir.Expr] | None:
     """A comparison of the size of one set, or its negation, whichever is true for large sets; and this set."""
     if not isinstance(test, ir.Binary) or test.operator not in ("<", "<=", ">", ">="):
         return None

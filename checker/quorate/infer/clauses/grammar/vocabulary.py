@@ -88,6 +88,9 @@ class ClauseGrammar:
         self.templates = sorted(self._templates((), 0, self._operators.variables), key=lambda each: each.cost)
         self._wired.clear()
 
+    def can_quote(self, expr: ir.Expr) -> bool:
+        return self._operators.can_quote(expr)
+
     def domain(self, type_: ty.Type) -> int:
         """The domain of a variable."""
         messages = self._operators.messages.get(type_)

@@ -1,0 +1,104 @@
+"""Forward chaining: all that is known at one write of a step."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+
+from quorate.infer.derivation.anchors import Anchor, Anchors, components
+from quorate.infer.derivation.facts import Fact
+from quorate.infer.derivation.steps import Step, Write
+from quorate.infer.derivation.terms import Term
+from quorate.language import ir
+
+
+class Site:
+    """One write of a step, with the facts from the `guards` and from the `effects` of all its writes."""
+
+    def __init__(self, step: Step, write: Write, anchor: Anchor) -> None:
+        self.step, self.anchor, self.terms = step, anchor, step.terms
+        terms, written = step.terms, (*write.place.entry()[1], write.value)
+        variables = dict.fromkeys(x for each in (*written, *write.conditions) for x in each.variables)
+        one = {x: step.unknown(terms.binders[x].type) for x in variables if x in terms.universals}
+        tests = [terms.replaced(each, one) for each in write.conditions]
+        self.guards = [*step.guards, *(fact for test in tests for fact in step.facts(test))]
+        self.effects = [fact for each in step.writes for fact in self._effects(each)]
+        self.written = [terms.replaced(each, one) for each in written]
+        """The keys and the value."""
+        while values := next(self._solutions(), None):
+            self.guards = [fact.replaced(terms, values) for fact in self.guards]
+            self.effects = [fact.replaced(terms, values) for fact in self.effects]
+            self.written = [terms.replaced(each, values) for each in self.written]
+        self.true = {fact.claim: None for fact in self.guards if not fact.premises}
+        self.effects = list(map(self._discharged, self.effects))
+
+    def _effects(self, write: Write) -> Iterator[Fact]:
+        terms = self.terms
+        if write.adds:
+            yield Fact(write.conditions, terms.compare(write.value, "in", write.place))
+            return
+        for place, value in components(terms, write.place, write.value):
+            yield Fact(write.conditions, terms.compare(place, "==", value))
+            if value.operation is ir.Lift:
+                yield Fact(write.conditions, terms.present(place))
+
+    def _solutions(self) -> Iterator[dict[Term, Term]]:
+        """The values of unknowns that the guards determine."""
+        terms = self.terms
+        true = [f.claim for f in self.guards if not f.premises and terms.universals.isdisjoint(f.claim.variables)]
+        for claim in true:
+            match claim:
+                case Term("==" | "<=" as how, (a, b)) if how == "==" or terms.compare(b, "<=", a) in true:
+                    pairs = [(b, a), (a, b)]
+                case Term(ir.Not, (a,)):
+                    pairs = [(a, terms.false)]
+                case _:
+                    pairs = [(claim, terms.true)]
+            yield from ({x: value} for x, value in pairs if x in self.step.unknowns and x not in value.variables)
+
+    def _discharged(self, fact: Fact) -> Fact:
+        return Fact(tuple(each for each in fact.premises if each not in self.true), fact.claim)
+
+    def consequences(self, anchors: Anchors) -> list[Fact]:
+        """What the lemmas so far say about the entries and members that the step reads."""
+        reads = (*self.guards, *(Fact((), each) for each in self.written))
+        found = list(dict.fromkeys(x for fact in reads for x in self._lemmas(anchors, fact)))
+        found += self._instances(found)
+        return [*found, *self._transitive([*self.guards, *found])]
+
+    def _lemmas(self, anchors: Anchors, fact: Fact) -> Iterator[Fact]:
+        terms, claim = self.terms, fact.claim
+        matches = list(anchors.matching(*claim.parts[::-1])) if claim.operation == "in" else []
+        free = set(claim.variables)
+        entries = (x for x in dict.fromkeys(claim.subterms()) if x.reads and free.issuperset(x.variables))
+        for anchor, values in (*matches, *(match for entry in entries for match in anchors.matching(entry))):
+            known = {terms.true, claim, *self.true}
+            if any(terms.replaced(tag, values) not in known for tag in anchor.tags):
+                continue
+            is_general = any(x in terms.universals for each in values.values() for x in each.variables)
+            premises = fact.premises if is_general or anchor.member or anchor.tags else ()
+            for lemma in anchor.lemmas:
+                if not is_general or terms.universals.isdisjoint(lemma.variables):
+                    yield self._discharged(lemma.replaced(terms, values)).given(premises)
+
+    def _instances(self, facts: Sequence[Fact]) -> list[Fact]:
+        """Each fact about a range, for the terms that the guards put into it."""
+        terms, found = self.terms, []
+        for fact in facts:
+            for premise in fact.premises:
+                match premise:
+                    case Term("<=" | "in", (x, end)) if x in terms.universals:
+                        inside = (c.parts[0] for c in self.true if c.operation == premise.operation and c.parts[1] is end)
+                        found += [self._discharged(fact.replaced(terms, {x: each})) for each in inside]
+        return found
+
+    def _transitive(self, facts: Sequence[Fact]) -> Iterator[Fact]:
+        terms = self.terms
+        above: defaultdict[Term, list[Fact]] = defaultdict(list)
+        for fact in facts:
+            if fact.claim.operation in ("<", "<=") and not any(each.is_literal for each in fact.claim.parts):
+                above[fact.claim.parts[0]].append(fact)
+        for low, lower in above.items():
+            for first in lower:
+                for second in above.get(first.claim.parts[1], ()):
+                    yield Fact(second.premises, terms.compare(low, "<=", second.claim.parts[1])).given(first.premises)

@@ -1,0 +1,124 @@
+"""Projection: the facts at a write, restated without the unknowns of its step.
+
+The equations among the facts divide the terms into classes. The *names* of a term are the shortest members of its class
+that have only the keys and fields of the anchor.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import combinations, islice, product
+
+from quorate.infer.derivation.anchors import components
+from quorate.infer.derivation.chaining import Site
+from quorate.infer.derivation.facts import Fact, pointwise
+from quorate.infer.derivation.terms import Term
+from quorate.language import ir
+from quorate.language import types as ty
+
+_NAMES = 3  # for one term
+_FORMS = 8  # for one fact
+_HOPS = 2  # the equations that are used within each other
+
+_LASTING = (
+    *(ir.Const, ir.NoneValue, ir.Read, ir.At, ir.FieldOf, ir.Lift, ir.Unwrap, ir.Construct, ir.Length, ir.Prefix),
+    *(ir.Not, ir.And, ir.Or, ir.Quantified, ir.SetOf, ir.SetLiteral, ir.Size, ir.SizeOf, ir.SentMatch, ir.Binary),
+)
+"""The operations that a lemma can have. The others describe a change, or cannot be tested in the sample."""
+
+
+class Projection:
+    def __init__(self, site: Site, chained: Sequence[Fact] = ()) -> None:
+        self.site, self.terms, anchor = site, site.terms, site.anchor
+        self._facts = list(dict.fromkeys((*site.guards, *site.effects, *chained)))
+        pairs = zip((*anchor.place.variables, anchor.value), site.written, strict=True)
+        self._parts = [each for name, value in pairs for each in components(self.terms, name, value)]
+        self.parts = [name for name, _ in self._parts]
+        """The keys and fields of the anchor."""
+        self._classes: dict[Term, dict[Term, None]] = {}
+        for premises, claim in self._facts:
+            if claim.operation == "==" and not premises and self.terms.universals.isdisjoint(claim.variables):
+                for a, b in (*components(self.terms, *claim.parts), *components(self.terms, *claim.parts[::-1])):
+                    self._merge(a, b)
+        self._own: defaultdict[Term, list[Term]] = defaultdict(list)
+        """For a term, the keys and fields of the anchor that have its value."""
+        for name, value in self._parts:
+            for each in () if value.is_literal else self._class(value):
+                self._own[each].append(name)
+        self._known: dict[tuple[Term, int], list[Term]] = {}
+
+    def _class(self, term: Term) -> dict[Term, None]:
+        return self._classes.get(term) or {term: None}
+
+    def _merge(self, a: Term, b: Term) -> None:
+        if not a.is_literal and not b.is_literal:
+            both = self._class(a) | self._class(b)
+            self._classes |= dict.fromkeys(both, both)
+
+    def facts(self) -> Iterator[Fact]:
+        """Only an unknown quorum can remain in them, in a premise that names its member."""
+        terms = self.terms
+        for name, value in self._parts:
+            if value.operation in (ir.If, ir.MapOf):
+                for fact in pointwise(terms, Fact((), terms.compare(name, "==", value))):
+                    yield from self._restated(fact)
+            else:
+                others = (*self._own.get(value, ()), *self._others(value, _HOPS))
+                yield from (Fact((), terms.compare(name, "==", other)) for other in others)
+        for fact in self._facts:
+            match fact:
+                case (), Term("==", (a, b)) if b in self._class(a):
+                    pairs = () if a in self._own else combinations(self._names(a), 2)
+                    yield from (Fact((), terms.compare(x, "==", y)) for x, y in pairs)
+                case _:
+                    yield from self._restated(fact)
+
+    def _restated(self, fact: Fact) -> Iterator[Fact]:
+        """The fact with those premises that have a name."""
+        if claims := self._names(fact.claim) or self._patterns(fact.claim):
+            unused = self.terms.universals.difference(fact.claim.variables)
+            related = (each for each in fact.premises if unused.isdisjoint(each.variables))
+            premises = (self._names(each) or [each] * self._is_of_a_quorum(each) for each in related)
+            for *chosen, claim in islice(product(*filter(None, premises), claims), _FORMS):
+                yield Fact(tuple(each for each in chosen if each is not self.terms.true), claim)
+
+    def _is_of_a_quorum(self, test: Term) -> bool:
+        return test.operation == "in" and test.parts[0] in self.terms.universals and test.parts[1] in self.site.step.quorums
+
+    def _patterns(self, claim: Term) -> list[Term]:
+        """`sent M(x, _)` for a message of which at least half of the fields have names."""
+        match claim:
+            case Term("in", (Term(ir.Construct, fields, type=ty.Message()), Term(ir.Read) as sent)):
+                if not any(isinstance(each.type, ty.Map | ty.Seq | ty.Set) for each in fields):
+                    given = tuple(next((name.expr for name in self._names(each)), None) for each in fields)
+                    if 2 * given.count(None) <= len(given):
+                        return [self.terms.of(ir.SentMatch(sent.expr, given, type=ty.Bool(), span=sent.expr.span))]
+        return []
+
+    def _names(self, term: Term, hops: int = _HOPS) -> list[Term]:
+        if (found := self._known.get((term, hops))) is None:
+            most = _FORMS if isinstance(term.type, ty.Bool) else _NAMES
+            found = self._known[term, hops] = self._own.get(term) or self._others(term, hops)[:most]
+        return found
+
+    def _others(self, term: Term, hops: int) -> list[Term]:
+        """The names that are made of the names of parts, the shortest first."""
+        equal = self._class(term) if hops else (term,)
+        found = (name for each in equal for name in self._composed(each, hops - (each is not term)))
+        return sorted(dict.fromkeys(found), key=lambda name: name.rank)[:_FORMS]
+
+    def _composed(self, term: Term, hops: int) -> Iterable[Term]:
+        if term.operation is ir.Local:
+            return () if term in self.site.step.unknowns else (term,)
+        if not isinstance(term.expr, _LASTING):
+            return ()
+        choices = product(*(self._names(part, hops) for part in term.parts))
+        usable = (parts for parts in islice(choices, 2 * _FORMS) if term.operation is not ir.At or self._is_key(parts[1]))
+        return (self.terms.rebuilt(term, parts) for parts in usable)
+
+    def _is_key(self, name: Term) -> bool:
+        """Whether a name is short enough for a key. Otherwise chaining piles up terms such as `f[g[f[x].key]]`."""
+        variable, keys = (name.parts[0] if name.operation is ir.Length else name).entry()
+        is_entry = variable.operation is ir.Read and all(key in self.parts or not key.reads for key in keys)
+        return is_entry or name in self.parts or not name.reads

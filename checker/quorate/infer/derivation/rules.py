@@ -1,0 +1,177 @@
+"""The rules that make candidate lemmas from the facts at the writes of one anchor."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import combinations
+
+from quorate.infer.derivation.anchors import Anchors, is_tag
+from quorate.infer.derivation.chaining import Site
+from quorate.infer.derivation.facts import Fact, body, guarded, pointwise
+from quorate.infer.derivation.projection import Projection
+from quorate.infer.derivation.terms import Term
+from quorate.infer.derivation.weakening import at_earlier_positions, has_zero, total, weaker
+from quorate.language import ir
+from quorate.language import types as ty
+
+_MOST_LOOKUPS = 4  # in a claim
+_LARGEST = 30  # the size of the premises and the claim together
+
+Condition = tuple[Term, ...]
+
+
+class AnchorRules:
+    """`holds` tests a closed fact in the sample. The results are such facts."""
+
+    def __init__(self, sites: Sequence[Site], holds: Callable[[Fact], bool]) -> None:
+        self._sites, self._holds = sites, holds
+        self._anchor, self._terms = sites[0].anchor, sites[0].terms
+        self._quorums = {x: kind for site in sites for x, kind in site.step.quorums.items()}
+        self._parts: dict[Term, None] = {}
+        self._distinctions: list[Condition] = []
+        self._seen: set[Fact] = set()
+
+    def direct(self) -> Iterator[Fact]:
+        """The lemmas from the guards and writes themselves."""
+        terms, projections = self._terms, list(map(Projection, self._sites))
+        self._parts = dict.fromkeys(part for each in projections for part in each.parts)
+        facts = [fact for each in projections for fact in each.facts()]
+        facts += [Fact((), terms.compare(terms.constant(x.type, 0), "<", x)) for x in self._parts if has_zero(terms, x)]
+        claims = [f.claim for f in dict.fromkeys(facts) if not f.premises and terms.universals.isdisjoint(f.variables)]
+        same = (c for c in claims if c.operation == "==" and all(side in self._parts for side in c.parts))
+        self._distinctions = self._varying((terms.negated(c),) for c in same if isinstance(c.parts[0].type, ty.Sort))
+        yield from self._agreements()
+        yield from self._lemmas(facts, [*self._distinctions, *self._varying(self._not_moved_on(claims))])
+
+    def chained(self, anchors: Anchors) -> Iterator[Fact]:
+        """The new lemmas from the lemmas of the anchors that the steps read."""
+        facts = [fact for site in self._sites for fact in Projection(site, site.consequences(anchors)).facts()]
+        return self._lemmas(filter(self._is_specific, dict.fromkeys(facts)), self._distinctions)
+
+    def _is_specific(self, fact: Fact) -> bool:
+        """Whether a fact is about more than the nodes of the anchor. Facts about a node alone belong to its mode."""
+        anchor, nodes = self._anchor, [role.type for role in self._terms.spec.roles]
+        parts = {x for x in self._parts if x.type not in nodes and not isinstance(x.type, ty.Message)}
+        parts |= set() if isinstance(anchor.value.type, ty.Message) else {anchor.value}
+        about = (fact.claim, *(p for p in fact.premises if not self._terms.universals.isdisjoint(p.variables)))
+        is_mode = bool(anchor.tags) and anchor.member is None
+        return is_mode or not parts or any(not parts.isdisjoint(each.subterms()) for each in about)
+
+    # --- conditions
+
+    def _not_moved_on(self, claims: Sequence[Term]) -> Iterator[Condition]:
+        """A node still has its mode, or a growing variable still has the value that the anchor records, or both."""
+        terms, equations = self._terms, [each for each in claims if each.operation == "=="]
+        modes = [each for each in equations if each.reads and is_tag(each.parts[1])]
+        yield from ((mode,) for mode in modes if self._anchor.member is None)
+        for equation in equations:
+            for recorded, current in (equation.parts, equation.parts[::-1]):
+                variable, keys = current.entry()
+                is_counter = variable.operation is ir.Read and len(keys) <= 1 and ty.is_ordered(current.type)
+                if is_counter and recorded in self._parts and self._always(terms.compare(recorded, "<=", current)):
+                    yield (equation,)
+                    yield from ((equation, mode) for mode in modes if mode.parts[0].entry()[1] == keys)
+
+    def _varying(self, conditions: Iterable[Condition]) -> list[Condition]:
+        """The conditions whose last test is sometimes true and sometimes false."""
+        negated = self._terms.negated
+        return [c for c in conditions if not self._always(c[-1], c[:-1]) and not self._always(negated(c[-1]), c[:-1])]
+
+    def _always(self, claim: Term, premises: Condition = ()) -> bool:
+        return self._holds(Fact(premises, claim).given(self._anchor.premises))
+
+    # --- lemmas
+
+    def _agreements(self) -> Iterator[Fact]:
+        """Functional dependencies: two members that agree in at most two keys or fields agree in another."""
+        terms, anchor = self._terms, self._anchor
+        if anchor.member is None:
+            return
+        is_record = isinstance(anchor.member.type, ty.Message | ty.Record) and not ty.union(terms.spec, anchor.member.type)
+        parts = [*anchor.place.variables, *(terms.fields(anchor.member) if is_record else [anchor.member])]
+        parts = [each for each in parts if not isinstance(each.type, ty.Map | ty.Seq | ty.Set | ty.Bool)]
+        twins = {x: terms.variable(terms.binders[x].type) for x in anchor.variables}
+        for part in parts:
+            found: list[set[Term]] = []
+            for key in (each for count in range(3) for each in combinations(parts, count) if part not in each):
+                others = {x: twin for x, twin in twins.items() if x not in key}
+                *same, claim = (terms.compare(each, "==", terms.replaced(each, others)) for each in (*key, part))
+                both = (*anchor.premises, *(terms.replaced(each, others) for each in anchor.premises))
+                fact = Fact(tuple(each for each in same if each is not terms.true), claim).given(both)
+                if not any(each <= set(key) for each in found) and self._holds(fact):
+                    found.append(set(key))
+                    yield fact
+
+    def _lemmas(self, facts: Iterable[Fact], conditions: Sequence[Condition]) -> Iterator[Fact]:
+        terms = self._terms
+        for fact in facts:
+            if fact in self._seen:
+                continue
+            self._seen.add(fact)
+            if not self._is_plain(fact):
+                continue
+            ranges = [p for p in fact.premises if p.operation == "in" or not terms.universals.isdisjoint(p.parts)]
+            choices = [tuple(ranges), fact.premises]
+            choices += [(*condition, *premises) for condition in conditions for premises in choices]
+            strong: list[Condition] = []
+            for each in (Fact((), fact.claim), *weaker(terms, Fact((), fact.claim))):
+                enough = strong if each.claim is fact.claim else list(strong)
+                for premises in dict.fromkeys(choices):
+                    if not any(set(fewer) <= set(premises) for fewer in enough):
+                        lemma = self._closed(Fact(each.premises, total(terms, each.claim)).given(premises))
+                        if (found := self._tested(lemma)) is not None:
+                            enough.append(premises)
+                            yield from found
+
+    def _is_plain(self, fact: Fact) -> bool:
+        """Whether a fact is short, and compares no new record. Its fields have facts of their own."""
+        claim = fact.claim
+        lookups = {x for x in claim.subterms() if x.operation is ir.At and not isinstance(x.type, ty.Map | ty.Seq)}
+        if claim.operation in ("==", "!=") and any(x.operation is ir.Construct for x in claim.subterms()):
+            return False
+        if claim.operation in ("<", "<=") and not self._terms.universals.isdisjoint(claim.parts):
+            return False
+        return not claim.is_literal and len(lookups) <= _MOST_LOOKUPS and sum(x.size for x in fact.terms) <= _LARGEST
+
+    def _closed(self, fact: Fact) -> Fact:
+        """The fact for the members of some quorum, if it is about those of an unknown one."""
+        terms = self._terms
+        for test in fact.premises:
+            if test.operation == "in" and test.parts[1] in self._quorums:
+                (member, quorum), others = test.parts, [each for each in fact.premises if each is not test]
+                outer = tuple(each for each in others if member not in each.variables)
+                if member not in fact.claim.variables:
+                    return Fact(outer, fact.claim)
+                inner = guarded(terms, Fact(tuple(each for each in others if each not in outer), fact.claim))
+                each = terms.bound(member.type, inner.claim)
+                claim = self._quorums[quorum].some(terms.binders[each], body(inner.replaced(terms, {member: each})))
+                return Fact(outer, terms.of(claim))
+        return fact
+
+    def _tested(self, lemma: Fact) -> list[Fact] | None:
+        """The candidates from a fact about the anchor; None if it is false. There are none if it says nothing new."""
+        terms, anchor = self._terms, self._anchor
+        whole = lemma.given(anchor.premises)
+        if guarded(terms, whole).claim is terms.true:
+            return []
+        if not self._holds(whole):
+            return None
+        if lemma.premises and self._holds(Fact(whole.premises, terms.false)):
+            return []
+        is_conditional = any(each.reads and each.operation == "==" for each in lemma.premises)
+        if self._is_general(lemma):
+            if anchor.member or anchor.tags or is_conditional or not self._is_specific(lemma):
+                return []
+            whole = lemma
+        if not is_conditional:
+            anchor.lemmas[lemma if anchor.member or anchor.tags else whole] = None
+        earlier = (each for fact in at_earlier_positions(terms, lemma) for each in self._tested(fact) or ())
+        return [*pointwise(terms, whole), *earlier]
+
+    def _is_general(self, lemma: Fact) -> bool:
+        """Whether the fact is also true without the anchor."""
+        terms, member = self._terms, self._anchor.member
+        if member is not None and isinstance(member.type, ty.Message | ty.Record):
+            for part in terms.fields(member):
+                lemma = lemma.replaced(terms, {part: terms.universal(part.type, lemma.terms)})
+        return self._holds(lemma)
