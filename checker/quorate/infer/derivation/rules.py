@@ -171,6 +171,8 @@ class AnchorRules:
     def _is_general(self, lemma: Fact) -> bool:
         """Whether the fact is also true without the anchor."""
         terms, member = self._terms, self._anchor.member
+        if not set(self._anchor.premises).isdisjoint(guarded(terms, lemma).premises):
+            return False
         if member is not None and isinstance(member.type, ty.Message | ty.Record):
             for part in terms.fields(member):
                 lemma = lemma.replaced(terms, {part: terms.universal(part.type, lemma.terms)})

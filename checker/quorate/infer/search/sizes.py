@@ -26,7 +26,7 @@ class ScopeSizes:
         self.single = _single(plan)
 
     def first(self) -> list[FiniteScope]:
-        return [self._scope(2, 2), self._scope(2, 3), self._scope(3, 2)]
+        return [self._scope(2, 3), self._scope(3, 2)]
 
     def further(self, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
         """Larger scopes, except those in which the formulas become too large."""

@@ -181,8 +181,10 @@ class Strengthening:
             if observed is not None and self._derive(solver, observed):
                 last += 1
                 continue
-            may_search = limits.effort > 0 or goal.origin not in self.derived().clauses
-            is_excluded = observed is not None and may_search and self._exclude(goal, solver, observed, limits.effort)
+            if observed is not None and self._postpone(goal.origin):
+                last += 1
+                continue
+            is_excluded = observed is not None and self._exclude(goal, solver, observed, limits.effort)
             if isinstance(goal.origin, Conjecture):
                 self.failures[goal.origin] += 1
                 if not is_excluded or self.failures[goal.origin] > limits.most_failures:
@@ -258,10 +260,20 @@ class Strengthening:
 
     def _derive(self, solver: ScopeSolver, observed: ObservedState) -> bool:
         """Add derived clauses that exclude a counterexample to the pool of its scope. False if there is none."""
-        found = list(islice(self.derived().excluding(observed, self._barred(solver)), _BATCH))
+        found = list(islice(self.derived().excluding(observed, self._barred(solver).union(self.failures)), _BATCH))
         self.costs |= {clause: clause.cost for clause in found}
         self.pools[solver] |= dict.fromkeys(found)
         return bool(found)
+
+    def _postpone(self, clause: Conjecture | Obligation) -> bool:
+        """Take a derived clause out of the pools at its first failure. It returns if no other one can replace it."""
+        if not isinstance(clause, Conjecture) or clause in self.failures or clause not in self.derived().clauses:
+            return False
+        self.failures[clause] += 1
+        self._withdraw({clause})
+        for pool in self.pools.values():
+            pool.pop(clause, None)
+        return True
 
     def _exclude(self, goal: InductionGoal, solver: ScopeSolver, observed: ObservedState, effort: int) -> bool:
         """The same with clauses of other pools, or else from a search."""
@@ -269,7 +281,7 @@ class Strengthening:
         source, pool, barred = self.source(), self.pools[solver], self._barred(solver)
         earlier = self.earlier[clause][-_REMEMBERED:]
         self.earlier[clause].append(observed)
-        if known := [other for other in self.costs if other not in barred and not source.holds(other, observed)]:
+        if known := [other for other in self.costs if other not in barred and source.excludes(other, observed)]:
             pool |= dict.fromkeys(self.by_cost(known)[:_BATCH])
             return True
         for level in range(effort, effort + 2):
