@@ -60,6 +60,7 @@ EVERYWHERE = ("support", "bounds", "files")
 OUTSIDE = {
     "lark": {"language"},
     "z3": {"prove"},
+    "pycryptosat": {"prove"},
     "cvc5": {"prove"},
     "click": {"cli"},
     "rich": {"cli"},
