@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Iterator, Sequence
 
 from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicState
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
+from quorate.language import types as ty
+from quorate.prove.logic.symbols import Sort, Uninterpreted
+from quorate.prove.logic.terms import subterms
 from quorate.prove.logic.values import NotInLogic
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
@@ -25,6 +29,7 @@ class ScopeSolver:
     def __init__(self, goals: Goals, scope: FiniteScope, profile: Profile) -> None:
         self.goals, self.scope = goals, scope
         self.check = FiniteCheck(scope if scope.slots else with_slots(scope, goals.plan.spec), _SECONDS, profile)
+        self._grounded: dict[InductionGoal, list[int]] = {}
 
     def close(self) -> None:
         self.check.close()
@@ -54,8 +59,10 @@ class ScopeSolver:
             else:
                 low = middle + 1
         used = [x for x in dict.fromkeys(optional) if x in core and x not in fixed]
-        if used:
-            used = self.check.solve([*fixed, *used], smallest=True, kept=fixed, model=False).get("smallest", used)
+        if len(costly := [x for x in used if x not in optional[:free]]) > 1:
+            kept = [*fixed, *optional[:free], costly[-1]]  # the bisection has shown that the last one is needed
+            few = self.check.solve([*kept, *costly[:-1]], smallest=True, kept=kept, model=False).get("smallest", [])
+            used = self.check.solve(few, model=False).get("core", used)
         return frozenset(premises[optional.index(x)] for x in used if x not in fixed)
 
     def follows(self, goal: InductionGoal, premises: Sequence[Premise]) -> bool | None:
@@ -78,8 +85,19 @@ class ScopeSolver:
         )
 
     def _fixed(self, goal: InductionGoal) -> list[int]:
-        literal = self.check.grounder.literal
-        return [*map(literal, goal.facts), -literal(goal.formula)]
+        if goal not in self._grounded:
+            literal = self.check.grounder.literal
+            self._grounded[goal] = [*self._symmetry_breaking(goal), *map(literal, goal.facts), -literal(goal.formula)]
+        return self._grounded[goal]
+
+    def _symmetry_breaking(self, goal: InductionGoal) -> Iterator[int]:
+        """Elements of a sort are interchangeable, so its n-th constant in the goal can be one of the first n."""
+        earlier: Counter[Sort] = Counter()
+        for term in dict.fromkeys(subterms(goal.formula)):
+            if isinstance(term.name, Uninterpreted) and not term.args and isinstance(term.sort, ty.Sort | ty.Quorum):
+                values = self.check.grounder.scalar(term, {})
+                yield from (-literal for element, literal in values.items() if element > earlier[term.sort])
+                earlier[term.sort] += 1
 
     def _literals(self, premises: Sequence[Premise]) -> list[int]:
         return [self.check.grounder.literal(self.goals.formula(premise)) for premise in premises]

@@ -68,6 +68,8 @@ class Strengthening:
         """For each scope, the smallest first, the clauses that were offered in it."""
         self.supports: dict[tuple[InductionGoal, ScopeSolver], frozenset[Premise]] = {}
         """For each goal that is decided in a scope, the premises that it needs there."""
+        self.askers: dict[Premise, tuple[InductionGoal, ScopeSolver]] = {}
+        """For each premise, the goal that has made it needed."""
         self.costs: dict[Conjecture, float] = {}
         self.failures: Counter[Conjecture] = Counter()
         """The number of counterexamples to each clause."""
@@ -213,6 +215,7 @@ class Strengthening:
             if not self.supports[goal, smaller] <= found:
                 del self.supports[goal, smaller]
         self.supports[goal, solver] = found
+        self.askers |= dict.fromkeys(found.difference(needed), (goal, solver))
         return None
 
     def _restates(self, clause: Conjecture, goal: InductionGoal) -> bool:
@@ -312,16 +315,17 @@ class Strengthening:
                 self._replace(clause, self.by_cost(other for other in needed if other != clause))
 
     def _replace(self, clause: Conjecture, rest: Sequence[Conjecture]) -> None:
-        users: list[tuple[InductionGoal, ScopeSolver, list[Premise]]] = [
-            (goal, solver, [*self._unnamed(goal), *rest])
-            for solver in self.pools
-            for goal in self.goals_of(rest)
-            if clause in self.supports[goal, solver]
-        ]
-        for goal, solver, premises in users:
+        """The goal that has asked for the clause is tried first, since it most likely still needs it."""
+        pairs = ((goal, solver) for solver in self.pools for goal in self.goals_of(rest))
+        users = [pair for pair in pairs if clause in self.supports[pair]]
+        implied = {solver: solver.decide(self.goals.implied(clause), rest, len(rest)) for solver in self.pools}
+        supports = {}
+        for goal, solver in sorted(users, key=lambda pair: pair != self.askers[clause]):
             self.working(goal)
-            if not solver.follows(goal, premises):
+            is_named = isinstance(goal.origin, Obligation) and goal.origin.named
+            if isinstance(found := implied[solver], frozenset) and not is_named:
+                found |= self.supports[goal, solver] - {clause}
+            elif not isinstance(found := self._cheapest(goal, solver, rest), frozenset):
                 return
-        for goal, solver, _ in users:
-            if isinstance(found := self._cheapest(goal, solver, rest), frozenset):
-                self.supports[goal, solver] = found
+            supports[goal, solver] = found
+        self.supports |= supports
