@@ -175,6 +175,8 @@ class _Session:
         if search.is_closed:
             return
         for number, limits in enumerate(attempts):
+            if number > 0:
+                search.restart()
             if (o := search.attempt(limits)) is None:
                 self.enter("reducing")
                 search.reduce()

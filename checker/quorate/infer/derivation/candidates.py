@@ -18,7 +18,6 @@ from quorate.infer.derivation.terms import Term, Terms
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
 from quorate.language.ir import build
 from quorate.language.traverse import free, freshened
 
@@ -51,9 +50,8 @@ class DerivedClauses:
     def _sites(self, anchors: Anchors) -> Iterator[list[Site]]:
         """The writes of each anchor."""
         spec, sites = self._source.spec, defaultdict[Anchor, list[Site]](list)
-        analysis = Analysis(spec)
         for path in (path for action in spec.actions for path in cp.paths(spec, action)):
-            step = Step(self._terms, analysis, path)
+            step = Step(self._terms, path)
             for write in step.writes:
                 if anchor := anchors.of(write):
                     sites[anchor].append(Site(step, write, anchor))

@@ -38,8 +38,7 @@ class AnchorRules:
         facts = [fact for each in projections for fact in each.facts()]
         facts += [Fact((), terms.compare(terms.constant(x.type, 0), "<", x)) for x in self._parts if has_zero(terms, x)]
         claims = [f.claim for f in dict.fromkeys(facts) if not f.premises and terms.universals.isdisjoint(f.variables)]
-        same = (c for c in claims if c.operation == "==" and all(side in self._parts for side in c.parts))
-        self._distinctions = self._varying((terms.negated(c),) for c in same if isinstance(c.parts[0].type, ty.Sort))
+        self._distinctions = self._varying(dict.fromkeys(self._other_writers(claims)))
         yield from self._agreements()
         yield from self._lemmas(facts, [*self._distinctions, *self._varying(self._not_moved_on(claims))])
 
@@ -58,6 +57,14 @@ class AnchorRules:
         return is_mode or not parts or any(not parts.isdisjoint(each.subterms()) for each in about)
 
     # --- conditions
+
+    def _other_writers(self, claims: Sequence[Term]) -> Iterator[Condition]:
+        """The opposite of what one writer knows and no step changes: that two nodes are equal, or about constants."""
+        for claim in claims:
+            is_alias = claim.operation == "==" and all(side in self._parts for side in claim.parts)
+            is_fixed = claim.reads and not self._terms.analysis.reads(claim.expr)
+            if is_fixed or (is_alias and isinstance(claim.parts[0].type, ty.Sort)):
+                yield (self._terms.negated(claim),)
 
     def _not_moved_on(self, claims: Sequence[Term]) -> Iterator[Condition]:
         """A node still has its mode, or a growing variable still has the value that the anchor records, or both."""
@@ -111,7 +118,7 @@ class AnchorRules:
             if not self._is_plain(fact):
                 continue
             ranges = [p for p in fact.premises if p.operation == "in" or not terms.universals.isdisjoint(p.parts)]
-            choices = [tuple(ranges), fact.premises]
+            choices = [tuple(p for p in ranges if p.operation != "!="), tuple(ranges), fact.premises]
             choices += [(*condition, *premises) for condition in conditions for premises in choices]
             strong: list[Condition] = []
             for each in (Fact((), fact.claim), *weaker(terms, Fact((), fact.claim))):

@@ -11,7 +11,6 @@ from quorate.infer.derivation.terms import Term, Terms
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
 from quorate.language.ir import build
 
 _MOST_DISJUNCTS = 4  # each becomes the claim of a fact
@@ -30,8 +29,8 @@ class Write(NamedTuple):
 class Step:
     """Its parameters and choices are `unknowns`. The received message is a record of these."""
 
-    def __init__(self, terms: Terms, analysis: Analysis, path: cp.Path) -> None:
-        self.terms, self._analysis = terms, analysis
+    def __init__(self, terms: Terms, path: cp.Path) -> None:
+        self.terms = terms
         self.unknowns: set[Term] = set()
         self.quorums: dict[Term, QuorumKind] = {}
         """The unknowns that are quorums."""
@@ -60,7 +59,7 @@ class Step:
 
     def _term(self, expr: ir.Expr, values: dict[Term, Term] | None = None) -> Term:
         terms = self.terms
-        found = terms.replaced(terms.of(self._analysis.inlined(expr, terms.make.uids)), values or self._values)
+        found = terms.replaced(terms.of(terms.analysis.inlined(expr, terms.make.uids)), values or self._values)
         return found if found.size <= _LARGEST else self.unknown(found.type)
 
     def _bind(

@@ -11,6 +11,7 @@ from typing import TypeAlias
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analysis import Analysis
 from quorate.language.ir import build
 from quorate.language.traverse import binders, children, rebuild
 
@@ -56,7 +57,7 @@ class Terms:
     """Makes the terms about one spec. Formulas are in negation normal form, without `>`, `>=` and `=>`."""
 
     def __init__(self, make: ExpressionMaker) -> None:
-        self.make, self.spec = make, make.spec
+        self.make, self.spec, self.analysis = make, make.spec, Analysis(make.spec)
         self.binders: dict[Term, ir.Binder] = {}
         """For each variable that was made here."""
         self.universals: set[Term] = set()

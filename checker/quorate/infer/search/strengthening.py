@@ -199,6 +199,10 @@ class Strengthening:
             if self.counterexamples >= last:
                 return blamed
 
+    def restart(self) -> None:
+        """After a failed attempt, take back each choice of a clause that has had a counterexample."""
+        self._unpool(set(self.failures))
+
     def _supported(self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture]) -> FiniteModel | None:
         """Give the goal a support, reject clauses that it should not use, or return a counterexample."""
         others = self.by_cost(self.pools[solver].keys() - self.aside - self.rejected - set(needed))
@@ -247,6 +251,11 @@ class Strengthening:
     def _withdraw(self, clauses: set[Conjecture]) -> None:
         self.supports = {pair: support for pair, support in self.supports.items() if support.isdisjoint(clauses)}
 
+    def _unpool(self, clauses: set[Conjecture]) -> None:
+        """Do without these clauses, until a counterexample brings them back."""
+        self._withdraw(clauses)
+        self.pools = {solver: {c: None for c in pool if c not in clauses} for solver, pool in self.pools.items()}
+
     def _observed(self, goal: InductionGoal, solver: ScopeSolver, model: FiniteModel) -> ObservedState | None:
         """The state to exclude. There is none for a goal about the initial states, whose clause is rejected."""
         plan = self.goals.plan
@@ -273,9 +282,7 @@ class Strengthening:
         if not isinstance(clause, Conjecture) or clause in self.failures or clause not in self.derived().clauses:
             return False
         self.failures[clause] += 1
-        self._withdraw({clause})
-        for pool in self.pools.values():
-            pool.pop(clause, None)
+        self._unpool({clause})
         return True
 
     def _exclude(self, goal: InductionGoal, solver: ScopeSolver, observed: ObservedState, effort: int) -> bool:
