@@ -121,7 +121,7 @@ NAMES = {
     "x in owned => up[x] == false": "OwnedMeansNotUp",
     "x in owned => forall z in Node: z not in underway[x]": "OwnedMeansNotUnderway",
     "x in owned => clock[y] <= clock[x]": "OwnedMeansClockOrdered",
-    "x in owned => zero < clock[x]": "OwnedMeansZeroBelowClock",
+    "x in owned => zero < clock[x]": "OwnedMeansClockAboveZero",
     "x in underway[y] => y in underway[x]": "UnderwayIsClosed",
     "x in underway[y] => underway[x] == {}": "UnderwayExcludesOtherUnderway",
     "x in underway[y] => x != y": "NeverUnderwayForItself",

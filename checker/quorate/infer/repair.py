@@ -155,7 +155,7 @@ class _Session:
                 before = fallbacks.additions()
                 for fallback in steps:
                     fallback(failing)
-                    self.close(fallbacks.search, failing, _ATTEMPTS[:1] if undecided else _ATTEMPTS)
+                    self.close(fallbacks, failing, _ATTEMPTS[:1] if undecided else _ATTEMPTS)
                     if (after := fallbacks.additions()) != before:
                         patch = self.verifier.patched(after)
                         break
@@ -163,15 +163,17 @@ class _Session:
                     if number > 0:
                         break
                 self.enter("proving")
-                if not (failing := self.verifier.failing(patch, ProofEffort.BRIEF)):
+                if not (failing := self.verifier.failing(patch, ProofEffort.BRIEF) or self.verifier.fragile()):
                     self.stuck = ""
                     return
         if undecided:
             self.enter("proving")
-            self.verifier.failing(min(reversed(undecided), key=lambda each: each[0])[1], ProofEffort.FULL)
+            if not self.verifier.failing(min(reversed(undecided), key=lambda each: each[0])[1], ProofEffort.FULL):
+                self.verifier.fragile()
 
-    def close(self, search: Strengthening, failing: _Failing, attempts: Sequence[Attempt]) -> None:
+    def close(self, fallbacks: Fallbacks, failing: _Failing, attempts: Sequence[Attempt]) -> None:
         """Make the obligations of the search true in its scopes. Raises _Stuck."""
+        search = fallbacks.search
         if search.is_closed:
             return
         for number, limits in enumerate(attempts):
@@ -179,6 +181,7 @@ class _Session:
                 search.restart()
             if (o := search.attempt(limits)) is None:
                 self.enter("reducing")
+                fallbacks.conclude()
                 search.reduce()
                 self.enter("searching")
                 return

@@ -22,6 +22,8 @@ from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, ObligationResult, PropertyResult, Status, Verdict
 
 _BRIEF_SECONDS = 1.5  # seconds of work for an obligation, while a better lemma may still make it easy
+_OTHER_SEEDS = 2
+_UNCONFIRMED = "this proof was not repeated from an empty cache; with another seed, it may need a larger `--timeout`"
 
 
 class ProofEffort(Enum):
@@ -46,6 +48,10 @@ class Verifier:
     def __init__(self, spec: ir.Spec, options: RepairOptions, waiting: Callable[[], None]) -> None:
         self.spec, self.waiting = spec, waiting
         self.options = replace(options.proof, total=limits.Budget(options.total))
+        self._plain = replace(self.options, explore=0.0, budget=Budget(shrink=0.0, explore=0.0), failures=None)
+        """The options for a proof whose failures are not shown."""
+        self.opened: set[str] = set()
+        """The properties that have had an open obligation."""
         self.hints = HintCache(directory() if options.proof.cache else None)
         self.runs = RunFinder(spec, self.tick)
         self.may_hunt, self.hunted = options.hunt, set[str]()
@@ -72,9 +78,9 @@ class Verifier:
 
     def failing(self, patch: Patch | None, effort: ProofEffort) -> list[ObligationResult]:
         """The obligations to work on next: those of safety, or else those of liveness."""
-        options = replace(self.options, explore=0.0, budget=Budget(shrink=0.0, explore=0.0), failures=None)
-        verdict = self._proof(patch.spec if patch else self.spec, options, effort)
-        failing = [o for o in verdict.obligations if o.status is not Status.HOLDS and o.kind != "refused"]
+        verdict = self._proof(patch.spec if patch else self.spec, self._plain, effort, self.hints)
+        failing = _failing(verdict)
+        self.opened.update(o.property for o in failing)
         safety = [o for o in failing if all(p.name != o.property for p in self.spec.liveness)]
         if not safety and effort is ProofEffort.QUICK and verdict.assurance is not Assurance.PROVED:
             return self.failing(patch, ProofEffort.BRIEF)  # its properties are not tested yet
@@ -84,9 +90,28 @@ class Verifier:
             self.verdict, self.patch, self.is_safe = verdict, patch, not safety
         return safety or failing
 
+    def fragile(self) -> list[ObligationResult]:
+        """The obligations around the new lemmas that fail with an empty cache and another seed.
+
+        The proof stays valid, but it may not repeat on another machine. Until none fails, the verdict says so.
+        """
+        verdict, patch = self.verdict, self.patch
+        if patch is None:
+            return []
+        changed = {*patch.names, *self.opened}
+        only = tuple(dict.fromkeys(o.property for o in verdict.obligations if o.property in changed))
+        self.verdict = replace(verdict, notes=(*verdict.notes, _UNCONFIRMED))
+        for seed in range(self.options.seed + 1, self.options.seed + 1 + _OTHER_SEEDS) if only else ():
+            options = replace(self._plain, seed=seed, only=only)
+            found = self._proof(patch.spec, options, ProofEffort.FULL, HintCache(None))
+            if failing := _failing(found):
+                return failing
+        self.verdict = verdict
+        return []
+
     def explain(self) -> None:
         """Take the verdict about the spec as it is, with counterexamples that are small and classified."""
-        self.verdict = self._proof(self.spec, self.options, ProofEffort.BRIEF)
+        self.verdict = self._proof(self.spec, self.options, ProofEffort.BRIEF, self.hints)
 
     def explore(self, failing: Sequence[ObligationResult], states: int) -> None:
         if (found := self.runs.violation({o.property for o in failing}, self.false, states)) is not None:
@@ -107,10 +132,10 @@ class Verifier:
         self.dropped.append(Premises(name, ()))
         raise ObligationsChanged
 
-    def _proof(self, spec: ir.Spec, options: ProofOptions, effort: ProofEffort) -> Verdict:
+    def _proof(self, spec: ir.Spec, options: ProofOptions, effort: ProofEffort, hints: HintCache) -> Verdict:
         timeout = options.timeout if effort is ProofEffort.FULL else min(options.timeout, _BRIEF_SECONDS)
         options = replace(options, timeout=timeout, portfolio=effort is not ProofEffort.QUICK)
-        found = prove(spec, options, lambda _: self.waiting(), self.hints)
+        found = prove(spec, options, lambda _: self.waiting(), hints)
         if found.cut:
             raise limits.stop_for(cast(limits.Cause, found.cut))  # a proof has no limit on states or disk
         self._note_violations(found)
@@ -127,3 +152,7 @@ class Verifier:
             raise WrongProtocol
         if false:
             raise ObligationsChanged
+
+
+def _failing(verdict: Verdict) -> list[ObligationResult]:
+    return [o for o in verdict.obligations if o.status is not Status.HOLDS and o.kind != "refused"]

@@ -18,6 +18,8 @@ class Conjecture:
     """A `forall` over an `Or` of literals, or the `Or` alone. A partial literal comes after those that guard it."""
     cost: float = field(compare=False)
     """It is lower for a simpler clause. A simple atom costs about 1."""
+    is_derived: bool = field(default=False, compare=False)
+    """Whether it comes from the steps (`derivation/`). Then its formula can be an implication."""
 
 
 @frozen

@@ -11,6 +11,7 @@ from functools import cached_property
 from quorate.explore.engine import Unavailable
 from quorate.infer.clauses.blocks import MOST_ELEMENTS, LoadedCircuit, StateBlock, packed_state
 from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
+from quorate.infer.clauses.derivation.candidates import derived_clauses
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
 from quorate.infer.clauses.instances import small_instances
@@ -183,7 +184,7 @@ class ClauseSource:
         gate = self._gate(conjecture)
         return gate is None or not any(any(block.violations(gate)) for block in self._search.blocks)
 
-    def admits(self, formula: ir.Expr) -> bool:
+    def _admits(self, formula: ir.Expr) -> bool:
         """Whether a closed formula is always defined, is true in a part of the sample, and can be written."""
         self._progress("testing derived clauses")
         try:
@@ -216,6 +217,17 @@ class ClauseSource:
             bits = b"" if gate is None else b"".join(block.violations(gate) for block in self._mutated)
             self._violated[conjecture] = int.from_bytes(bits, "little")
         return self._violated[conjecture]
+
+    # --- derived clauses
+
+    @cached_property
+    def derived(self) -> list[Conjecture]:
+        """The clauses from the steps, the cheapest first. Most of them survive."""
+        return derived_clauses(self.spec, self._admits)
+
+    def derived_excluding(self, observed: ObservedState, without: Collection[Conjecture]) -> Iterator[Conjecture]:
+        """Those that are false in a state and true in the sample."""
+        return (c for c in self.derived if c not in without and self.excludes(c, observed) and self.survives(c))
 
     # --- searches
 

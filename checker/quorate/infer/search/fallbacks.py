@@ -66,6 +66,18 @@ class Fallbacks:
         for each in self.sizes.further(formulas):
             self.search.add_scope(each)
 
+    def conclude(self) -> None:
+        """Derive each invariant that the others imply by a `proof`. One state is easier for the prover than a step."""
+        spec, roots = self.plan.spec, (goal.origin for goal in self.search.roots)
+        open_ = {o.about for o in roots if isinstance(o, Obligation) and o.kind == "kept"}
+        guided = {proof.name for proof in (*spec.proofs, *spec.step_proofs)} | {name for name, _ in self.narrowed}
+        for p in spec.properties:
+            if p.kind == "invariant" and p.name in open_ - guided:
+                givens, facts = (*self.plan.axioms, *self.plan.ranges), self.plan.invariants
+                goals = enumerate(fact.formula for fact in facts if fact.source == p.name)
+                each = [Obligation(p.name, "derived", p.span, f, givens, (), p.name, i, named=True) for i, f in goals]
+                self.search.conclude(each)
+
     def narrow(self, failing: Sequence[ObligationResult]) -> None:
         """Give undecided obligations a `proof` that names the few properties that they need in the scopes."""
         for o in self._obligations([o for o in failing if o.status is Status.UNKNOWN and o.kind in ("kept", "step")]):

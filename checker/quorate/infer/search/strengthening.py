@@ -12,12 +12,10 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
-from functools import cache
 from itertools import islice
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource, ObservedState
-from quorate.infer.derivation.candidates import DerivedClauses
 from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicState
 from quorate.infer.search.scopes import ScopeSolver
 from quorate.prove.obligations import Obligation
@@ -61,7 +59,6 @@ class Strengthening:
         working: Callable[[InductionGoal], None],
     ) -> None:
         self.goals, self.source, self.profile, self.working = goals, source, profile, working
-        self.derived = cache(lambda: DerivedClauses(source()))
         self.roots: dict[InductionGoal, None] = {}
         """The goals of the obligations of the spec, as an ordered set."""
         self.pools: dict[ScopeSolver, dict[Conjecture, None]] = {}
@@ -123,13 +120,14 @@ class Strengthening:
 
     def needed(self) -> list[Conjecture]:
         """The clauses on which the obligations rest, the nearest first."""
-        found: dict[Conjecture, None] = {}
-        todo = list(self.roots)
+        found, seen, todo = list[Conjecture](), set[Premise](), list(self.roots)
         for goal in todo:
-            for clause in self.by_cost(p for p in self.support(goal) if isinstance(p, Conjecture) and p not in found):
-                found[clause] = None
-                todo += self.goals.of_clause(clause)
-        return list(found)
+            if new := self.support(goal) - seen:
+                seen |= new
+                for clause in self.by_cost(p for p in new if isinstance(p, Conjecture)):
+                    found.append(clause)
+                    todo += self.goals.of_clause(clause)
+        return found
 
     def support(self, goal: InductionGoal) -> frozenset[Premise]:
         return frozenset().union(*(self.supports.get((goal, solver), ()) for solver in self.pools))
@@ -272,14 +270,16 @@ class Strengthening:
 
     def _derive(self, solver: ScopeSolver, observed: ObservedState) -> bool:
         """Add derived clauses that exclude a counterexample to the pool of its scope. False if there is none."""
-        found = list(islice(self.derived().excluding(observed, self._barred(solver).union(self.failures)), _BATCH))
+        found = list(
+            islice(self.source().derived_excluding(observed, self._barred(solver).union(self.failures)), _BATCH)
+        )
         self.costs |= {clause: clause.cost for clause in found}
         self.pools[solver] |= dict.fromkeys(found)
         return bool(found)
 
     def _postpone(self, clause: Conjecture | Obligation) -> bool:
         """Take a derived clause out of the pools at its first failure. It returns if no other one can replace it."""
-        if not isinstance(clause, Conjecture) or clause in self.failures or clause not in self.derived().clauses:
+        if not isinstance(clause, Conjecture) or clause in self.failures or not clause.is_derived:
             return False
         self.failures[clause] += 1
         self._unpool({clause})
@@ -313,6 +313,25 @@ class Strengthening:
             self.reject([clause for clause in self.costs if not source.holds(clause, observed)])
 
     # --- reduction
+
+    def conclude(self, obligations: Sequence[Obligation]) -> bool:
+        """If the needed clauses imply a property, replace the goals of its steps by these obligations about a state."""
+        pairs = [(self.goals.of_obligation(o), solver) for solver in self.pools for o in obligations]
+        needed, supports = self.by_cost(self.needed()), {}
+        for goal, solver in pairs:
+            self.working(goal)
+            if not isinstance(found := self._cheapest(goal, solver, needed), frozenset) or not found:
+                return False
+            supports[goal, solver] = found
+        replaced = [
+            g
+            for g in self.roots
+            if isinstance(o := g.origin, Obligation) and o.kind == "kept" and o.about == obligations[0].about
+        ]
+        self.roots = {goal: None for goal in self.roots if goal not in replaced}
+        self.require(obligations)
+        self.supports |= supports
+        return True
 
     def reduce(self) -> None:
         """After a successful attempt, do without each clause that the others can replace, the costliest first."""

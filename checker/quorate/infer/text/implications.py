@@ -13,7 +13,7 @@ from dataclasses import replace
 from quorate.infer.text.naming_style import NamingStyle
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import has_range
+from quorate.language.analysis import conjuncts, has_range
 from quorate.language.formula_printer import ASCENDING, FormulaPrinter, plain
 from quorate.language.ir import build
 from quorate.language.traverse import children, free, rebuild, substitute, subterms
@@ -30,10 +30,25 @@ class Implication:
 
 
 def implication(style: NamingStyle, formula: ir.Expr) -> Implication:
-    """An implication that is equivalent to a closed formula.
+    """An implication that is equivalent to a closed formula. One with a single conclusion keeps its direction."""
+    match formula:
+        case ir.Quantified("forall", binders, None, ir.Binary("=>", left, right)) if _is_claim(right):
+            *given, claim = (_tidied(style.with_definitions(part)) for part in (*conjuncts(left), right))
+            used = _in_order_of_use(style.spec, list(binders), [*given, claim])
+            return Implication(used, _chained(given), (_with_arrows(style, claim),))
+        case _:
+            return _arranged(style, formula)
 
-    Comparisons that come before a literal with a partial operation stay before it, because they may protect it.
-    """
+
+def _is_claim(conclusion: ir.Expr) -> bool:
+    """Whether it is a single one, and does more than tell two variables apart."""
+    return not isinstance(conclusion, ir.Or) and (
+        not _is_negative(conclusion) or _simplicity(children(conclusion)[0]) == 0
+    )
+
+
+def _arranged(style: NamingStyle, formula: ir.Expr) -> Implication:
+    """Comparisons that come before a literal with a partial operation stay before it, because they may protect it."""
     bound: list[ir.Binder] = []
     literals = list(dict.fromkeys(_disjuncts(formula, bound)))
     literals = [_tidied(style.with_definitions(literal)) for literal in literals]

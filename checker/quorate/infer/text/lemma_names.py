@@ -38,7 +38,8 @@ def lemma_name(spec: ir.Spec, clauses: Sequence[Implication], taken: Container[s
 def _names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:
     clause, first = clauses[0], clauses[0].conclusions[0]
     domains = (_subject(binder.domain) for binder in clause.binders if binder.domain is not None)
-    causes = _distinct([*domains, *(_word(spec, premise) for premise in clause.premises)])
+    premises = sorted(clause.premises, key=_starts_a_range)
+    causes = _distinct([*domains, *(_word(spec, premise) for premise in premises)])
     causes = causes or _distinct(map(_of_variables, clause.premises))
     effects = _distinct("Or".join(_words(spec, each.conclusions)) for each in clauses)
     effect, alone = "And".join(effects[:2]), len(effects) == len(clause.conclusions) == 1
@@ -64,10 +65,16 @@ def _names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:
                 yield f"{cause}Means{effect}"
 
 
+def _starts_a_range(premise: ir.Expr) -> bool:
+    """`zero < i` says less than the end of the range."""
+    return isinstance(premise, ir.Binary) and is_blank(premise.left) and isinstance(premise.right, ir.Local)
+
+
 def _fact(spec: ir.Spec, literal: ir.Expr) -> str:
     """The name of a lemma without premises."""
     sentence, word = _word(spec, literal, "Is"), _word(spec, literal)
-    if sentence != word and not isinstance(literal, ir.Not):
+    is_equation = isinstance(literal, ir.Binary) and word == f"{_subject(literal.left)}Is{_subject(literal.right)}"
+    if is_equation or (sentence != word and not isinstance(literal, ir.Not)):
         return sentence
     claim = f"Never{_word(spec, literal.operand)}" if isinstance(literal, ir.Not) else f"Always{word}"
     keys = _distinct(map(_subject, _keys([literal])))
@@ -94,7 +101,9 @@ def _word(spec: ir.Spec, literal: ir.Expr, verb: str = "") -> str:
         case ir.Not(operand):
             return _prefixed("Not", _word(spec, operand))
         case ir.And(items):
-            return "And".join(_words(spec, items)[:2])
+            used = [part.operand for part in subterms(literal) if isinstance(part, ir.Unwrap)]
+            claims = [x for x in items if not (isinstance(x, ir.Binary) and x.operator == "!=" and x.left in used)]
+            return "And".join(_words(spec, claims or items)[:2])
         case ir.Or(items):
             return "Or".join(_words(spec, items))
         case ir.Binary("=>", left, right):
@@ -103,6 +112,10 @@ def _word(spec: ir.Spec, literal: ir.Expr, verb: str = "") -> str:
             return "Iff".join(_words(spec, (left, right)))
         case ir.Quantified(_, (first, *_), _, body):
             return _prefixed("Quorum" if isinstance(first.type, ty.Quorum) else "", _word(spec, body))
+        case ir.Binary("in", ir.Construct(type=ty.Message(name))):
+            return _camel(name)
+        case ir.Binary("<", ir.Const(0), value) if subject := _subject(value):
+            return f"{subject}{verb}AboveZero"
         case ir.Binary(operator) if operator in _RELATIONS:
             return _comparison(spec, literal, verb)
         case ir.Read() | ir.At() | ir.FieldOf() | ir.Call() | ir.SentMatch():
@@ -147,6 +160,8 @@ def _subject(expr: ir.Expr) -> str:
         match part:
             case ir.Read(type=ty.Set(ty.Message(name))) | ir.FieldOf(ir.Local(), name):
                 return _ENDS.get(name) or _camel(name)
+            case ir.FieldOf(ir.Unwrap(record), name) if name != ty.CASE:
+                return _subject(record) + _camel(name)
             case ir.Read(name) | ir.Call(name):
                 return _camel(name.rpartition(".")[2])
             case _:

@@ -100,6 +100,8 @@ def _joined(texts: Sequence[ClauseText]) -> list[ClauseText]:
         simple = conjunction and not re.search(r":|\b(if|by)\b", text.conclusions[-1])
         key = text.head if simple else text
         if (known := found.get(key)) is not None:
-            text = replace(known, conclusions=known.conclusions + text.conclusions, connective="and")
+            text = replace(
+                known, conclusions=tuple(dict.fromkeys(known.conclusions + text.conclusions)), connective="and"
+            )
         found[key] = text
     return list(found.values())

@@ -48,7 +48,9 @@ class Quorums:
         stated = tuple(p for p in spec.properties if p.kind in ("invariant", "lemma", "step"))
         written = everything((spec.actions, spec.procedures, spec.definitions, stated))
         self._parts = [part for part in written if isinstance(part, ir.Expr)]
-        self._sets = {each: make.binder(ty.Set(each)) for each in variables if isinstance(each, ty.Sort)}
+        self._sets: dict[ty.Type, ir.Binder] = {
+            each: make.binder(ty.Set(each)) for each in variables if isinstance(each, ty.Sort)
+        }
         self._counts = list(self._counting())
         self.declared = [QuorumKind(q.of, make.binder(ty.Quorum(q.name))) for q in spec.quorums]
         self.counted = list(dict.fromkeys(kind for kind, _ in self._counts))
@@ -71,6 +73,7 @@ class Quorums:
         """Each test whether a set is large enough, and this set. It compares the size only with constants."""
         bodies = {each.name: each.body for each in self._make.spec.definitions if len(each.parameters) == 1}
         called = {bodies[p.name] for p in self._parts if isinstance(p, ir.Call) and self._is_of_a_set(p, bodies)}
+        test: ir.Expr
         for part in self._parts:
             if isinstance(part, ir.Call) and self._is_of_a_set(part, bodies):
                 if (bound := lower_bound(bodies[part.name])) is None or bound[0] != bodies[part.name]:

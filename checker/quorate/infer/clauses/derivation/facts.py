@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
-from quorate.infer.derivation.terms import Term, Terms
+from quorate.infer.clauses.derivation.terms import Term, Terms
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build

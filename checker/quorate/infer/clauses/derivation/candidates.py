@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Container, Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import replace
+from itertools import islice, product
 
 from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.clauses.derivation.anchors import Anchor, Anchors
+from quorate.infer.clauses.derivation.chaining import Site
+from quorate.infer.clauses.derivation.facts import Fact, body, guarded
+from quorate.infer.clauses.derivation.rules import AnchorRules
+from quorate.infer.clauses.derivation.steps import Step
+from quorate.infer.clauses.derivation.terms import Term, Terms
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker
-from quorate.infer.clauses.source import ClauseSource, ObservedState
-from quorate.infer.derivation.anchors import Anchor, Anchors
-from quorate.infer.derivation.chaining import Site
-from quorate.infer.derivation.facts import Fact, body, guarded
-from quorate.infer.derivation.rules import AnchorRules
-from quorate.infer.derivation.steps import Step
-from quorate.infer.derivation.terms import Term, Terms
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
@@ -25,48 +25,47 @@ _ROUNDS = 2
 """Of chaining. In each, a fact can pass through at least one more message or variable."""
 _SIZE_COST, _ROUND_COST = 0.1, 0.2
 """The cost of a clause grows with its size, and with its distance from the guards."""
+_MOST_PATHS, _MOST_TESTS = 500, 40_000
+"""For a very large spec, the derivation ends here. Zab needs less than half of each."""
 
 
-class DerivedClauses:
-    """`clauses` is an ordered set, with the cheapest first."""
+def derived_clauses(spec: ir.Spec, admits: Callable[[ir.Expr], bool]) -> list[Conjecture]:
+    """The derived clauses that pass a test, the cheapest first."""
+    return sorted(_Derivation(spec, admits).clauses(), key=lambda clause: clause.cost)
 
-    def __init__(self, source: ClauseSource) -> None:
-        self._source, self._terms = source, Terms(ExpressionMaker(source.spec))
+
+class _Derivation:
+    def __init__(self, spec: ir.Spec, admits: Callable[[ir.Expr], bool]) -> None:
+        self._spec, self._admits, self._terms = spec, admits, Terms(ExpressionMaker(spec))
         self._truths: dict[Fact, bool] = {}
-        self._found: dict[Fact, Conjecture] = {}
-        anchors = Anchors(self._terms)
-        rules = [AnchorRules(sites, self._holds) for sites in self._sites(anchors)]
-        for number in range(1 + _ROUNDS):
-            for each in rules:
-                for fact in each.chained(anchors) if number else each.direct():
-                    self._add(self._canonical(fact), number)
-        self.clauses = dict.fromkeys(sorted(self._found.values(), key=lambda clause: clause.cost))
 
-    def excluding(self, observed: ObservedState, without: Container[Conjecture]) -> Iterator[Conjecture]:
-        """The clauses that are false in a state and true in the whole sample, the cheapest first."""
-        source = self._source
-        return (c for c in self.clauses if c not in without and source.excludes(c, observed) and source.survives(c))
+    def clauses(self) -> Iterator[Conjecture]:
+        anchors, found = Anchors(self._terms), set[Fact]()
+        rules = [AnchorRules(sites, self._holds) for sites in self._sites(anchors).values()]
+        for number, each in product(range(1 + _ROUNDS), rules):
+            for fact in map(self._canonical, each.chained(anchors) if number else each.direct()):
+                if fact not in found:
+                    found.add(fact)
+                    cost = _SIZE_COST * sum(term.size for term in fact.terms) + _ROUND_COST * number
+                    formula = freshened(self._formula(fact), self._terms.make.uids)
+                    yield Conjecture(f"derived {len(found):05}", formula, cost, is_derived=True)
+            if len(self._truths) > _MOST_TESTS:
+                return
 
-    def _sites(self, anchors: Anchors) -> Iterator[list[Site]]:
-        """The writes of each anchor."""
-        spec, sites = self._source.spec, defaultdict[Anchor, list[Site]](list)
-        for path in (path for action in spec.actions for path in cp.paths(spec, action)):
+    def _sites(self, anchors: Anchors) -> dict[Anchor, list[Site]]:
+        sites = defaultdict(list)
+        paths = (path for action in self._spec.actions for path in cp.paths(self._spec, action))
+        for path in islice(paths, _MOST_PATHS):
             step = Step(self._terms, path)
             for write in step.writes:
                 if anchor := anchors.of(write):
                     sites[anchor].append(Site(step, write, anchor))
-        return iter(sites.values())
-
-    def _add(self, fact: Fact, number: int) -> None:
-        if fact not in self._found:
-            cost = _SIZE_COST * sum(each.size for each in fact.terms) + _ROUND_COST * number
-            formula = freshened(self._formula(fact), self._terms.make.uids)
-            self._found[fact] = Conjecture(f"derived {len(self._found):05}", formula, cost)
+        return sites
 
     def _holds(self, fact: Fact) -> bool:
         if fact not in self._truths:
             if (canonical := self._canonical(fact)) not in self._truths:
-                self._truths[canonical] = self._source.admits(self._formula(canonical))
+                self._truths[canonical] = self._admits(self._formula(canonical))
             self._truths[fact] = self._truths[canonical]
         return self._truths[fact]
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import field
 
-from quorate.infer.derivation.facts import Fact
-from quorate.infer.derivation.steps import Write
-from quorate.infer.derivation.terms import Term, Terms
+from quorate.infer.clauses.derivation.facts import Fact
+from quorate.infer.clauses.derivation.steps import Write
+from quorate.infer.clauses.derivation.terms import Term, Terms
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.support.frozen import frozen_by_identity

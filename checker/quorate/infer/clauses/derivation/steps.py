@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from quorate.infer.clauses.derivation.facts import Fact, conjuncts
+from quorate.infer.clauses.derivation.terms import Term, Terms
 from quorate.infer.clauses.grammar.quorums import QuorumKind, lower_bound
-from quorate.infer.derivation.facts import Fact, conjuncts
-from quorate.infer.derivation.terms import Term, Terms
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
@@ -45,7 +45,9 @@ class Step:
                 tests += self._bind([item.binder], self._values, self.unknown, item.where)
         self.guards = [fact for test in tests for fact in self.facts(test)]
         places = {each.name: terms.of(terms.make.read(each)) for each in terms.spec.variables}
-        self.writes = [w for u in path.updates for w in self._writes(Write((), places[u.variable], self._term(u.value)))]
+        self.writes = [
+            w for u in path.updates for w in self._writes(Write((), places[u.variable], self._term(u.value)))
+        ]
 
     def unknown(self, type_: ty.Type) -> Term:
         terms = self.terms
@@ -98,7 +100,9 @@ class Step:
                     yield from self.facts(part, premises)
             case ir.Or(items) if len(items) <= _MOST_DISJUNCTS:
                 for part in formula.parts:
-                    others = (x for other in formula.parts if other is not part for x in conjuncts(terms.negated(other)))
+                    others = (
+                        x for other in formula.parts if other is not part for x in conjuncts(terms.negated(other))
+                    )
                     yield from self.facts(part, (*premises, *others))
             case ir.Quantified("forall", binders, where, body):
                 tests, inner = self._for_all(binders, where, body, whole.terms)

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import combinations
 
-from quorate.infer.derivation.anchors import Anchors, is_tag
-from quorate.infer.derivation.chaining import Site
-from quorate.infer.derivation.facts import Fact, body, guarded, pointwise
-from quorate.infer.derivation.projection import Projection
-from quorate.infer.derivation.terms import Term
-from quorate.infer.derivation.weakening import at_earlier_positions, has_zero, total, weaker
+from quorate.infer.clauses.derivation.anchors import Anchors, is_tag
+from quorate.infer.clauses.derivation.chaining import Site
+from quorate.infer.clauses.derivation.facts import Fact, body, guarded, pointwise
+from quorate.infer.clauses.derivation.projection import Projection
+from quorate.infer.clauses.derivation.terms import Term
+from quorate.infer.clauses.derivation.weakening import at_earlier_positions, has_zero, total, weaker
 from quorate.language import ir
 from quorate.language import types as ty
 
@@ -94,7 +94,9 @@ class AnchorRules:
         terms, anchor = self._terms, self._anchor
         if anchor.member is None:
             return
-        is_record = isinstance(anchor.member.type, ty.Message | ty.Record) and not ty.union(terms.spec, anchor.member.type)
+        is_record = isinstance(anchor.member.type, ty.Message | ty.Record) and not ty.union(
+            terms.spec, anchor.member.type
+        )
         parts = [*anchor.place.variables, *(terms.fields(anchor.member) if is_record else [anchor.member])]
         parts = [each for each in parts if not isinstance(each.type, ty.Map | ty.Seq | ty.Set | ty.Bool)]
         twins = {x: terms.variable(terms.binders[x].type) for x in anchor.variables}

@@ -1,4 +1,4 @@
-"""Candidate lemmas that are derived from the steps of a spec. The entry point is `candidates.DerivedClauses`.
+"""Candidate lemmas that are derived from the steps of a spec. The entry point is `candidates.derived_clauses`.
 
 An *anchor* is what a write leaves behind: a sent message, a member of a set, or an entry that is not initial. Most
 routine lemmas have the form `anchor => fact`, where the fact was true at the write and has stayed true.

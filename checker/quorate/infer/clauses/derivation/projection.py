@@ -10,10 +10,10 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import combinations, islice, product
 
-from quorate.infer.derivation.anchors import components
-from quorate.infer.derivation.chaining import Site
-from quorate.infer.derivation.facts import Fact, pointwise
-from quorate.infer.derivation.terms import Term
+from quorate.infer.clauses.derivation.anchors import components
+from quorate.infer.clauses.derivation.chaining import Site
+from quorate.infer.clauses.derivation.facts import Fact, pointwise
+from quorate.infer.clauses.derivation.terms import Term
 from quorate.language import ir
 from quorate.language import types as ty
 
@@ -84,7 +84,11 @@ class Projection:
                 yield Fact(tuple(each for each in chosen if each is not self.terms.true), claim)
 
     def _is_of_a_quorum(self, test: Term) -> bool:
-        return test.operation == "in" and test.parts[0] in self.terms.universals and test.parts[1] in self.site.step.quorums
+        return (
+            test.operation == "in"
+            and test.parts[0] in self.terms.universals
+            and test.parts[1] in self.site.step.quorums
+        )
 
     def _patterns(self, claim: Term) -> list[Term]:
         """`sent M(x, _)` for a message of which at least half of the fields have names."""
@@ -114,7 +118,9 @@ class Projection:
         if not isinstance(term.expr, _LASTING):
             return ()
         choices = product(*(self._names(part, hops) for part in term.parts))
-        usable = (parts for parts in islice(choices, 2 * _FORMS) if term.operation is not ir.At or self._is_key(parts[1]))
+        usable = (
+            parts for parts in islice(choices, 2 * _FORMS) if term.operation is not ir.At or self._is_key(parts[1])
+        )
         return (self.terms.rebuilt(term, parts) for parts in usable)
 
     def _is_key(self, name: Term) -> bool:

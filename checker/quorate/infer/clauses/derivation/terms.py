@@ -53,6 +53,11 @@ class Term:
         return whole, (*keys, self.parts[1])
 
 
+def _side(term: Term) -> tuple[object, ...]:
+    """An equation has its longer side on the left, and a literal on the right."""
+    return term.is_literal, -term.size, term.rank
+
+
 class Terms:
     """Makes the terms about one spec. Formulas are in negation normal form, without `>`, `>=` and `=>`."""
 
@@ -234,7 +239,7 @@ class Terms:
             return self.compare(right, "<" if operator == ">" else "<=", left)
         if left is right:
             return self.true if operator in ("==", "<=") else self.false
-        if operator in ("==", "!=") and (not left.is_literal, left.rank) < (not right.is_literal, right.rank):
+        if operator in ("==", "!=") and _side(right) < _side(left):
             return self.compare(right, operator, left)
         match left.expr, operator, right.expr:
             case ir.Lift(), _, ir.Lift():

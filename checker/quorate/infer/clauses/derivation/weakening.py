@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.infer.derivation.facts import Fact
-from quorate.infer.derivation.terms import Term, Terms
+from quorate.infer.clauses.derivation.facts import Fact
+from quorate.infer.clauses.derivation.terms import Term, Terms
 from quorate.language import ir
 from quorate.language import types as ty
 

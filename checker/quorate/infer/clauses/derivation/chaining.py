@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from quorate.infer.derivation.anchors import Anchor, Anchors, components
-from quorate.infer.derivation.facts import Fact
-from quorate.infer.derivation.steps import Step, Write
-from quorate.infer.derivation.terms import Term
+from quorate.infer.clauses.derivation.anchors import Anchor, Anchors, components
+from quorate.infer.clauses.derivation.facts import Fact
+from quorate.infer.clauses.derivation.steps import Step, Write
+from quorate.infer.clauses.derivation.terms import Term
 from quorate.language import ir
 
 
@@ -88,7 +88,9 @@ class Site:
             for premise in fact.premises:
                 match premise:
                     case Term("<=" | "in", (x, end)) if x in terms.universals:
-                        inside = (c.parts[0] for c in self.true if c.operation == premise.operation and c.parts[1] is end)
+                        inside = (
+                            c.parts[0] for c in self.true if c.operation == premise.operation and c.parts[1] is end
+                        )
                         found += [self._discharged(fact.replaced(terms, {x: each})) for each in inside]
         return found
 
