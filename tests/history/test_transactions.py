@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from collections import Counter
 from collections.abc import Callable, Hashable, Sequence
-from itertools import combinations, count
+from itertools import combinations, count, permutations
 from typing import Any
 
 import pytest
@@ -100,15 +100,31 @@ def test_the_weak_levels_allow_more(text: str, committed: str, atomic: str) -> N
     assert [names(*parsed(text), level) for level in WEAK] == [committed.split(), atomic.split()]
 
 
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("a+1 b+2, a+3 b+4, a?13, b?42", "G0"),
+        ("a=1 b?4 b=2, b=4 a?1 a=3", "G0"),
+        ("a=1, a?2", "garbage-read"),
+        ("a+1 fail, a?11", "duplicate-elements"),
+        ("a+1 fail, a?1, a+2 info, a?2, a+3, a?3", ""),
+        ("a=2 a=3, a?2", ""),
+        ("a=1 b?2, b=2 a?1", ""),
+    ],
+)
+def test_read_uncommitted_allows_dirty_reads_but_not_dirty_writes(text: str, expected: str) -> None:
+    assert names(*parsed(text), "read-uncommitted") == expected.split()
+
+
 def test_write_skew_is_forbidden_if_both_append_to_a_list_that_nobody_reads() -> None:
     assert names(*parsed("a? b+1 c+2, b? a+3 c+4"), SNAPSHOT) == ["G-single"]
 
 
 def test_a_stale_read_violates_only_the_levels_with_an_order() -> None:
     history, _ = parsed("a+1, b+1, a?")
-    assert [names(history, True, level) for level in ISOLATION] == 2 * [[], [], ["G-single-realtime"]] + [[], []]
+    assert [names(history, True, level) for level in ISOLATION] == 2 * [[], [], ["G-single-realtime"]] + 3 * [[]]
     alone = [t._replace(process=0) for t in history]
-    assert [names(alone, True, level) for level in ISOLATION] == 2 * [[], *2 * [["G-single-process"]]] + [[], []]
+    assert [names(alone, True, level) for level in ISOLATION] == 2 * [[], *2 * [["G-single-process"]]] + 3 * [[]]
 
 
 @pytest.mark.parametrize("text", ["a=1, a=1", "a+1 a+1", "a+1, a+1 info", "a=, a?"])
@@ -148,8 +164,26 @@ def value_after(accesses: Sequence[KeyAccess], key: Hashable, lists: bool) -> An
     return written if lists else written[-1] if written else None
 
 
+def fits_dirty(order: Sequence[Transaction], dirty: set[KeyAccess], lists: bool) -> bool:
+    whole = [(t, a) for t in order for a in t.accesses]
+
+    def fits(at: int, t: Transaction, read: KeyAccess) -> bool:
+        own = [i for i, (u, a) in enumerate(whole) if u is t and a.key == read.key and not a.is_read]
+        is_locked, value = bool(own) and own[0] < at, read.value
+        if lists and len(set(value)) == len(value):
+            value = tuple(v for v in value if (False, read.key, v) not in dirty)
+        moments = [at] if is_locked else range((at if own else len(whole)) + 1)
+        states = (value_after([a for _, a in whole[:n]], read.key, lists) for n in moments)
+        return value in states or (not is_locked and (False, read.key, value) in dirty)
+
+    return all(fits(at, t, a) for at, (t, a) in enumerate(whole) if a.is_read)
+
+
 def is_possible(history: Sequence[Transaction], lists: bool, level: str) -> bool:
     """Try each order of commits, and for each transaction each earlier state as its snapshot."""
+    if level == "read-uncommitted":
+        dirty = {a for t in history if t.outcome != "ok" for a in t.accesses}
+        return any(fits_dirty(order, dirty, lists) for order in permutations(t for t in history if t.outcome == "ok"))
 
     def precedes(a: Transaction, b: Transaction) -> bool:
         ordered = a.process == b.process if "session" in level else level.startswith(("strict", "strong"))
@@ -280,7 +314,7 @@ def compare(seeds: range) -> Counter[str]:
 @pytest.mark.slow
 def test_answers_agree_with_all_executions() -> None:
     seen = compare(range(300))
-    assert 600 < seen["holds"] < 1900 and seen["assumed"]
+    assert 600 < seen["holds"] < 2200 and seen["assumed"]
 
 
 @pytest.mark.slow
@@ -390,4 +424,4 @@ def test_long_histories_need_few_decisions(
     history = database(size, lists, serial)
     for level in ISOLATION:
         found = {name.removesuffix("-realtime").removesuffix("-process") for name in names(history, lists, level)}
-        assert found == (set() if serial or "snapshot" in level or level in WEAK else {"G2-item"})
+        assert found == (set() if serial or "snapshot" in level or "read" in level else {"G2-item"})

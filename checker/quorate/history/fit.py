@@ -57,6 +57,7 @@ def _unknown_operation(event: ClientEvent, model: str) -> SpecError:
     if not isinstance(f, str):
         hint = f"for transactions, {use}" if others else None
         return error_at(event, "the event has no `f`, the name of its operation", hint)
+    use += " with `--consistency eventual`" if f == "broadcast" else ""
     hint = use if others else did_you_mean(f, own) or f"it has {', '.join(sorted(own))}"
     return error_at(event, f"the model `{model}` has no operation `{f}`", hint, "Q1006")
 

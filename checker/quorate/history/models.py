@@ -12,6 +12,7 @@ from quorate.history.objects.mutex import Mutex
 from quorate.history.objects.queues import FifoQueue
 from quorate.history.objects.register import REGISTER
 from quorate.history.objects.sets import GrowingSet
+from quorate.history.objects.unique_ids import IdGenerator
 from quorate.history.orders.session_guarantees import SESSIONS
 from quorate.history.transactions.levels import ISOLATION
 
@@ -26,6 +27,7 @@ MODELS: Mapping[str, tuple[Object, bool]] = {
     "kv-string": (Text(), True),
     "counter": (SharedCounter(), False),
     "bank": (Bank(), False),
+    "generator": (IdGenerator(), False),
 }
 """The objects by name, and whether the history has one for each key."""
 
@@ -36,7 +38,9 @@ _OF_REGISTERS = (*_ORDERS, *SESSIONS, "eventual")
 _LEVELS: Mapping[str, tuple[str, ...]] = {
     "kv": _OF_REGISTERS,
     "register": _OF_REGISTERS,
-    "counter": (*_ORDERS, "within-bounds"),
+    "counter": (*_ORDERS, "within-bounds", "eventual"),
+    "set": (*_ORDERS, "eventual"),
+    "generator": ("linearizable",),
     "bank": ("constant-total", *_ORDERS),
 }
 

@@ -32,13 +32,13 @@ class SharedCounter(Object):
     def parsed(self, operation: Operation) -> Operation:
         if operation.f == "read" and (operation.result is None or not operation.known):
             return replace(operation, result=0)
-        if type(_number(operation)) is not int:
+        if type(number_of(operation)) is not int:
             raise ValueError(f"the value of `{operation.f}` of a counter must be an integer")
         return operation
 
     def step(self, state: ObjectState, operation: Operation) -> tuple[ObjectState] | None:
         if operation.f == "add":
-            return (state + _number(operation),)
+            return (state + number_of(operation),)
         return (state,) if not operation.known or operation.result == state else None
 
     def lookahead(self, operations: Sequence[Operation]) -> Lookahead:
@@ -53,24 +53,24 @@ class SharedCounter(Object):
         certain: dict[int, tuple[int, ...]] = {}  # `done` at the begin of each read
         for moment, o in moments(operations):
             if o.f == "add":
-                (begun if moment == o.begin else done)[_number(o) > 0] += _number(o)
+                (begun if moment == o.begin else done)[number_of(o) > 0] += number_of(o)
             elif moment == o.begin:
                 certain[moment] = tuple(done)
             else:
                 negative, positive = certain.pop(o.begin)
                 low, high = self.initial + positive + begun[0], self.initial + negative + begun[1]
-                if not low <= _number(o) <= high:
+                if not low <= number_of(o) <= high:
                     possible = str(low) if low == high else f"a value from {low} to {high}"
                     return Inconsistency(f"a read gives {o.result}, but the adds give {possible}", (o,))
         return None
 
 
-def _number(operation: Operation) -> Any:
+def number_of(operation: Operation) -> Any:
     return operation.value if operation.f == "add" else operation.result
 
 
 def _only_grows(operations: Sequence[Operation]) -> bool:
-    return all(_number(o) >= 0 for o in operations if o.f == "add")
+    return all(number_of(o) >= 0 for o in operations if o.f == "add")
 
 
 def _decrease(operations: Sequence[Operation]) -> Inconsistency | None:
@@ -78,8 +78,8 @@ def _decrease(operations: Sequence[Operation]) -> Inconsistency | None:
     largest: Operation | None = None
     for moment, read in moments([o for o in operations if is_answer(o)]) if _only_grows(operations) else ():
         if moment == read.end:
-            largest = max(largest or read, read, key=_number)
-        elif largest is not None and _number(read) < _number(largest):
+            largest = max(largest or read, read, key=number_of)
+        elif largest is not None and number_of(read) < number_of(largest):
             return Inconsistency("the counter decreases, although no amount is negative", (largest, read))
     return None
 
@@ -89,7 +89,7 @@ class _Results(Lookahead):
 
     def __init__(self, operations: Sequence[Operation]) -> None:
         self.only_grows = _only_grows(operations)
-        self.negated = sorted(-_number(o) for o in operations if is_answer(o))  # so that changes are near the end
+        self.negated = sorted(-number_of(o) for o in operations if is_answer(o))  # so that changes are near the end
 
     def is_free(self, operation: Operation, state: ObjectState) -> bool:
         return operation.f == "read" or not self.negated
@@ -97,13 +97,13 @@ class _Results(Lookahead):
     def blocks(self, operation: Operation, state: ObjectState) -> bool:
         if operation.f == "read" or not self.only_grows or not self.negated:
             return False
-        return bool(state + _number(operation) > -self.negated[-1])
+        return bool(state + number_of(operation) > -self.negated[-1])
 
     def is_needed(self, operation: Operation) -> bool:
         return bool(self.negated)
 
     def count(self, operation: Operation, by: Literal[1, -1]) -> None:
         if is_answer(operation) and by == 1:
-            insort(self.negated, -_number(operation))
+            insort(self.negated, -number_of(operation))
         elif is_answer(operation):
-            del self.negated[bisect_left(self.negated, -_number(operation))]
+            del self.negated[bisect_left(self.negated, -number_of(operation))]

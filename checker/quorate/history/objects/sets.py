@@ -16,9 +16,9 @@ from quorate.history.values import content
 
 
 class GrowingSet(Object):
-    """A grow-only set with `add` and `read`, which returns all elements."""
+    """A grow-only set with `add` and `read`, which returns all elements. Maelstrom's `broadcast` is an `add`."""
 
-    operations = frozenset({"add", "read"})
+    operations = frozenset({"add", "broadcast", "read"})
     initial: frozenset[Hashable] = frozenset()
 
     def state_of(self, value: Hashable) -> ObjectState:
@@ -32,15 +32,17 @@ class GrowingSet(Object):
         return None if first is None else tuple(e for e in _listed(first) if e not in added) or None
 
     def parsed(self, operation: Operation) -> Operation:
+        if is_answer(operation) and operation.result is None:  # Go writes an empty slice as `null`
+            return replace(operation, result=())
         if is_answer(operation) and not isinstance(_listed(operation), tuple | frozenset):
             raise ValueError("the result of a `read` of a set must be an array")
-        return operation
+        return replace(operation, f="add") if operation.f == "broadcast" else operation
 
     def step(self, state: ObjectState, operation: Operation) -> tuple[ObjectState] | None:
         assert isinstance(state, frozenset)
         if operation.f == "add":
             return (state | {operation.value},)
-        return (state,) if not operation.known or _elements(operation) == state else None
+        return (state,) if not operation.known or elements_of(operation) == state else None
 
     def lookahead(self, operations: Sequence[Operation]) -> Lookahead:
         return _Elements(operations, self.initial)
@@ -61,14 +63,14 @@ class GrowingSet(Object):
         return replace(operation, result=kept)
 
     def invents(self, operation: Operation, made: Container[Hashable]) -> bool:
-        return is_answer(operation) and any((None, e) not in made for e in _elements(operation) - self.initial)
+        return is_answer(operation) and any((None, e) not in made for e in elements_of(operation) - self.initial)
 
 
 def _listed(read: Operation) -> Any:
     return content(read.result)
 
 
-def _elements(read: Operation) -> frozenset[Hashable]:
+def elements_of(read: Operation) -> frozenset[Hashable]:
     return frozenset(_listed(read))
 
 
@@ -82,7 +84,7 @@ class _Growth:
 
     def __init__(self, operations: Sequence[Operation], initial: frozenset[Hashable]) -> None:
         self.initial = initial
-        self.reads = sorted(((len(_elements(o)), o) for o in operations if is_answer(o)), key=lambda each: each[0])
+        self.reads = sorted(((len(elements_of(o)), o) for o in operations if is_answer(o)), key=lambda each: each[0])
         self.adds: dict[Hashable, list[Operation]] = defaultdict(list)
         for operation in operations:
             if operation.f == "add":
@@ -94,9 +96,9 @@ class _Growth:
         for _, group in groupby(self.reads, key=lambda each: each[0]):
             reads = [read for _, read in group]
             first = min(reads, key=_end)
-            new = _elements(first) - present
+            new = elements_of(first) - present
             for read in reads:
-                elements = _elements(read)
+                elements = elements_of(read)
                 if invented := [e for e in elements - present if e not in self.adds]:
                     return unwritten(replace(read, result=frozenset(invented)))
                 if not self.initial <= elements:
@@ -131,7 +133,7 @@ class _Growth:
         """Some reads with only these elements, and the adds of the elements."""
         kept = self.initial.union(elements)
         adds = [add for element in elements for add in self.adds[element]]
-        limited = {replace(read, result=_elements(read) & kept) for read in reads}
+        limited = {replace(read, result=elements_of(read) & kept) for read in reads}
         return Inconsistency(NO_ORDER, (*adds, *sorted(limited, key=_end)))
 
 
@@ -166,5 +168,5 @@ class _Elements(Lookahead):
     def count(self, operation: Operation, by: Literal[1, -1]) -> None:
         if is_answer(operation):
             self.reads += by
-            for element in _elements(operation):
+            for element in elements_of(operation):
                 self.seen[element] += by

@@ -8,7 +8,9 @@ from quorate.history.objects.bank import Bank
 from quorate.history.objects.base import NO_ORDER, Object
 from quorate.history.objects.counter import SharedCounter
 from quorate.history.objects.mutex import Mutex
+from quorate.history.objects.sets import GrowingSet
 from quorate.history.operations import Inconsistency, Operation
+from quorate.history.orders import convergence
 from quorate.history.orders.linearizability import general_search, is_linearizable, quick_answer
 from quorate.history.orders.sequential_consistency import is_sequential
 from quorate.history.orders.session_guarantees import SESSIONS, by_key, eventual_convergence
@@ -34,6 +36,10 @@ def find_fault(operations: Sequence[Operation], of: Object, level: str, budget: 
             return _against_real_time([*by_key(operations).values()], of, budget)
         case "sequential":
             return _against_program_order(operations, of, budget)
+        case "eventual" if isinstance(of, GrowingSet):
+            return convergence.of_set(operations, of)
+        case "eventual" if isinstance(of, SharedCounter):
+            return convergence.of_counter(operations, of.initial, budget)
         case "eventual":
             return eventual_convergence(operations, of.initial)
         case "within-bounds":

@@ -168,6 +168,9 @@ class _Key:
         writer = self.writer.get(value)
         if writer == reader:
             self.report("future-read", f"T1 read {shown(value)} before it wrote this value", reader)
+        elif writer is not None and self.whole.reads is Visibility.UNCOMMITTED:
+            if reader in self.writes:  # a dirty read shows only the order of the writes
+                self.whole.edges.append(Dependency(writer, reader, "ww", self.key, value, self.writes[reader][0]))
         elif writer is not None and (last := self.writes[writer][-1]) != value:
             self.report("G1b", f"T1 read {shown(value)} from T2, but not its later write {shown(last)}", reader, writer)
         elif writer is not None:
@@ -195,7 +198,7 @@ class _Register(_Key):
             raise self.ambiguous(f"the initial value `{literal(whole.initial)}` is written")
         self.readers: dict[Hashable, list[int]] = defaultdict(list)
         for i, mine in accesses.items():
-            external = len([*takewhile(itemgetter(0), mine)]) if whole.reads is Visibility.COMMITTED else 1
+            external = 1 if whole.reads.is_repeatable else len([*takewhile(itemgetter(0), mine)])
             for (_, before), (is_read, value) in pairwise(mine[max(0, external - 1) :]):
                 if is_read and value != before:
                     self.report("internal", f"T1 read {shown(value)} after it had read or written {shown(before)}", i)
@@ -248,7 +251,7 @@ class _List(_Key):
             if not is_read:
                 own += (value,)
                 continue
-            repeats = bool(found) and self.whole.reads is not Visibility.COMMITTED
+            repeats = bool(found) and self.whole.reads.is_repeatable
             snapshot: tuple[Any, ...] = found.pop()[0] if repeats else value[: len(value) - len(own)]
             if value != snapshot + own:
                 expected = shown(snapshot + own) if repeats else f"a list that ends with {shown(own)}"

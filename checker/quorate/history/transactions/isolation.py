@@ -8,6 +8,7 @@ from itertools import pairwise
 
 from quorate.history.transactions.cycles import Graph, forbidden_cycles, graph_of, ranks, shortened
 from quorate.history.transactions.dependencies import Chain, Dependencies, Dependency, FoundAnomaly, Version, overwrites
+from quorate.history.transactions.dirty_reads import without_rollbacks
 from quorate.history.transactions.fractured_reads import fractured_reads
 from quorate.history.transactions.levels import IsolationLevel, Visibility
 from quorate.history.transactions.reading import Transaction
@@ -25,6 +26,8 @@ def find_anomalies(
     initial: Hashable = None,
 ) -> list[FoundAnomaly]:
     """Anomalies that the level forbids. Empty only if an execution exists. Raises NotDecidable and Stopped."""
+    if level.reads is Visibility.UNCOMMITTED:
+        transactions = without_rollbacks(transactions, lists)
     known = Dependencies(transactions, lists, level.reads, initial, budget)
     findings, edges = list(known.findings), list(known.edges)
     try:
@@ -52,7 +55,7 @@ def find_anomalies(
 
 
 def _weak_anomalies(known: Dependencies, lists: bool) -> list[FoundAnomaly]:
-    """The remaining anomalies of read committed and read atomic. They need no search: any topological order will do."""
+    """The remaining anomalies of read atomic and weaker levels. They need no search: any topological order will do."""
     findings, edges = fractured_reads(known, lists) if known.reads is Visibility.ATOMIC else ([], [])
     if not findings:
         order = [moment // 2 for moment in ranks(_graph(known, [*known.edges, *edges], False))]

@@ -12,9 +12,14 @@ ClientOrder = Literal["process", "realtime"]
 class Visibility(Enum):
     """What the reads of a transaction must show."""
 
+    UNCOMMITTED = auto()  # each one some written value
     COMMITTED = auto()  # each one some committed value
     ATOMIC = auto()  # all or none of the writes of each committed transaction
     ONE_MOMENT = auto()  # the state at one moment
+
+    @property
+    def is_repeatable(self) -> bool:
+        return self in (Visibility.ATOMIC, Visibility.ONE_MOMENT)
 
 
 class IsolationLevel(NamedTuple):
@@ -37,4 +42,5 @@ ISOLATION: Mapping[str, IsolationLevel] = {
     "strong-snapshot-isolation": IsolationLevel(True, ("process", "realtime")),
     "read-atomic": IsolationLevel(False, (), Visibility.ATOMIC),
     "read-committed": IsolationLevel(False, (), Visibility.COMMITTED),
+    "read-uncommitted": IsolationLevel(False, (), Visibility.UNCOMMITTED),
 }

@@ -63,9 +63,11 @@ def _writes(transaction: Transaction, data: Mapping[Hashable, Any], lists: bool)
 def explains_weakly(
     order: Sequence[int], transactions: Sequence[Transaction], lists: bool, reads: Visibility, initial: Hashable
 ) -> bool:
-    """Like `explains`, for read committed and read atomic, and an order of transactions."""
+    """Like `explains`, for read atomic and weaker levels, and an order of transactions."""
     if not {i for i, t in enumerate(transactions) if t.outcome == "ok"} <= set(order):
         return False
+    if reads is Visibility.UNCOMMITTED:
+        return _reads_written_states([transactions[i] for i in order], lists, initial)
     versions: dict[Hashable, list[Any]] = defaultdict(list)  # the committed values, or the elements of the list
     commits: dict[tuple[Hashable, Any], tuple[int, int]] = {}  # for each value: its writer, and its number of versions
     counts: dict[int, dict[Hashable, int]] = {}  # for each writer, the numbers of versions of its keys after its commit
@@ -95,6 +97,30 @@ def explains_weakly(
             commits.update({(key, value): (i, len(versions[key])) for value in values})
         counts[i] = {key: len(versions[key]) for key in own}
     return True
+
+
+def _reads_written_states(ordered: Sequence[Transaction], lists: bool, initial: Hashable) -> bool:
+    """Whether each read shows a state of its key: the present one after an own write, and no later one before it."""
+    written: dict[Hashable, list[Any]] = defaultdict(list if lists else lambda: [initial])
+
+    def has_been(key: Hashable, value: Any) -> bool:
+        return list(value) == written[key][: len(value)] if lists else value in written[key]
+
+    at_any_time = []
+    for transaction in ordered:
+        has_written = {key: False for is_read, key, _ in transaction.accesses if not is_read}
+        for is_read, key, value in transaction.accesses:
+            if not is_read:
+                written[key].append(value)
+                has_written[key] = True
+            elif key not in has_written:
+                at_any_time.append((key, value))
+            elif not has_written[key]:
+                if not has_been(key, value):
+                    return False
+            elif value != (tuple(written[key]) if lists else written[key][-1]):
+                return False
+    return all(has_been(key, value) for key, value in at_any_time)
 
 
 def _respects(order: Sequence[int], transactions: Sequence[Transaction], by_process: bool) -> bool:

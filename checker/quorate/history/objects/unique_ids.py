@@ -1,0 +1,41 @@
+"""The sequential specification of a generator of unique ids."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Sequence
+
+from quorate.history.objects.base import Lookahead, Object, ObjectState
+from quorate.history.operations import Inconsistency, Operation
+from quorate.history.values import shown
+
+
+class IdGenerator(Object):
+    """`generate` returns a value that it has not returned before."""
+
+    operations = frozenset({"generate"})
+    initial: frozenset[Hashable] = frozenset()
+
+    def state_of(self, value: Hashable) -> ObjectState:
+        raise ValueError("a generator of ids has no start value")
+
+    def text(self, operation: Operation) -> str:
+        return f"gives {shown(operation.result)}"
+
+    def step(self, state: ObjectState, operation: Operation) -> tuple[ObjectState] | None:
+        assert isinstance(state, frozenset)
+        if not operation.known:
+            return (state,)
+        return None if operation.result in state else (state | {operation.result},)
+
+    def lookahead(self, operations: Sequence[Operation]) -> Lookahead:
+        return Lookahead()
+
+    def find_fault(self, operations: Sequence[Operation]) -> Inconsistency | None:
+        first: dict[Hashable, Operation] = {}
+        for o in operations:
+            if o.known and first.setdefault(o.result, o) is not o:
+                return Inconsistency("an id is generated twice", (first[o.result], o))
+        return None
+
+    def needs_search(self, operations: Sequence[Operation]) -> bool:
+        return False

@@ -1,0 +1,66 @@
+"""Eventual consistency of sets and counters: the last read of each client shows all adds."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from quorate.history.objects.base import is_answer
+from quorate.history.objects.counter import number_of
+from quorate.history.objects.sets import GrowingSet, elements_of
+from quorate.history.operations import Inconsistency, Operation, unwritten
+from quorate.history.undecided import NotDecidable
+from quorate.history.values import shown
+from quorate.support.budget import Budget
+
+_UNSETTLED = "an add without a known outcome may still take effect"
+
+
+def of_set(operations: Sequence[Operation], of: GrowingSet) -> Inconsistency | None:
+    """A read of an element that was not added, or a last read that lacks one. Raises NotDecidable."""
+    begun = {o.value: o for o in reversed(operations) if o.f == "add"}
+    done = {o.value: o for o in operations if o.f == "add" and o.known}
+    seen = set(of.initial)
+    for read in sorted(filter(is_answer, operations), key=lambda o: o.end or 0):
+        new = elements_of(read) - seen
+        if invented := frozenset(e for e in new if e not in begun or read.precedes(begun[e])):
+            return unwritten(replace(read, result=invented))
+        seen |= new
+    last = _last_reads(operations)
+    for read in last:
+        if missing := of.initial.union(done) - elements_of(read):
+            element = min(missing, key=str)
+            adds = [done[element]] if element in done else []
+            more = f" and {len(missing) - 1:,} more" if len(missing) > 1 else ""
+            return Inconsistency(f"the last read of a client lacks {shown(element)}{more}", (*adds, read))
+    if any(elements_of(read) != seen for read in last):
+        raise NotDecidable(_UNSETTLED)
+    return None
+
+
+def of_counter(operations: Sequence[Operation], initial: int, budget: Budget) -> Inconsistency | None:
+    """A last read that is not the sum of all completed adds and some unknown ones. Raises NotDecidable and Stopped."""
+    last = _last_reads(operations)
+    certain = initial + sum(number_of(o) for o in operations if o.f == "add" and o.known)
+    sums = {certain}
+    for amount in (number_of(o) for o in operations if o.f == "add" and not o.known):
+        budget.check_time()
+        sums |= {each + amount for each in sums}
+    for read in last:
+        if read.result not in sums:
+            message = f"the last read of a client gives {read.result}, but the completed adds give {certain}"
+            return Inconsistency(message, (read,))
+    if len({read.result for read in last}) > 1:
+        raise NotDecidable(_UNSETTLED)
+    return None
+
+
+def _last_reads(operations: Sequence[Operation]) -> list[Operation]:
+    """The reads with which clients end after the last completed add. Raises NotDecidable if there are none."""
+    over = max((o.end for o in operations if o.f == "add" and o.end is not None), default=None)
+    if over is None:
+        raise NotDecidable("no add succeeded")
+    reads = [o for o in {o.process: o for o in operations}.values() if is_answer(o) and o.begin > over]
+    if not reads:
+        raise NotDecidable("no client ends with a read after the last add")
+    return reads
