@@ -10,6 +10,8 @@ from typing import Any
 from quorate.cli.errors import usage
 from quorate.cli.output.console import Console
 
+_OPEN_FILES = ("/dev", "/dev/fd", "/proc/self/fd")
+
 
 def save_document(data: Any, target: str, console: Console) -> None:
     """Writes JSON to a file, or to stdout if the target is `-`."""
@@ -34,14 +36,18 @@ def save_text(text: str, target: str) -> None:
 def save_bytes(content: bytes, target: str) -> None:
     """Writes a file atomically, and keeps its permissions.
 
-    Pipes and devices such as `/dev/null` are written directly.
+    Pipes, devices and open files such as `/dev/stdout` are written directly. A symbolic link remains one.
     """
     path = Path(target)
     special = os.path.exists(path) and not path.is_file()  # unlike Path.exists, it accepts names that are too long
+    special |= os.path.islink(path) and str(path.parent) in _OPEN_FILES
+    if os.path.islink(path) and not special:
+        path = _behind(path)
     # Not derived from the name of the file, which may have the maximal length.
     draft = path if special else path.with_name(f".quorate.{os.getpid()}")
     try:
-        draft.write_bytes(content)
+        with draft.open("ab" if special else "wb") as file:
+            file.write(content)
         if not special:
             if path.exists():
                 shutil.copymode(path, draft)
@@ -50,6 +56,18 @@ def save_bytes(content: bytes, target: str) -> None:
         if not special:
             draft.unlink(missing_ok=True)
         raise usage("Q0715", f"`{target}` cannot be written: {error.strerror}") from None
+
+
+def _behind(link: Path) -> Path:
+    """The file of a symbolic link. A checkout is not trusted, so its links must not lead to arbitrary files."""
+    file = Path(os.path.realpath(link))
+    if file.suffix != link.suffix:
+        where = "which has another suffix"
+    elif not any(file.is_relative_to(os.path.realpath(near)) for near in (link.parent, os.curdir)):
+        where = "outside of the working directory"
+    else:
+        return file
+    raise usage("Q0715", f"`{link}` is a symbolic link to `{file}`, {where}", "name that file, or delete the link")
 
 
 def create(path: Path, text: str) -> bool:
