@@ -120,12 +120,18 @@ def _table(path: Path) -> dict[str, Any] | None:
         raise SpecError(replace(each, code="Q0731") for each in error.diagnostics) from None
     except ValueError as error:
         raise _wrong(path, f"is not valid TOML: {error}") from None
-    if path.name != "pyproject.toml":
-        return content
-    table = content.get("tool", {}).get("quorate")
+    tools = content.get("tool")
+    table = tools.get("quorate") if isinstance(tools, dict) else None
     if table is not None and not isinstance(table, dict):
         raise _wrong(path, "has a `tool.quorate` that is not a table")
-    return table
+    if path.name == "pyproject.toml":
+        return table
+    if table is None:
+        return content
+    outside = {name: value for name, value in content.items() if name != "tool"}
+    if twice := outside.keys() & table.keys():
+        raise _wrong(path, f"has `{min(twice)}` both inside and outside of `[tool.quorate]`")
+    return outside | table
 
 
 def read_settings(path: Path, table: Mapping[str, Any]) -> ProjectSettings:
