@@ -15,6 +15,7 @@ from contextlib import closing
 from typing import Any, Final, TypeVar
 
 from quorate.source import Diagnostic, SpecError
+from quorate.support.nesting import stack_limit
 
 STANDARD_INPUT: Final = "-"
 BLOCK: Final = 1 << 16
@@ -64,7 +65,7 @@ def read_toml(name: str) -> dict[str, Any]:
         if repr(found) != repr(tomllib.loads(text_of(content, "ignore"))):
             raise ValueError("a text in it is not UTF-8")
     except RecursionError:
-        raise ValueError("it is nested too deeply") from None
+        raise ValueError(f"it is nested too deeply: {stack_limit()}") from None
     return found
 
 

@@ -72,7 +72,8 @@ class _LeftOut:
         except SpecError as error:
             if error.diagnostics[0].code != "Q0508":
                 raise
-        message = "the constraints leave out too many initial states, in which the invariants must be checked"
+            why = error.diagnostics[0].message
+        message = f"the constraints leave out too many initial states, in which the invariants must be checked ({why})"
         hint = "choose the initial states with `initially`, or choose smaller sizes"
         raise SpecError([Diagnostic("Q0508", message, spec.initially[-1].span, hint)])
 

@@ -56,7 +56,7 @@ def immutable(value: Any, depth: int = 0) -> Hashable:
     if type(value) in _PLAIN:
         return value  # type: ignore[no-any-return]
     if depth > _DEEPEST:
-        raise ValueError("it is nested too deeply")
+        raise ValueError(f"it is nested too deeply: the limit is {_DEEPEST} levels")
     match value:
         case list() | tuple():
             return tuple([item if type(item) in _PLAIN else immutable(item, depth + 1) for item in value])

@@ -277,9 +277,10 @@ class Domains:
                 assert_never(type_)
 
 
-def too_many(what: str, span: Span | None) -> Diagnostic:
+def too_many(what: str, span: Span | None, limit: int = MOST_VALUES) -> Diagnostic:
     """The diagnostic for a domain that has to be listed but is too large."""
-    return Diagnostic("Q0508", f"{what}, too many to enumerate", span, "choose smaller sizes or a narrower type")
+    message = f"{what}, too many to enumerate: the limit is {limit:,}"
+    return Diagnostic("Q0508", message, span, "choose smaller sizes or a narrower type")
 
 
 def shown_size(size: int) -> str:

@@ -291,9 +291,9 @@ class Evaluator:
         """Raise SpecError (Q0508) if binders without domains have too many combinations of values."""
         free = [binder for binder in binders if binder.domain is None]
         size = math.prod(self.domains.size(binder.type) for binder in free)
-        if size > MOST_VALUES * 10:
+        if size > (limit := MOST_VALUES * 10):
             names = ", ".join(f"`{binder.name}`" for binder in free)
-            raise SpecError([too_many(f"there are {shown_size(size)} choices for {names}", span)])
+            raise SpecError([too_many(f"there are {shown_size(size)} choices for {names}", span, limit)])
 
     def _quantified(self, expr: ir.Quantified) -> Eval:
         """A quantified formula. It is undefined if its body is undefined for any element, since there is no order."""

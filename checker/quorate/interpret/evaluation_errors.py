@@ -14,6 +14,7 @@ from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
 from quorate.language import ir
 from quorate.source import Diagnostic, Span, SpecError
+from quorate.support.nesting import stack_limit
 
 
 class Fault(Exception):
@@ -59,6 +60,6 @@ def shallow(spec: ir.Spec) -> Iterator[None]:
     try:
         yield
     except RecursionError:
-        message = "expressions are nested too deeply, through definitions that use other definitions"
+        message = f"expressions are nested too deeply, through definitions that use other definitions: {stack_limit()}"
         hint = "shorten the chain of definitions"
         raise SpecError([Diagnostic("Q0508", message, spec.span, hint)]) from None

@@ -146,7 +146,7 @@ def _sizes(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int]:
                 )
             )
         elif size > MOST_ELEMENTS:
-            problems.append(too_many(f"`{each.name}` would have {size:,} elements", decl.span))
+            problems.append(too_many(f"`{each.name}` would have {size:,} elements", decl.span, MOST_ELEMENTS))
     if problems:
         raise SpecError(problems)
     return given
@@ -205,7 +205,7 @@ def _members(name: str, expr: ir.Expr, of: str, least: int, most: int, evaluator
 def _all_of_size(quorum: ir.QuorumDecl, members: int, size: int, span: Span) -> tuple[frozenset[int], ...]:
     count = math.comb(size, members)
     if count > MOST_QUORUMS:
-        raise SpecError([too_many(f"`{quorum.name}` would have {shown_size(count)} quorums", span)])
+        raise SpecError([too_many(f"`{quorum.name}` would have {shown_size(count)} quorums", span, MOST_QUORUMS)])
     return tuple(map(frozenset, itertools.combinations(range(size), members)))
 
 
@@ -410,7 +410,7 @@ class _Worlds:
             self.tried += 1
             if self.tried > MOST_VALUES:
                 raise SpecError(
-                    [too_many("the constants without a value have too many interpretations", constant.span)]
+                    [too_many(f"the constants have at least {self.tried:,} candidate values", constant.span)]
                 )
             self.values[constant.name] = value
             yield from self._extend(i + 1, due)
@@ -476,7 +476,9 @@ class _Worlds:
     def _with_domains(self, found: list[dict[str, Value]]) -> tuple[World, ...]:
         """The worlds of these interpretations. Those that agree on the bounds of ranges share their domains."""
         if len(found) > _MOST_WORLDS:
-            raise SpecError([too_many(f"the constants have {len(found):,} interpretations", self.decl.span)])
+            raise SpecError(
+                [too_many(f"the constants have {len(found):,} interpretations", self.decl.span, _MOST_WORLDS)]
+            )
         shared: dict[tuple[Value, ...], Domains] = {}
         worlds = []
         for values in found:

@@ -16,6 +16,7 @@ from typing import Any, Protocol
 from quorate.conform.read.log_files import LogFile
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean
 from quorate.support.frozen import frozen
+from quorate.support.nesting import stack_limit
 
 Json = Any
 
@@ -45,10 +46,12 @@ class TraceLine:
     line: int
     text: str
 
-    def error(self, code: str, message: str, hint: str | None = None, column: int = 1) -> SpecError:
+    def span(self, column: int = 1) -> Span:
         source = Source(self.file, "\n" * (self.line - 1) + self.text)
-        span = Span(source, self.line, column, self.line, max(column, len(self.text)) + 1)
-        return SpecError([Diagnostic(code, message, span, hint)])
+        return Span(source, self.line, column, self.line, max(column, len(self.text)) + 1)
+
+    def error(self, code: str, message: str, hint: str | None = None, column: int = 1) -> SpecError:
+        return SpecError([Diagnostic(code, message, self.span(column), hint)])
 
 
 JsonLine = tuple[TraceLine, dict[str, Json]]
@@ -308,7 +311,7 @@ def _object(where: TraceLine, complete: bool) -> dict[str, Json]:
     except UnicodeEncodeError:
         raise where.error("Q1001", "this line has a surrogate without its pair") from None
     except RecursionError:
-        raise where.error("Q1001", "this line is nested too deeply") from None
+        raise where.error("Q1001", f"this line is nested too deeply: {stack_limit()}") from None
     except ValueError as error:
         raise where.error("Q1001", f"this line cannot be read: {error}") from None
     if not isinstance(data, dict):

@@ -118,7 +118,7 @@ class _Reader:
     def value(self, depth: int, closer: str | None = None, may_end: bool = False) -> Any:
         """The next value; `_END` at `closer`, and at the end of the text if `may_end`."""
         if depth > _DEEPEST:
-            raise self.error("the value is nested too deeply")
+            raise self.error(f"the value is nested too deeply: the limit is {_DEEPEST} levels")
         token = self.next_token()
         while token == "#_" or (token is not None and token[0] == "^"):
             if token in ("#_", "^"):

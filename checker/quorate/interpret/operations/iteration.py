@@ -9,6 +9,7 @@ from quorate.interpret.domains import MOST_VALUES, Value, all_subsets, too_many
 from quorate.interpret.evaluation_errors import CutOff, Fault, try_the_rest
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError
+from quorate.support.nesting import stack_limit
 
 
 def fold(expr: ir.Fold, elements: Eval, initial: Eval, where: Eval | None, body: Eval) -> Eval:
@@ -61,7 +62,7 @@ def closure(expr: ir.Closure, start: Eval, successors: Eval) -> Eval:
             found |= new
             todo += new
             if len(found) > MOST_VALUES:
-                raise SpecError([too_many(f"`reach` finds more than {MOST_VALUES:,} elements", expr.span)])
+                raise SpecError([too_many(f"`reach` finds at least {len(found):,} elements", expr.span)])
         if cut is not None:
             raise cut
         return frozenset(found)
@@ -90,7 +91,8 @@ class Recursion:
                 return self.body(s, self._bound(arguments, s, e))
             except RecursionError:
                 hint = "choose smaller sizes, or write `fold`, `sum` or `reach`"
-                raise SpecError([Diagnostic("Q0508", "this recursion is too deep", self._span, hint)]) from None
+                message = f"this recursion is too deep: {stack_limit()}"
+                raise SpecError([Diagnostic("Q0508", message, self._span, hint)]) from None
 
         return call
 

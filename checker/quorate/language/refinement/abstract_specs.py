@@ -12,6 +12,8 @@ from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import Reader, base_file
 from quorate.source import Diagnostic, Severity, Source, SpecError
 
+_LONGEST_CHAIN = 50
+
 
 def abstract_specs(
     file: s.File, refining: Sequence[Source], read: Reader, load: Callable[[Source], ir.Spec]
@@ -37,6 +39,9 @@ def _loaded(word: s.Word, refining: Sequence[Source], read: Reader, load: Callab
         around = " refines ".join(f"`{Path(source.name).stem}`" for source in refining)
         hint = f"{around} refines `{word.text}`: remove one of these refinements"
         raise SpecError([Diagnostic("Q0460", f"`{word.text}` refines itself", word.span, hint)])
+    if len(refining) > _LONGEST_CHAIN:
+        message = f"the chain of refinements is too long: the limit is {_LONGEST_CHAIN} abstract specs"
+        raise SpecError([Diagnostic("Q0460", message, word.span, "refine a later spec of the chain directly")])
     try:
         source = read(name)
     except SpecError as error:

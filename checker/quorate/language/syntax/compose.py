@@ -29,6 +29,8 @@ from quorate.support.frozen import frozen
 Reader: TypeAlias = Callable[[str], Source]
 """Returns the text of a file. Raises SpecError if the file cannot be read."""
 
+_LONGEST_CHAIN = 100
+
 
 def sources(path: str | PathLike[str]) -> tuple[Source, ...]:
     """The source of a spec, followed by those of all specs that it extends, the nearest first, or refines.
@@ -77,6 +79,9 @@ def _base(word: s.Word, before: list[Source], read: Reader) -> Source:
         around = " extends ".join(f"`{Path(source.name).stem}`" for source in before)
         hint = f"{around} extends `{word.text}`: remove one of these `extends`"
         raise SpecError([Diagnostic("Q0215", f"`{word.text}` extends itself through other specs", word.span, hint)])
+    if len(before) > _LONGEST_CHAIN:
+        message = f"the chain of `extends` is too long: the limit is {_LONGEST_CHAIN} bases"
+        raise SpecError([Diagnostic("Q0215", message, word.span, "merge some of these files")])
     try:
         return read(name)
     except SpecError as error:

@@ -7,6 +7,7 @@ import json
 from quorate.files import read_text
 from quorate.report.formats.json import NotAVerdict, read_document
 from quorate.source import Diagnostic, SpecError
+from quorate.support.nesting import stack_limit
 from quorate.verdict import Trace, Verdict
 
 
@@ -15,7 +16,7 @@ def read_json(file: str) -> object:
     try:
         return json.loads(read_text(file))
     except RecursionError:
-        raise unsuitable(f"`{file}` is nested too deeply") from None
+        raise unsuitable(f"`{file}` is nested too deeply: {stack_limit()}") from None
     except ValueError:
         raise unsuitable(f"`{file}` is not JSON") from None
 
@@ -27,7 +28,7 @@ def saved_results(file: str, data: object) -> tuple[Verdict, ...] | Trace:
     except NotAVerdict as error:
         raise unsuitable(f"`{file}` does not contain a verdict or trace: {error}") from None
     except RecursionError:
-        raise unsuitable(f"`{file}` is nested too deeply") from None
+        raise unsuitable(f"`{file}` is nested too deeply: {stack_limit()}") from None
 
 
 def unsuitable(message: str) -> SpecError:
