@@ -9,7 +9,7 @@ from itertools import count, islice
 from typing import TypeAlias
 
 from quorate.conform.match.event_order import Breaks
-from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles
+from quorate.conform.read.events import Event, EventSource, Header, Nth, TraceFiles, TraceLine
 from quorate.conform.resolve.actions import message_parameter
 from quorate.conform.resolve.events import EventResolver, ResolvedEvent
 from quorate.conform.resolve.map_file import Renaming
@@ -33,6 +33,9 @@ of its own node, then all others."""
 
 _EARLY = 1000
 """If a trace starts in the middle, this many events of each node can receive messages from before the start."""
+
+_MOST_SHOWN = 10
+"""An error shows the lines of this many elements of a sort."""
 
 
 def kind_of(spec: ir.Spec, resolved: ResolvedEvent) -> EventKind:
@@ -107,6 +110,7 @@ class Survey:
     before_start: set[str] = field(default_factory=set)  # ids of other messages that were sent before the start
     received: set[tuple[str, EventSource]] = field(default_factory=set)  # only in a piece
     consumed: set[str] = field(default_factory=set)  # in a piece, ids of messages to one node that a handler receives
+    first_lines: dict[str, list[TraceLine]] = field(default_factory=dict)  # by sort, where its first elements occur
 
     def following(self, contents: tuple[Mapping[str, int], ...], expired: bool) -> Earlier:
         """The pieces up to this one."""
@@ -164,8 +168,10 @@ class Surveyor:
             self._resolver.start(start)
             _sent(found, start)
             found.sent_before.update(start.ids)
+        self._note_elements(self._header.where)
         for event in events:
             resolved = self._resolver.resolve(event)
+            self._note_elements(event.where)
             self._count(event, resolved)
             self._messages(event, resolved)
             if self._breaks is not None:
@@ -177,6 +183,12 @@ class Surveyor:
         if self._breaks is not None:
             _order_restarts(spec, found, self._breaks, self._steps, self._renaming)
         return found
+
+    def _note_elements(self, line: TraceLine) -> None:
+        for sort, known in self._found.names.elements.items():
+            lines = self._found.first_lines.setdefault(sort, [])
+            while len(known) > len(lines) < _MOST_SHOWN:
+                lines.append(line)
 
     def _count(self, event: Event, resolved: ResolvedEvent) -> None:
         found, lane = self._found, event.lane
@@ -319,6 +331,22 @@ _HINTS = {
 """Hints for errors whose usual hints refer to an instance in the spec."""
 
 
+def _about_trace(error: Diagnostic, spec: ir.Spec, found: Survey) -> Diagnostic:
+    """An error of the instance in terms of the trace. A misspelt name adds an element, which can break an `assume`."""
+    error = replace(error, hint=_HINTS.get(error.code, error.hint))
+    assumed = reached(spec, [clause for p in spec.properties if p.kind == "assume" for clause in p.clauses])
+    sorts = {sort for part in assumed if isinstance(part, ir.Binder) for sort in sorts_in(part.type)}
+    notes = tuple(
+        (f"the {sort} `{name}` first occurs here", line.span())
+        for sort in sorted(sorts & found.first_lines.keys() - found.names.closed)
+        for name, line in zip(found.names.elements[sort], found.first_lines[sort], strict=False)
+    )
+    if error.code != "Q0509" or not notes:
+        return error
+    hint = "check the spelling of these names" + (f", or {error.hint}" if spec.constants or spec.quorums else "")
+    return replace(error, message="the assumptions do not hold for the elements of the trace", hint=hint, notes=notes)
+
+
 def _constant(spec: ir.Spec, header: Header, name: str, reader: ValueReader) -> Value:
     """The value of a constant in the header or the map file. Raises SpecError (Q1002, Q1003)."""
     types = {c.name: c.type for c in spec.constants}
@@ -352,7 +380,7 @@ def instance(
     try:
         made = instantiate(spec, decl, overrides, {name: constant(name) for name in header.constants})
     except SpecError as error:
-        raise SpecError([replace(d, hint=_HINTS.get(d.code, d.hint)) for d in error.diagnostics]) from None
+        raise SpecError([_about_trace(d, spec, found) for d in error.diagnostics]) from None
     for name, needed in sizes:
         if name in overrides and made.worlds[0].domains.sizes[name] < needed - slack.get(name, 0):
             message = f"`{name}` cannot be set to `{overrides[name]}`: the trace requires {needed - slack.get(name, 0)}"
