@@ -15,7 +15,7 @@ from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.replay import place, text
-from quorate.language import ir
+from quorate.language import ir, types
 from quorate.language.traverse import free, subterms
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, MapValue, ShownValue, show
@@ -218,6 +218,8 @@ class _Reasons:
                 holds = self.true(condition, env)
                 self.explain(condition, env, holds, found)
                 self.explain(then if holds else otherwise, env, verdict, found)
+            case ir.Quantified("exists", body=ir.Binary("==", ir.At(items), item) as same) if same.span == expr.span:
+                self._fact(replace(same, operator="in", left=item, right=items), env, verdict, found)  # of a sequence
             case ir.Quantified(kind=kind) if verdict is (kind == "exists"):
                 self._choice(expr, env, verdict, found)
             case ir.Call():
@@ -283,7 +285,11 @@ class _Reasons:
             case ir.Binary(operator="in", right=ir.At(operand=ir.Read(name=name))) if self._of_links(name):
                 # The source text is `n.reaches(m)`, which is the negation.
                 found.facts.append(Clause(self.text(expr, env, not verdict), (), place(expr.span)))
-            case ir.Binary(operator=sign, left=left, right=right) if sign in _OPPOSITE:
+            case ir.Binary("==", ir.FieldOf(value, types.CASE), name) if _depends_on_state(value):
+                subject = self.text(value, env)
+                claim = f"{subject} {'is' if verdict else 'is not'} {self.text(name, env)}"
+                found.facts.append(Clause(claim, ((subject, self.shown(value, env)),), place(expr.span)))
+            case ir.Binary(operator=sign, left=left, right=right) if sign in _OPPOSITE and _has_own_text(left, right):
                 varying = [side for side in (left, right) if _depends_on_state(side)]
                 if not varying or (len(varying) == 1 and verdict and sign == "=="):
                     return
@@ -319,13 +325,20 @@ class _Reasons:
             if isinstance(part, ir.Local) and part.uid in env:
                 names[part.name] = show(to_value(domains, part.type, env[part.uid]))
         short = {name: value for name, value in names.items() if len(value) <= _LONGEST}
-        shown = _replaced(text(expr.span), short)
+        shown = "none" if isinstance(expr, ir.NoneValue) else _replaced(text(expr.span), short)
         return shown if verdict else f"not {shown}"
 
 
 def _replaced(text: str, names: Mapping[str, str]) -> str:
     """The text with names replaced by values, except for fields (`x.name`)."""
     return re.sub(r"(?<![\w.])[A-Za-z_]\w*", lambda word: names.get(word[0], word[0]), text)
+
+
+def _has_own_text(left: ir.Expr, right: ir.Expr) -> bool:
+    """Whether each side of a comparison is in the source. A generated side has the span of the whole construct."""
+    first, second = sorted((left.span, right.span), key=lambda span: (span.line, span.column))
+    apart = first.source != second.source or (first.end_line, first.end_column) <= (second.line, second.column)
+    return apart or isinstance(right, ir.NoneValue)
 
 
 def _depends_on_state(expr: ir.Expr) -> bool:

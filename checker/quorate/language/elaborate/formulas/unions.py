@@ -84,12 +84,13 @@ def test(ex: Expressions, tree: s.Is, scope: Scope) -> ir.Expr:
         ex.symbols.not_among(word, Alternatives(cases), "Q0201", message, f"use one of {listed}")
     ex.symbols.uses.record(word)
     if not isinstance(value.type, t.Option):
-        return _is(value, union, cases.index(word.text), span)
+        return _is(value, union, cases.index(word.text), span, word)
     present = build.compare(value, "!=", ir.NoneValue(type=value.type, span=span))
     content = ir.Unwrap(ex.symbols.another(value), type=type_, span=value.span)
-    return ir.And((present, _is(content, union, cases.index(word.text), span)), type=t.Bool(), span=span)
+    return ir.And((present, _is(content, union, cases.index(word.text), span, word)), type=t.Bool(), span=span)
 
 
-def _is(value: ir.Expr, union: ir.UnionDecl | None, position: int, span: Span) -> ir.Expr:
-    case = value if union is None else ir.FieldOf(value, t.CASE, type=union.fields[0][1], span=span)
-    return ir.Binary("==", case, ir.Const(position, type=case.type, span=span), type=t.Bool(), span=span)
+def _is(value: ir.Expr, union: ir.UnionDecl | None, position: int, span: Span, word: s.Word | None = None) -> ir.Expr:
+    case = value if union is None else ir.FieldOf(value, t.CASE, type=union.fields[0][1], span=value.span)
+    name = ir.Const(position, type=case.type, span=span if word is None else word.span)
+    return ir.Binary("==", case, name, type=t.Bool(), span=span)
