@@ -1,4 +1,4 @@
-"""Idioms of TLA+ that are syntax errors here, each with its translation. The fix of an error is a whole valid text."""
+"""Idioms of TLA+ and of programs that are syntax errors here, with translations. Each fix is a whole valid text."""
 
 from __future__ import annotations
 
@@ -8,16 +8,17 @@ from itertools import accumulate, count
 
 from quorate.language.syntax.failure import Failure
 from quorate.language.syntax.logical_lines import Lexeme
-from quorate.source import Diagnostic, Span, replacing
+from quorate.source import Diagnostic, Source, Span, replacing
 
 _BRACKETS = dict.fromkeys("([{", 1) | dict.fromkeys(")]}", -1)
 _OPERATORS = {"div": "/", "mod": "%"}
+_UPDATES = {sign: sign for sign in ("+", "-", "*", "/", "%", "union", "minus", "intersect")} | {"|": "union"}
 
 
 def translated(failure: Failure) -> Diagnostic | None:
     """The diagnostic for an idiom at the failure, if there is one."""
     idioms = (_operator, _enabled, _nested_map, _big_union, _subsets, _for_each, _refines, _constraint, _fair_choice)
-    return next(filter(None, (idiom(failure) for idiom in idioms)), None)
+    return next(filter(None, (idiom(failure) for idiom in (_update, *idioms))), None)
 
 
 def _rewrite(message: str, span: Span, text: str, code: str = "Q0101") -> Diagnostic:
@@ -38,9 +39,9 @@ def _bracketed(line: Sequence[Lexeme], start: int) -> Sequence[Lexeme]:
     return line[start : start + depths.index(0) + 1] if 0 in depths else line[start:]
 
 
-def _unused_names(failure: Failure) -> Iterator[str]:
+def unused_names(source: Source) -> Iterator[str]:
     """Short names that do not occur in the file."""
-    used = set(re.findall(r"\w+", failure.span.source.text))
+    used = set(re.findall(r"\w+", source.text))
     names = (f"{letter}{number or ''}" for number in count() for letter in "xyz")
     return (name for name in names if name not in used)
 
@@ -50,6 +51,27 @@ def _operator(failure: Failure) -> Diagnostic | None:
     if failure.found not in _OPERATORS or "*" not in failure.expected:
         return None
     return _rewrite(f"`{failure.found}` is not an operator", failure.span, _OPERATORS[failure.found])
+
+
+def _update(failure: Failure) -> Diagnostic | None:
+    """`x += 1` and `x++`"""
+    line, at = failure.line, failure.index
+    sign, rest = failure.found, line[at + 1 :]
+    if failure.start != "statement" or ":=" not in failure.expected or sign not in _UPDATES:
+        return None
+    if sign in ("+", "-") and [each.text for each in rest if each.span.line == failure.span.line] == [sign]:
+        line, operand = line[: at + 2], "1"  # a line that ends in an operator is joined with the next one
+    elif len(rest) > 1 and rest[0].text == "=":
+        operand = _span(rest[1:]).text
+        operand = operand if len(_bracketed(rest, 1)) == len(rest) - 1 else f"({operand})"
+    else:
+        return None
+    depths = accumulate(_BRACKETS.get(lexeme.text, 0) for lexeme in line[:at])
+    start = max((i + 1 for i, depth in enumerate(depths) if line[i].text == ":" and not depth), default=0)
+    operator = (_UPDATES | {"+": "union", "-": "minus"} if operand.startswith("{") else _UPDATES)[sign]
+    target = _span(line[start:at]).text
+    text = f"{target} := {target} {operator} {operand}"
+    return _rewrite(f"`{sign}{rest[0].text}` is not an operator", _span(line[start:]), text, "Q0111")
 
 
 def _enabled(failure: Failure) -> Diagnostic | None:
@@ -92,7 +114,7 @@ def _big_union(failure: Failure) -> Diagnostic | None:
     line, start = failure.line, failure.index - (failure.found == "{")
     if start < 0 or [text.lower() for text in _texts(line[start : start + 2])] != ["union", "{"]:
         return None
-    sets, names = _bracketed(line, start + 1), _unused_names(failure)
+    sets, names = _bracketed(line, start + 1), unused_names(failure.span.source)
     item, texts = next(names), _texts(sets)
     if texts.count("for") == 1 and "where" not in texts and 1 < (middle := texts.index("for")) < len(sets) - 2:
         text = f"{{{item} for {_span(sets[middle + 1 : -1]).text}, {item} in {_span(sets[1:middle]).text}}}"

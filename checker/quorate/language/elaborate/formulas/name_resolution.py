@@ -62,7 +62,7 @@ def name(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) -> 
         ex.report.error("Q0416", "`self` is not allowed outside of roles", span, hint)
     if scope.role is not None and (member := ex.symbols.member(tree, scope.role)) is not None:
         return _member(ex, s.Word(span, text), span, member, scope, scope.node)
-    return _global(ex, tree, scope)
+    return _global(ex, tree, scope, wanted)
 
 
 def _zero(ex: Expressions, span: Span, wanted: t.Type | None) -> ir.Expr:
@@ -78,7 +78,7 @@ def _zero(ex: Expressions, span: Span, wanted: t.Type | None) -> ir.Expr:
             raise NeedsType("zero", span)
 
 
-def _global(ex: Expressions, tree: s.Name, scope: Scope) -> ir.Expr:
+def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     text, span = tree.text, tree.span
     symbol = ex.symbols.lookup(tree)
     match symbol:
@@ -98,6 +98,8 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope) -> ir.Expr:
             raise Failed
         case TypeName():
             hint = f"for the set of all its values, write `{{x in {text} | true}}`"
+            if plain(wanted) == value_of(symbol.type):
+                hint = f"name one of its values, with `pick x in {text}` in a step or `exists x in {text}: …`"
             ex.report.error("Q0209", f"`{text}` is a type, not a value", span, hint)
         case ir.MessageDecl():
             hint = f"write `sent {text}(…)` for whether it was sent, `sent {text}` for the set of those sent"

@@ -11,7 +11,7 @@ from typing import Literal, NoReturn
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate import generated
-from quorate.language.elaborate.context import Broken, Failed, Scope, Symbols
+from quorate.language.elaborate.context import Broken, Failed, Scope, Symbols, TypeName
 from quorate.language.elaborate.formulas import binders
 from quorate.language.elaborate.formulas.coercions import lifted, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -21,8 +21,9 @@ from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
+from quorate.language.syntax.idioms import unused_names
 from quorate.language.traverse import reached
-from quorate.source import Span
+from quorate.source import Span, replacing
 
 
 def declared(ex: Expressions, word: s.Word) -> ir.MessageDecl:
@@ -238,9 +239,21 @@ def _receiver(
         receiver = lifted(binder, type_)
         return receiver if receiver is not None else ex.mismatch(binder, t.show(type_), None, _here(decl))
     if tree.receiver is not None:
+        if _is_type(ex, tree.receiver, scope):
+            span = tree.receiver.span
+            text = f"each {next(unused_names(span.source))} in {t.show(type_)}"
+            message = f"`{span.text}` is a type, not a receiver"
+            ex.report.add("Q0209", message, span, f"write `to {text}`", fixes=replacing(span, text))
+            raise Failed
         return ex.check(tree.receiver, type_, scope)
     hint = f"add `to …`, or `to each p in {t.show(type_)}`"
     ex.report.error("Q0410", f"`{decl.name}` needs a receiver", tree.span, hint, _here(decl))
+
+
+def _is_type(ex: Expressions, tree: s.ExprTree, scope: Scope) -> bool:
+    if not isinstance(tree, s.Name) or not isinstance(ex.symbols.names.get(tree.text), TypeName):
+        return False
+    return tree.text not in scope.names and (scope.role is None or ex.symbols.member(tree, scope.role) is None)
 
 
 def _sender(ex: Expressions, tree: s.SendStatement, decl: ir.MessageDecl, type_: t.Type, scope: Scope) -> ir.Expr:
