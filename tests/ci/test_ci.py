@@ -65,7 +65,7 @@ def test_a_violated_spec_gives_exit_code_1_and_a_counterexample(ten: tuple[Proje
     rows = [line.split() for line in ran.out.splitlines() if line.startswith("specs/")]
     assert len(rows) == 11
     assert rows[0][:2] == ["specs/broken.spec", "two"] and "violated:" in rows[0]
-    assert len(ran.err.splitlines()) == 11 and "\n11/11 specs/" in ran.err
+    assert len(ran.err.partition("\nTo ")[0].splitlines()) == 11 and "\n11/11 specs/" in ran.err
     assert "packaging" not in ran.out
 
 
@@ -105,7 +105,7 @@ def test_only_a_changed_spec_is_checked_again(ten: tuple[Project, Ran]) -> None:
     text = (project.root / "specs/good3.spec").read_text()
     project.write("specs/good3.spec", text.replace("invariant Small", "# a comment\ninvariant Small"))
     ran = project.quorate("ci")
-    assert ran.err.splitlines() == ["1/1 specs/good3.spec only: " + ran.err.partition(": ")[2].strip()]
+    assert [line.partition(": ")[0] for line in ran.err.splitlines()[:2]] == ["1/1 specs/good3.spec only", ""]
     assert "10 from the cache" in ran.out
     assert "from the cache" not in project.quorate("ci", "--no-cache", "specs/good1.spec").out
 

@@ -340,7 +340,7 @@ def test_other_formats_can_be_written_to_files(quorate: Run, toggle: str, tmp_pa
     names = {"junit": "o.xml", "sarif": "o.sarif", "gitlab": "o.gitlab.json", "itf": "o.itf.json"}
     options = [f"--{name}={tmp_path / file}" for name, file in names.items()]
     code, out, err = quorate("check", toggle, "-i", "bad", "-i", "good", *options)
-    assert (code, err) == (1, "") and "NeverOn is violated" in out
+    assert code == 1 and err.startswith("\nTo step through") and "NeverOn is violated" in out
     assert "<failure" in (tmp_path / "o.xml").read_text()
     assert '"violated-invariant"' in (tmp_path / "o.sarif").read_text()
     assert [i["severity"] for i in json.loads((tmp_path / "o.gitlab.json").read_text())] == ["critical"]
@@ -712,7 +712,7 @@ def test_progress_is_printed_in_plain_lines_without_a_terminal(endless: str) -> 
 def test_a_reader_that_closes_the_pipe_is_not_an_error(toggle: str) -> None:
     shell = f'{sys.executable} -m quorate check {toggle} -i bad; echo "code $?" >&2'
     ran = subprocess.run(["sh", "-c", f"({shell}) | true"], cwd=ROOT, capture_output=True, text=True, timeout=600)
-    assert ran.stderr == "code 1\n"
+    assert re.fullmatch(r"\nTo step through .*\ncode 1\n", ran.stderr)
 
 
 @pytest.mark.skipif(not os.path.exists("/dev/full"), reason="no device that is full")

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import ast
+import io
 import re
+import shlex
+import sys
 from pathlib import Path
 
 import pytest
@@ -109,7 +112,7 @@ def test_a_page_is_found_by_its_name_or_path(quorate, name, start):
 
 def test_each_listed_name_leads_to_its_page(quorate):
     listed = re.findall(r"^\S+", quorate("explain")[1], re.MULTILINE)
-    assert listed == [*explain.names(), *(page.name for page in manual.pages())]
+    assert listed == [*explain.names(), *(v for v in VERBS if v != "ci"), *(page.name for page in manual.pages())]
     assert len(set(listed)) == len(listed)
     assert [manual.find(page.name) for page in manual.pages()] == list(manual.pages())
 
@@ -142,3 +145,64 @@ def test_every_page_that_a_message_or_a_help_text_names_can_be_read(quorate):
     names = {name for s in sentences for name in re.findall(r"quorate explain ([\w/.-]*\w)", s)}
     assert {"trace-format", "histories", "editors", "trust"} <= names
     assert {name for name in names if quorate("explain", name)[0] != 0} == {"Q9999"}  # the example of Q0718
+
+
+def test_the_help_starts_with_three_commands(quorate):
+    assert quorate("help") == quorate("--help")
+    assert re.findall(r"^  ([a-z]+)  ", quorate("help")[1], re.MULTILINE)[:3] == ["check", "prove", "ci"]
+    assert "did you mean `check`" in quorate("help", "chekc")[1]
+
+
+@pytest.mark.parametrize("verb", VERBS)
+def test_each_command_has_one_text_with_whole_words(quorate, monkeypatch, verb):
+    monkeypatch.setenv("COLUMNS", "80")
+    _, text = quorate(verb, "--help")
+    assert quorate("help", verb) == (0, text) and quorate("explain", verb)[1].endswith(text)
+    assert not re.search(r"\w-\n", text)
+
+
+TWINS = """spec Twins
+sort Node
+state a: Set[Node] = {}
+state b: Set[Node] = {}
+state seen: Set[Node] = {}
+action add(n in Node)
+    a := a union {n}
+    b := b union {n}
+action look
+    seen := a
+invariant Known
+    seen subset b
+reachable Seen
+    seen != {}
+"""
+
+
+@pytest.mark.parametrize(
+    ("command", "advice", "code"),
+    [
+        ("check lock.spec", "check lock.spec --html run.html", 1),
+        ("check lock.spec --html a.html --set Client=3", "explore lock.spec -i small --set Client=3", 0),
+        ("check 'two sets.spec' --set Node=2 --depth 1", "check 'two sets.spec' --set Node=2", 0),
+        ("check missing.spec", "explain Q0701", 0),
+        pytest.param("ci lock.spec", "ci lock.spec --html run.html", 1, marks=pytest.mark.slow),
+        pytest.param("prove lock.spec", "prove lock.spec --html run.html", 1, marks=pytest.mark.slow),
+        pytest.param("prove 'two sets.spec' --no-hunt", "infer 'two sets.spec'", 4, marks=pytest.mark.slow),
+    ],
+)
+def test_a_failure_ends_with_a_command_that_works(quorate, monkeypatch, command, advice, code):
+    quorate("init")
+    Path("two sets.spec").write_text(TWINS)
+    monkeypatch.setattr(sys, "stdin", io.StringIO())
+    assert quorate(*shlex.split(command))[1].endswith(f": quorate {advice}\n")
+    found, printed = quorate(*shlex.split(advice))
+    assert found == code and (code != 0 or "\nTo " not in printed)
+
+
+def test_advice_in_a_narrow_terminal_keeps_words_and_commands_whole(quorate, monkeypatch):
+    quorate("init")
+    monkeypatch.setenv("COLUMNS", "40")
+    monkeypatch.setenv("TERM", "dumb")
+    monkeypatch.setattr(sys.stderr, "isatty", lambda: True)
+    assert quorate("check", "lock.spec")[1].endswith("run:\n  quorate check lock.spec --html run.html\n")
+    assert max(map(len, quorate("explain", "an-unknown-name")[1].splitlines())) <= 40

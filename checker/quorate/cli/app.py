@@ -4,34 +4,58 @@ from __future__ import annotations
 
 import importlib
 import os
+from typing import NamedTuple
 
 import click
 
 from quorate.cli.exit_codes import Exit
+from quorate.cli.output.help_layout import HelpContext
 from quorate.source import Diagnostic, SpecError
 from quorate.support.version import __version__
 
-VERBS = {
-    "init": "Start a project, with a small spec and settings.",
-    "examples": "List the example specs, or copy one.",
-    "check": "Explore every reachable state of a spec's instances.",
-    "hunt": "Search for deep bugs in instances that are too large to explore.",
-    "simulate": "Take random walks through a spec's instances.",
-    "explore": "Take steps by hand, and see why others are disabled.",
-    "prove": "Prove a spec for all sizes.",
-    "infer": "Find the lemmas that a proof needs.",
-    "conform": "Check whether a recorded run is a behaviour of a spec.",
-    "ci": "Check all specs of a project, for CI.",
-    "generate": "Generate test scenarios for an implementation.",
-    "export": "Translate a spec to TLA+.",
-    "history": "Check the consistency of operations recorded by clients.",
-    "lint": "Report errors and warnings in specs, without exploring them.",
-    "fmt": "Format specs: indentation, spacing and empty lines.",
-    "lsp": "Run the language server, for editors.",
-    "parse": "Print the outline of specs.",
-    "show": "Print a saved verdict or trace again.",
-    "explain": "Explain an error code, or print a page of the manual.",
+
+class Verb(NamedTuple):
+    """The line of a command in `--help`, and its page in the manual."""
+
+    summary: str
+    page: str
+
+
+_BY_TASK = {
+    "Start with these": {
+        "check": Verb("Explore every reachable state of a spec's instances.", "checking"),
+        "prove": Verb("Prove a spec for all sizes.", "proofs"),
+        "ci": Verb("Check all specs of a project, for CI.", "docs/ci"),
+    },
+    "Learn": {
+        "init": Verb("Start a project, with a small spec and settings.", "tutorial"),
+        "examples": Verb("List the example specs, or copy one.", "gallery"),
+        "explain": Verb("Explain an error code, or print a page of the manual.", "readme"),
+        "help": Verb("Print the options of a command.", "readme"),
+    },
+    "Find and understand bugs": {
+        "hunt": Verb("Search for deep bugs in instances too large to explore.", "hunting"),
+        "simulate": Verb("Take random walks through a spec's instances.", "hunting"),
+        "explore": Verb("Take steps by hand, and see why others are disabled.", "debugger"),
+        "show": Verb("Print a saved verdict or trace again.", "html-reports"),
+    },
+    "Complete a proof": {
+        "infer": Verb("Find the lemmas that a proof needs.", "inference"),
+    },
+    "Test an implementation": {
+        "conform": Verb("Check whether a recorded run is a behaviour of a spec.", "conformance"),
+        "history": Verb("Check the consistency of operations recorded by clients.", "histories"),
+        "generate": Verb("Generate test scenarios for an implementation.", "scenarios"),
+    },
+    "Edit and translate specs": {
+        "lint": Verb("Report errors and warnings in specs, without exploring them.", "language/errors"),
+        "fmt": Verb("Format specs: indentation, spacing and empty lines.", "editors"),
+        "lsp": Verb("Run the language server, for editors.", "editors"),
+        "parse": Verb("Print the outline of specs.", "language"),
+        "export": Verb("Translate a spec to TLA+.", "from-tla"),
+    },
 }
+VERBS = {name: verb for verbs in _BY_TASK.values() for name, verb in verbs.items()}
 _EDITING = ("lint", "fmt", "lsp", "parse")
 
 
@@ -47,11 +71,15 @@ class Verbs(click.Group):
         module = f"editing.{cmd_name}" if cmd_name in _EDITING else cmd_name
         command = importlib.import_module(f"quorate.cli.commands.{module}").command
         assert isinstance(command, click.Command)
+        command.context_class = HelpContext
+        command.epilog = f"The manual: quorate explain {VERBS[cmd_name].page}"
         return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        with formatter.section("Commands"):
-            formatter.write_dl(list(VERBS.items()))
+        width = max(map(len, VERBS))
+        for task, verbs in _BY_TASK.items():
+            with formatter.section(task):
+                formatter.write_dl([(name.ljust(width), verb.summary) for name, verb in verbs.items()])
 
 
 @click.group(

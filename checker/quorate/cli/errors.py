@@ -92,10 +92,13 @@ def usage_diagnostic(error: click.ClickException) -> Diagnostic:
         case click.FileError():
             return Diagnostic("Q0705", f"`{error.ui_filename}` cannot be read: {error.message}")
         case click.UsageError() if error.message.startswith("No such command"):
-            name = error.message.split("'")[1]
-            return Diagnostic("Q0711", f"there is no command `{name}`", hint=_command_hint(name))
+            return unknown_command(error.message.split("'")[1])
         case _:
             return Diagnostic("Q0713", _sentence(error.message), hint=help_hint)
+
+
+def unknown_command(name: str) -> Diagnostic:
+    return Diagnostic("Q0711", f"there is no command `{name}`", hint=_command_hint(name))
 
 
 def _command_hint(name: str) -> str:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, TypeAlias
 from quorate.cli.errors import exceeded, usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.load_specs import LoadedSpecs, read
+from quorate.cli.next_command import recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import SearchProgress
 from quorate.cli.output.report_files import Formats, report_of
@@ -74,6 +75,7 @@ class Exploration:
         if len(verdicts) > 1:
             self._print_recap(verdicts)
         self.formats.write(self.console, report_of(results, found.warnings, code))
+        recommend(self.console, results)
         return code
 
     def _results(

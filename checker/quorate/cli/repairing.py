@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli.errors import exceeded
@@ -151,8 +152,10 @@ class _FileSearch:
             return "add `--continue` to go on from these candidates"
         if found.verdict.cut == "time":
             return "`--total` sets the time limit"
-        if found.proved or found.verdict.cut or len(found.false_lemmas) < len(found.verdict.violations):
+        if found.proved or found.verdict.cut:
             return ""
+        if len(found.false_lemmas) < len(found.verdict.violations):
+            return f"repair the protocol, then run: quorate check {shlex.quote(self.path)}"
         if lacks_only_rankings(found):
             return "`quorate prove --suggest` searches for one"
         return "what to try next: `quorate explain inference`"

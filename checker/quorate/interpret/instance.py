@@ -23,6 +23,8 @@ from quorate.source import Diagnostic, Span, SpecError, did_you_mean
 from quorate.support.frozen import frozen_by_identity
 from quorate.verdict import SetValue, show
 
+DEFAULT_NAME = "default"
+
 MOST_ELEMENTS = 10_000
 """The maximum size of a sort or order."""
 
@@ -100,7 +102,7 @@ def selected_instances(spec: ir.Spec, names: Iterable[str], overrides: Mapping[s
 
 def default_instance(spec: ir.Spec) -> ir.InstanceDecl:
     """An empty instance for specs that declare none. Sizes come from overrides."""
-    return ir.InstanceDecl("default", spec.span, (), (), (), (), ())
+    return ir.InstanceDecl(DEFAULT_NAME, spec.span, (), (), (), (), ())
 
 
 Computed: TypeAlias = Callable[[Domains], Value]

@@ -9,6 +9,7 @@ from typing import Any
 import click
 
 from quorate.cli.exit_codes import Exit
+from quorate.cli.next_command import recommend
 from quorate.cli.options import console_options, duration, memory
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options
@@ -62,4 +63,5 @@ def command(
     settings = find_settings(Path.cwd(), None if config is None else Path(config)).with_limits(**limits)
     report = ProjectRun(settings, cache, console, jobs or cores(), fail_fast).report(paths, changed)
     publish(console, report, formats, os.environ.get("GITHUB_ACTIONS") == "true" if github is None else github)
+    recommend(console, report.results)
     return Exit(report.exit_code)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import click
 
 from quorate.cli.exit_codes import Exit
+from quorate.cli.next_command import recommend_manual
 from quorate.cli.options import console_options
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
@@ -109,6 +110,7 @@ def command(
         console.out(report(answer, console.look, View(full)))
     code = _code(answer)
     formats.write(console, report_of([of_verdict(as_verdict(answer), task.path)], exit_code=code), to_json(answer))
+    recommend_manual(console, code)
     return code
 
 

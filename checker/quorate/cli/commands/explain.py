@@ -5,6 +5,8 @@ from __future__ import annotations
 import click
 
 from quorate.bundle import manual
+from quorate.cli.app import VERBS
+from quorate.cli.commands.help import help_text
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
@@ -13,8 +15,13 @@ from quorate.report.text.style import Cell, Look, table
 from quorate.source import did_you_mean
 
 
+def _commands() -> list[str]:
+    """The commands that are not also a topic."""
+    return [name for name in VERBS if name not in names()]
+
+
 def _names() -> list[str]:
-    return [*names(), *(page.name for page in manual.pages())]
+    return [*names(), *_commands(), *(page.name for page in manual.pages())]
 
 
 def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
@@ -22,9 +29,9 @@ def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[st
 
 
 @click.command("explain")
-@click.argument("name", default="list", metavar="[CODE|TOPIC|PAGE|list]", shell_complete=_complete)
+@click.argument("name", default="list", metavar="[CODE|COMMAND|TOPIC|PAGE|list]", shell_complete=_complete)
 def command(name: str) -> Exit:
-    """Explain an error code such as Q0201, or print a topic or a page of the manual, such as exit-codes or tutorial.
+    """Explain an error code such as Q0201, a command, a topic such as exit-codes, or a page such as tutorial.
 
     `list` shows all of them.
     """
@@ -34,8 +41,12 @@ def command(name: str) -> Exit:
 
 
 def _contents(look: Look) -> str:
-    """The codes, the topics, and the manual. It comes last, so that it stays on the screen."""
-    parts = ([(p.code, p.title) for p in map(page, names())], [(p.name, p.title) for p in manual.pages()])
+    """The codes, the topics, the commands, and the manual. It comes last, so that it stays on the screen."""
+    parts = (
+        [(p.code, p.title) for p in map(page, names())],
+        [(name, VERBS[name].summary) for name in _commands()],
+        [(p.name, p.title) for p in manual.pages()],
+    )
     return "\n\n".join(table([[(name, "name"), (title, "plain")] for name, title in p], look, indent=0) for p in parts)
 
 
@@ -43,10 +54,11 @@ def _text(name: str, look: Look) -> str:
     try:
         found = page(name)
     except KeyError:
-        return _manual_page(name)
+        return help_text(name.lower()) if name.lower() in VERBS else _manual_page(name)
     body = manual.for_terminal(found.text.partition("\n")[2], "checker/quorate/explain")
     operations = "\n" + _operations(look) if found.code == "trust" else ""
-    return look.paint(f"{found.code}: {found.title}", "strong") + "\n" + body + operations
+    options = "\n" + help_text(found.code) if found.code in VERBS else ""
+    return look.paint(f"{found.code}: {found.title}", "strong") + "\n" + body + operations + options
 
 
 def _manual_page(name: str) -> str:

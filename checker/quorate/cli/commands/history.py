@@ -9,6 +9,7 @@ import click
 
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, worst
+from quorate.cli.next_command import recommend_manual
 from quorate.cli.options import console_options, duration, memory
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine
@@ -66,7 +67,7 @@ def command(
     """Check whether the history in each FILE is consistent. The format is JSON, Jepsen's EDN, or Jepsen's text log.
 
     If it is not, the report shows a few operations that are inconsistent together, or names the anomalies of the
-    transactions. See `quorate explain histories`.
+    transactions.
     """
     from quorate.report.text.history import report, to_json
 
@@ -89,7 +90,9 @@ def command(
     if any(answer.cut == "memory" and answer.answer == "inconclusive" for answer in answers):
         hint = "give the command more memory, or check a shorter history"
         console.diagnose([Diagnostic("Q0722", "out of memory before the result", hint=hint)])
-    return worst(map(_code, answers))
+    code = worst(map(_code, answers))
+    recommend_manual(console, code)
+    return code
 
 
 class _Progress(ProgressLine):

@@ -10,6 +10,7 @@ from quorate.cli.commands.infer import search_options, solver_options
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.load_specs import read
+from quorate.cli.next_command import recommend
 from quorate.cli.options import console_options, specs_argument
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file, report_of
@@ -61,9 +62,8 @@ def command(
 ) -> Exit:
     """Prove the invariants, lemmas, step and liveness properties of each FILE for all sizes.
 
-    Proofs replace the network by the monotonic message set, except with rounds. If a property cannot be
-    proved, prints a small counterexample to induction, and whether it is reachable. `--repair` then searches for the
-    lemmas that are missing.
+    If a property cannot be proved, prints a small counterexample to induction, and whether it is reachable.
+    `quorate infer` then searches for the lemmas that are missing.
     """
     from quorate.cli.proving import ProofRequest, draw_graphs, list_obligations, proof_results
 
@@ -73,6 +73,7 @@ def command(
     console.diagnose((*found.errors, *found.warnings))
     if found.errors:
         formats.write(console, report_of(found.results, found.warnings, Exit.USAGE))
+        recommend(console, found.results)
         return Exit.USAGE
     if repair:
         from quorate.cli.repairing import RepairRequest, repair_files
@@ -92,6 +93,7 @@ def command(
     if dot is not None:
         draw_graphs(results, dot)
     formats.write(console, report_of(results, found.warnings, code))
+    recommend(console, results)
     return code
 
 

@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from io import TextIOWrapper
 from typing import Literal, TextIO
 
-from quorate.report.text.style import Look, Tone, clean, inert
+from quorate.report.text.style import Look, Tone, clean, inert, wrap_advice
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.frozen import frozen
 
@@ -65,7 +65,7 @@ class Console:
     def note(self, text: str, tone: Tone = "plain") -> None:
         """Prints a remark to stderr, unless quiet."""
         if not self.quiet:
-            self._print(sys.stderr, self._look(sys.stderr).paint(text, tone))
+            self._print(sys.stderr, self._look(sys.stderr).paint(self._fitted(text), tone))
 
     def diagnose(self, diagnostics: Iterable[Diagnostic]) -> None:
         """Prints diagnostics with their excerpts. Omits warnings when quiet."""
@@ -73,11 +73,18 @@ class Console:
         for diagnostic in diagnostics:
             if self.quiet and diagnostic.severity is Severity.WARNING:
                 continue
-            head, _, rest = diagnostic.render().partition("\n")
+            head, *rest = diagnostic.render().split("\n")
+            if diagnostic.hint:
+                rest[-1] = self._fitted(rest[-1])
             tone: Tone = "bad" if diagnostic.severity is Severity.ERROR else "warn"
-            label, colon, sentence = head.partition(": ")
+            label, colon, sentence = self._fitted(head).partition(": ")
             painted = look.paint(label, tone) + colon + look.paint(sentence, "strong")
-            self._print(sys.stderr, "\n".join(part for part in (painted, rest) if part))
+            self._print(sys.stderr, "\n".join([painted, *rest]))
+
+    def _fitted(self, text: str) -> str:
+        """Wraps text for stderr if it is a terminal, which would break words. Programs get whole lines."""
+        width = self._look(sys.stderr).width if _is_terminal(sys.stderr) else sys.maxsize
+        return "\n".join(piece for line in text.split("\n") for piece in wrap_advice(line, width))
 
     def _print(self, stream: TextIO, text: str) -> None:
         _write(stream, clean(text, color=self._look(stream).color) + "\n")

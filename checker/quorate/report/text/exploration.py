@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from quorate.bounds import Bound, Constraint, Limit, stored_bound
 from quorate.report.text.state_changes import brief
-from quorate.report.text.style import TIED, Cell, Look, Tone, printable, seconds, sentence, table, wrap
+from quorate.report.text.style import TIED, Cell, Look, Tone, printable, seconds, sentence, table, wrap, wrap_advice
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
 from quorate.support.plurals import count
 from quorate.verdict import Assurance, Clause, Contribution, Expectation, Place, PropertyResult, Status, Verdict
@@ -396,7 +396,7 @@ def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
         tone: Tone = "plain" if expectation.met else "warn" if expectation.met is None else "bad"
         yield from _remark(_expectation(expectation), look, tone)
     for note in verdict.notes:
-        yield from _remark(note, look, "plain")
+        yield from (f"  {line}" for line in wrap_advice(printable(note), look.width - 2))
 
 
 def _remark(text: str, look: Look, tone: Tone) -> Iterator[str]:

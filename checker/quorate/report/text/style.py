@@ -81,16 +81,31 @@ TIED = "\u00a0"
 
 
 def wrap(text: str, width: int, indent: int = 0) -> list[str]:
-    """The text in lines of at most `width`, wrapped at spaces, or anywhere if there are none."""
+    """The text in lines of at most `width`, wrapped at spaces, or within a word that is longer than a line."""
     width = max(width, indent + 8)
     lines: list[str] = []
     while len(text) > (room := width - (indent if lines else 0)):
         cut = text.rfind(" ", 1, room + 1)
-        cut = cut if cut > room // 3 else room
+        fits_next = text[: max(cut, 0)].strip() and len(text[cut + 1 :].partition(" ")[0]) <= width - indent
+        cut = cut if cut > room // 3 or fits_next else room
         lines.append(text[:cut].rstrip())
         text = text[cut:].lstrip()
     lines.append(text)
     return [(line if i == 0 else " " * indent + line).replace(TIED, " ") for i, line in enumerate(lines)]
+
+
+def wrap_advice(text: str, width: int) -> list[str]:
+    """Like `wrap`, but words, `code` and a final `: quorate …` stay whole, so that they can be pasted."""
+    if len(text) <= width:
+        return [text.replace(TIED, " ")]
+    first, *pieces = re.findall(r" *(?:(?<=: )quorate .*|(?:`[^`]*`|[^ ])+)", text) or [""]
+    lines = [first]
+    for piece in pieces:
+        if len(lines[-1] + piece) <= width:
+            lines[-1] += piece
+        else:
+            lines.append("  " + piece.lstrip())
+    return [line.replace(TIED, " ") for line in lines]
 
 
 def table(rows: Iterable[Sequence[Cell]], look: Look, *, indent: int = 2, right: frozenset[int] = frozenset()) -> str:
