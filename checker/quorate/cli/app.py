@@ -77,8 +77,9 @@ class Verbs(click.Group):
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         width = max(map(len, VERBS))
-        for task, verbs in _BY_TASK.items():
-            with formatter.section(task):
+        with formatter.section("Commands"):  # scripts read this one section, up to the first empty line
+            for task, verbs in _BY_TASK.items():
+                formatter.write(f" {task}:\n")
                 formatter.write_dl([(name.ljust(width), verb.summary) for name, verb in verbs.items()])
 
 
