@@ -11,7 +11,7 @@ from quorate.explore.capabilities import Preserves
 from quorate.explore.vacuity import probes
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
-from quorate.interpret.witness import fault_at
+from quorate.interpret.witness import fault_in_step
 from quorate.language import ir
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.budget import UNLIMITED, Budget
@@ -103,9 +103,22 @@ class Problem:
             return False
 
     def fault_after(self, run: Sequence[State]) -> Fault | None:
-        """The undefined operation at the end of a run: in a property of the spec, or in a next step."""
-        kinds = ("invariant", "lemma", "reachable", *(("step",) if len(run) > 1 else ()))
-        return fault_at(self.interpreter, (goal.clauses for goal in self.goals if goal.kind in kinds), run)
+        """The undefined operation at the end of a run, in a formula or a step that a search evaluates there.
+
+        Outside of a constraint, a search looks only for violations. It needs `terminal` only to decide a deadlock.
+        """
+        interpreter, last, old = self.interpreter, run[-1], run[-2] if len(run) > 1 else None
+        kinds = ("invariant", "lemma", *(() if old is None else ("step",)))
+        is_explored = interpreter.is_within_constraints(last)
+        try:
+            for goal in self.goals:
+                if goal.kind in kinds or (goal.kind == "reachable" and is_explored):
+                    interpreter.holds(goal.clauses, last, old)
+            if is_explored and self.deadlock and interpreter.is_stuck(last):
+                interpreter.may_stop(last)
+        except Fault as fault:
+            return fault
+        return fault_in_step(interpreter, last) if is_explored else None
 
     def step_shows(self, subject: int, before: State, after: State) -> bool:
         """Like `shows`, for a step that a constraint may cut. So it looks at no `reachable`, and at no next step."""

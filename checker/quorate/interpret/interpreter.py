@@ -218,6 +218,13 @@ class Interpreter:
         """Whether the state is an initial state."""
         return self.machine(state).is_initial(state)
 
+    def is_within_constraints(self, state: State) -> bool:
+        """Whether all constraints of the instance are defined and true in the state."""
+        try:
+            return self.holds(self.instance.decl.constraints, state)
+        except Fault:
+            return False
+
     def world(self, state: State) -> int:
         """The number of the world that the state belongs to."""
         world: int = state[self._world]

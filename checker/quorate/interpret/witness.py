@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import PurePath
@@ -125,22 +125,10 @@ def why_stuck(interpreter: Interpreter, state: State) -> str:
     return f"a fault may never happen, so {' or '.join(faults)} is no way out" if faults else ""
 
 
-def fault_at(interpreter: Interpreter, properties: Iterable[Sequence[ir.Expr]], run: Sequence[State]) -> Fault | None:
-    """The undefined operation at the end of a run: in a property of the last state or step, or in the next step."""
-    last, old = run[-1], run[-2] if len(run) > 1 else None
-    for clauses in properties:
-        try:
-            interpreter.holds(clauses, last, old)
-        except Fault as fault:
-            return fault
-    for taken in (*interpreter.steps(last), *interpreter.steps_beyond(last)):
-        if isinstance(taken, FailedStep):
-            return _met_in(interpreter, last, taken)
-    try:
-        interpreter.may_stop(last)
-    except Fault as fault:
-        return fault
-    return None
+def fault_in_step(interpreter: Interpreter, state: State) -> Fault | None:
+    """The undefined operation in a step from the state, also in one that a constraint cuts."""
+    steps = (*interpreter.steps(state), *interpreter.steps_beyond(state))
+    return next((_met_in(interpreter, state, step) for step in steps if isinstance(step, FailedStep)), None)
 
 
 def _met_in(interpreter: Interpreter, state: State, failed: FailedStep) -> Fault:

@@ -11,7 +11,6 @@ from dataclasses import replace
 from quorate.bounds import Constraint
 from quorate.explore.answer import FAULT, Answer, Found
 from quorate.explore.problem import Problem
-from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as t
@@ -44,15 +43,5 @@ def _guarded(action: ir.ActionDecl) -> ir.ActionDecl:
 
 def is_covered(problem: Problem, found: Found) -> bool:
     """Whether a finding of the second problem is one of the first: it needs no step from outside of a constraint."""
-    interpreter, (*before, last) = problem.interpreter, found.run
-    constraints = interpreter.instance.decl.constraints
-    try:
-        if not all(interpreter.holds(constraints, state) for state in before):
-            return False
-        return (
-            found.subject != FAULT
-            or interpreter.holds(constraints, last)
-            or problem.step_shows(FAULT, before[-1], last)
-        )
-    except Fault:
-        return False
+    is_inside = all(map(problem.interpreter.is_within_constraints, found.run[:-1]))
+    return is_inside and (found.subject != FAULT or problem.shows(FAULT, found.run))

@@ -90,7 +90,9 @@ def with_smaller_ghosts(problem: Problem) -> Problem:
     if (smaller := without_unread_fields(instance.spec, problem.goals)) is None:
         return problem
     spec, goals = smaller
-    return replace(problem, interpreter=Interpreter(instantiate(spec, instance.decl)), goals=goals)
+    formulas = zip(instance.spec.initially, spec.initially, strict=True)
+    decl = replace(instance.decl, constraints=tuple(new for old, new in formulas if old in instance.decl.constraints))
+    return replace(problem, interpreter=Interpreter(instantiate(spec, decl)), goals=goals)
 
 
 def with_actions(problem: Problem, actions: tuple[ir.ActionDecl, ...]) -> Problem:
