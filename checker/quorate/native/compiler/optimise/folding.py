@@ -40,7 +40,7 @@ class _Folding:
     `values`: names whose value is as short as a name, and folded kept values. `longer`: the values of other names.
 
     `facts` follow from the tests around a node, and from earlier tests that leave if they fail. There are no facts
-    about `variables`, because these can change.
+    about `variables`, because these can change. In code that is never reached, `FALSE` is a fact.
     """
 
     values: dict[c.Name, c.Term] = field(default_factory=dict)
@@ -72,6 +72,10 @@ class _Folding:
                 changed: Any = c.rebuilt(node, self.fold)
                 self.facts = outside
                 return simplified(changed)
+            case c.Leave() | c.Return():
+                changed = c.rebuilt(node, self.fold)
+                self.facts = self.facts | {c.FALSE: True}
+                return changed
             case c.Declare(name):
                 self.variables.add(name)
                 return c.rebuilt(node, self.fold)
@@ -86,9 +90,14 @@ class _Folding:
         return node
 
     def let(self, let: c.Let) -> c.Body:
+        """The declaration, unless its value replaces the name.
+
+        After a test that always fails, a value can be outside of its type, like the content of `none`. It then keeps
+        its name, so that nothing that depends on it can move above the test.
+        """
         if isinstance(let.value, c.Block):
             return (*let.value.body, *self.let(c.Let(let.name, let.value.value)))
-        if c.is_short(let.value):
+        if c.is_short(let.value) and c.FALSE not in self.facts:
             self.values[let.name] = let.value
             return ()
         self.longer[let.name] = let.value
@@ -100,16 +109,22 @@ class _Folding:
         If the first branch always leaves, the test is false in the statements that follow.
         """
         condition = self.fold(node.condition)
-        holds, fails = self.facts | self.learned(condition, True), self.facts | self.learned(condition, False)
         if isinstance(node, c.Select):
-            return simplified(c.Select(condition, self.given(holds, node.then), self.given(fails, node.otherwise)))
-        then = self.given(holds, c.Attempt(node.then)).body
-        otherwise = self.given(fails, c.Attempt(node.otherwise)).body
+            values = self.branch(condition, True, node.then), self.branch(condition, False, node.otherwise)
+            return simplified(c.Select(condition, *values))
         if isinstance(condition, c.Constant):
-            return then if condition.value else otherwise
+            return c.rebuilt(c.Attempt(node.then if condition.value else node.otherwise), self.fold).body
+        then = self.branch(condition, True, c.Attempt(node.then)).body
+        otherwise = self.branch(condition, False, c.Attempt(node.otherwise)).body
         if then and isinstance(then[-1], c.Leave | c.Return):
-            self.facts = fails
+            self.facts = self.facts | self.learned(condition, False)
         return c.When(condition, then, otherwise)
+
+    def branch(self, condition: c.Term, holds: bool, node: Any) -> Any:
+        """A node, folded for one outcome of a test. If the outcome is certain, the facts from the node remain."""
+        if isinstance(condition, c.Constant) and bool(condition.value) is holds:
+            return self.fold(node)
+        return self.given(self.facts | self.learned(condition, holds), node)
 
     def learned(self, condition: c.Term, holds: bool) -> KnownConditions:
         """The facts that follow from a condition, or from its opposite."""
