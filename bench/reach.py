@@ -3,7 +3,7 @@
 An instance is within reach if all its invariants and step properties are decided in T, the CPU time of a plain search
 of Raft in the same run. Each time is that of a whole process with one thread and 2 GB, which loads the spec and
 compiles its models. Where the plain search decides, the last column compares this time with that of the plain search
-alone.
+alone. With `--deadlock`, the deadlock check must be decided too.
 """
 
 from __future__ import annotations
@@ -25,6 +25,8 @@ if TYPE_CHECKING:
 
 ROOT = Path(__file__).parent.parent
 KINDS = ("invariant", "step")
+WITHOUT_DEADLOCK = ("raft", "multi_paxos", "paxos_proposers")
+"""The specs for `--deadlock`, unless others are named."""
 PLAIN = ("specs/raft.spec", "-i", "three_servers_at_length", "--threads", "1", "--no-symmetry")
 WARM_UP = """import quorate
 spec = quorate.load("specs/paxos_proposers.spec")
@@ -35,7 +37,7 @@ PATIENCE = 1.2
 """The time limit of a check, as a multiple of the wall time of T."""
 
 
-def decide(name: str, engine: EngineName, seconds: float) -> None:
+def decide(name: str, engine: EngineName, seconds: float, kinds: tuple[str, ...] = KINDS) -> None:
     """Check an instance until its claims are decided. Prints the engine for each, which is null if there is none."""
     import quorate
     from quorate.support.budget import Stopped
@@ -43,20 +45,21 @@ def decide(name: str, engine: EngineName, seconds: float) -> None:
     text = (ROOT / "specs" / f"{name}.spec").read_text(encoding="utf-8")
     lines = "\n    ".join([f"{text}\ninstance measured", *INSTANCES[name].split("; ")])
     spec = quorate.loads(lines + "\n", str(ROOT / "specs" / f"{name}.spec"))
-    claims = {p.name for p in spec.typed.properties if p.kind in KINDS}
+    claims = {p.name for p in spec.typed.properties if p.kind in kinds}
+    claims |= {"Deadlock"} if "deadlock" in kinds else set()
 
     def watch(now: Progress) -> None:
         if {each.engine for each in now.decided if each.name in claims} - {"native"} and claims.isdisjoint(now.open):
             raise Stopped("time")
 
     verdict = spec.check("measured", engine=engine, timeout=seconds, memory=2 << 30, threads=1, progress=watch)
-    results = (p for p in verdict.properties if p.kind in KINDS)
+    results = (p for p in verdict.properties if p.kind in kinds)
     print(json.dumps([None if p.status is quorate.Status.UNKNOWN else verdict.source(p).engine for p in results]))
 
 
-def measured(name: str, engine: str, seconds: float, cache: Path) -> tuple[list[str | None], float]:
+def measured(name: str, engine: str, seconds: float, cache: Path, kinds: tuple[str, ...]) -> tuple[list[str | None], float]:
     """The engine that decides each claim, and the CPU time."""
-    program = f"from bench.reach import decide; decide({name!r}, {engine!r}, {seconds})"
+    program = f"from bench.reach import decide; decide({name!r}, {engine!r}, {seconds}, {kinds})"
     done = run([*python(ROOT, cache), "-c", program], ROOT)
     return json.loads(done.output.splitlines()[-1]), done.cpu
 
@@ -64,7 +67,10 @@ def measured(name: str, engine: str, seconds: float, cache: Path) -> tuple[list[
 @click.command(help=__doc__)
 @click.argument("names", nargs=-1, type=click.Choice(list(INSTANCES)))
 @click.option("--unit", type=float, metavar="SECONDS", help="Take this as T, instead of measuring it.")
-def main(names: tuple[str, ...], unit: float | None) -> None:
+@click.option("--deadlock", is_flag=True, help="Also wait for the deadlock check.")
+def main(names: tuple[str, ...], unit: float | None, deadlock: bool) -> None:
+    kinds = (*KINDS, "deadlock") if deadlock else KINDS
+    names = names or (WITHOUT_DEADLOCK if deadlock else tuple(INSTANCES))
     with tempfile.TemporaryDirectory() as scratch:
         cache = Path(scratch) / "cache"
         run([*python(ROOT, cache), "-c", WARM_UP], ROOT)
@@ -76,16 +82,16 @@ def main(names: tuple[str, ...], unit: float | None) -> None:
             limit = PATIENCE * unit
         print(f"T = {unit:.1f} s\n\n{'spec':24} {'decided':>8} {'engine':>8} {'CPU s':>6} {'/ T':>5} {'/ plain':>7}")
         within = 0
-        for name in names or INSTANCES:
-            engines, cpu = measured(name, "auto", limit, cache)
+        for name in names:
+            engines, cpu = measured(name, "auto", limit, cache, kinds)
             decided = [engine for engine in engines if engine]
             within += decided == engines and cpu <= unit
             by, ratio = "+".join(sorted(set(decided))), ""
             if by == "native" and decided == engines:
-                ratio = f"{cpu / measured(name, 'native', limit, alone)[1]:.2f}"
+                ratio = f"{cpu / measured(name, 'native', limit, alone, kinds)[1]:.2f}"
             count = f"{len(decided)} of {len(engines)}"
             print(f"{name:24} {count:>8} {by:>8} {cpu:6.1f} {cpu / unit:5.2f} {ratio:>7}", flush=True)
-        print(f"\n{within} of {len(names or INSTANCES)} are decided within T")
+        print(f"\n{within} of {len(names)} are decided within T")
 
 
 if __name__ == "__main__":
