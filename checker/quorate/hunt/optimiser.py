@@ -9,11 +9,11 @@ from quorate.native.engine import SECONDS_PER_CHARACTER
 from quorate.native.walks.walker import Walker
 from quorate.support.budget import Stopwatch
 
-PATIENCE = 4
-"""The processor time before the compiler starts, as a multiple of its own. It saves at most half of a step's time."""
+PATIENCE = 15
+"""The processor time before the compiler starts, as a multiple of its own. It saves only 10 to 25 % of a step."""
 
-LEAST_SECONDS = 4.0
-"""Most hunts that find something are over by then."""
+LEAST_SECONDS = 15.0
+"""The same for a small model, for which the compiler still needs about a second."""
 
 
 class Optimiser:
