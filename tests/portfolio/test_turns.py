@@ -220,6 +220,25 @@ def test_the_members_get_more_time_while_the_plain_search_grows():
     assert policy.share(Progress(1000, 0, 10**6, 1000, 0.0)) == policy.most
 
 
+def test_a_plain_search_that_is_far_from_its_end_optimises_late():
+    policy, near, far = Policy(), Progress(900, 0, 20, 10, 0.0), Progress(900, 0, 20, 600, 0.0)
+    assert policy.may_optimise(1, near) and not policy.may_optimise(1, far)
+    assert policy.may_optimise(policy.unoptimised, far)
+
+
+def test_the_plain_search_may_optimise_when_the_members_have_given_up():
+    allowed, now = [], Progress(1, 0, 0, 0, 0.0)
+
+    def explore(problem, options, progress):
+        allowed.append(options.may_optimise(now))
+        progress(now)
+        allowed.append(options.may_optimise(now))
+        return INTERPRETER.answer(problem, options, None)
+
+    verdict(members=(FINDS,), plain=replace(INTERPRETER, explore=explore))
+    assert allowed == [False, True]
+
+
 def test_a_member_that_is_near_its_end_has_more_weight():
     policy = Policy()
     weights = [policy.weight(REDUCED, policy.trial, Progress(900, 0, 0, n, 0.0)) for n in (900, 600, 450, 300, 1)]

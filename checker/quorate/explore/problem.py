@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Literal
 
 from quorate.explore.answer import DEADLOCK, FAULT
 from quorate.explore.capabilities import Preserves
+from quorate.explore.progress import Progress
 from quorate.explore.vacuity import probes
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
@@ -165,6 +166,8 @@ class Options:
     symmetry: bool | None = None
     hash_compact: bool = False
     states: int | None = None
+    may_optimise: Callable[[Progress], bool] | None = None
+    """Whether a long search that has come this far may start to compile faster code. With None, it always may."""
 
 
 def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) -> Problem:

@@ -92,7 +92,8 @@ def explore(
                 library, better = libraries(work)
         except STOPS as stop:
             return replace(nothing(problem, End.by(stop)), seconds=clock.seconds)
-        answer = (searcher or _search)(problem, options, program, library, SearchWatch(progress, clock, better))
+        watch = SearchWatch(progress, clock, better, options.may_optimise)
+        answer = (searcher or _search)(problem, options, program, library, watch)
         if answer is not None:
             unreduced = program.unreduced if options.symmetry else ()
             notes = (*answer.notes, *unreduced, *program.unoptimised, *compiler_notes())
@@ -118,25 +119,34 @@ class SearchWatch:
     progress: Callable[[Progress], None] | None
     clock: Stopwatch
     better: Work | None
+    may_optimise: Callable[[Progress], bool] | None = None
     compilation: Compilation | None = None
     paused: float = 0.0
     """The seconds in which the search has waited for `progress`."""
 
-    def report(self, search: Search) -> None:
+    def _now(self, search: Search) -> Progress:
         counts = search.counts()
+        waiting, seconds = counts.states - counts.expanded, self.clock.seconds
+        now = Progress(counts.states, counts.transitions, counts.depth, waiting, seconds, found=search.found())
+        return replace(now, growth=Growth(search.levels(LEVELS), counts.seconds, counts.bytes))
+
+    def report(self, search: Search) -> None:
         if self.progress is not None and not search.stopped:
-            waiting, seconds = counts.states - counts.expanded, self.clock.seconds
-            now = Progress(counts.states, counts.transitions, counts.depth, waiting, seconds, found=search.found())
+            pause = Stopwatch()
             try:
                 search.pause(True)  # the callback may give the processors to another engine
-                self.progress(replace(now, growth=Growth(search.levels(LEVELS), counts.seconds, counts.bytes)))
+                self.progress(self._now(search))
             finally:
                 search.pause(False)
-                self.paused += self.clock.seconds - seconds
+                self.paused += pause.seconds
+
+    def _is_due(self, search: Search, better: Work) -> bool:
+        has_waited = search.counts().seconds - self.paused > _patience(len(better.source))
+        return has_waited and (self.may_optimise is None or self.may_optimise(self._now(search)))
 
     def look(self, search: Search) -> None:
         self.report(search)
-        if self.better is not None and search.counts().seconds - self.paused > _patience(len(self.better.source)):
+        if self.better is not None and self._is_due(search, self.better):
             with suppress(BuildError):  # the current code is also correct, only slower
                 self.compilation = Compilation(self.better)
             self.better = None

@@ -33,6 +33,8 @@ class Policy:
     fraction: float = 0.2
     most: float = 9.0
     """The members together never get more than this multiple of the time of the plain search."""
+    unoptimised: float = 10.0
+    """The most processor seconds for which the plain search goes without faster code; see `may_optimise`."""
     bias: float = 8.0
     """The most factor by which the weight of a member differs from 1. So none is ever left without time."""
     trial: float = 4.0
@@ -62,6 +64,13 @@ class Policy:
         ahead = 0.0 if now.growth is None else states_ahead(now.growth.levels, now.depth, Options())
         factor = max(exp(min(log(growth) * now.depth / 4, 10)), ahead / max(1, now.states))
         return min(self.most, self.fraction * factor)
+
+    def may_optimise(self, seconds: float, now: Progress) -> bool:
+        """Whether a plain search that has come this far in these processor seconds may compile faster code.
+
+        The compiler takes several seconds. They seldom pay while the members get more time than the search itself.
+        """
+        return self.share(now) <= 1 or seconds >= self.unoptimised
 
     def weight(self, member: Member, seconds: float, now: Progress | None) -> float:
         """The weight of a member that has come this far in these seconds.

@@ -84,12 +84,16 @@ class _Turns:
                 note(subject, "native", found=True)
             self._pause(now)
 
-        answer = self.plain.answer(problem, options, report)
+        answer = self.plain.answer(problem, replace(options, may_optimise=self._may_optimise), report)
         if problem.whole and answer.end is End.COMPLETE and (outside := left_out(problem, options)).end is End.COMPLETE:
             found = {each.subject for each in (*answer.found, *outside.found)}
             for subject in names if FAULT not in found else ():
                 note(subject, answer.engine, found=subject in found)
         return answer
+
+    def _may_optimise(self, now: Progress) -> bool:
+        is_alone = all(seat.has_given_up for seat in self.team.seats)
+        return is_alone or self.team.policy.may_optimise(self.clock.processor_seconds, now)
 
     def _pause(self, now: Progress) -> None:
         """Give the members the time that is due to them. Raises Stopped if the plain search is no longer needed."""
