@@ -57,7 +57,9 @@ def decide(name: str, engine: EngineName, seconds: float, kinds: tuple[str, ...]
     print(json.dumps([None if p.status is quorate.Status.UNKNOWN else verdict.source(p).engine for p in results]))
 
 
-def measured(name: str, engine: str, seconds: float, cache: Path, kinds: tuple[str, ...]) -> tuple[list[str | None], float]:
+def measured(
+    name: str, engine: str, seconds: float, cache: Path, kinds: tuple[str, ...]
+) -> tuple[list[str | None], float]:
     """The engine that decides each claim, and the CPU time."""
     program = f"from bench.reach import decide; decide({name!r}, {engine!r}, {seconds}, {kinds})"
     done = run([*python(ROOT, cache), "-c", program], ROOT)

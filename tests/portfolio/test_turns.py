@@ -239,6 +239,17 @@ def test_the_plain_search_may_optimise_when_the_members_have_given_up():
     assert allowed == [False, True]
 
 
+def test_a_member_has_worked_only_while_it_had_a_processor():
+    attempt = AtOnce(None)
+    attempt.pulse = Pulse(processor_seconds=2.0)
+    seat, worked = team.Seat(REDUCED, seconds=5.0), []
+    for _ in range(3):
+        seat.attempt = attempt
+        worked.append(seat.worked)
+        seat.close()
+    assert worked == [2.0, 4.0, 5.0]
+
+
 def test_a_member_that_is_near_its_end_has_more_weight():
     policy = Policy()
     weights = [policy.weight(REDUCED, policy.trial, Progress(900, 0, 0, n, 0.0)) for n in (900, 600, 450, 300, 1)]

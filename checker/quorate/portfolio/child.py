@@ -52,7 +52,7 @@ class _Work:
         """Send pulses and then the end. Afterwards, or if the parent is gone, end the whole group."""
         try:
             while self.end is None and not select.select([sys.stdin], [], [], _EVERY)[0]:
-                _send(Pulse(memory_used(), self.progress))
+                _send(Pulse(memory_used(), self.progress, sum(os.times()[:4])))
             if self.end is not None:
                 _send(self.end)
         finally:

@@ -6,7 +6,7 @@ from collections.abc import Collection
 from dataclasses import dataclass, field, replace
 
 from quorate.language import ir
-from quorate.portfolio.attempt import Attempt, NoVerdict
+from quorate.portfolio.attempt import Attempt, NoVerdict, Pulse
 from quorate.portfolio.members import Member, Question
 from quorate.portfolio.merge import Results
 from quorate.portfolio.policy import Policy
@@ -19,10 +19,12 @@ class Seat:
     """A member with the `seconds` that it has had, and its current attempt on some `names`.
 
     `charged` has the seconds of each turn, divided by the weight of the member. The one with the least is next.
+    `processor_seconds` are those of the attempts that have ended.
     """
 
     member: Member
     seconds: float = 0.0
+    processor_seconds: float = 0.0
     charged: float = 0.0
     attempt: Attempt | None = None
     names: tuple[str, ...] = ()
@@ -31,10 +33,20 @@ class Seat:
     lacks_memory: bool = False
 
     @property
+    def pulse(self) -> Pulse:
+        return Pulse() if self.attempt is None else self.attempt.pulse
+
+    @property
     def memory(self) -> int:
-        return 0 if self.attempt is None else self.attempt.pulse.memory
+        return self.pulse.memory
+
+    @property
+    def worked(self) -> float:
+        """The `seconds`, as far as the member has had a processor. On a busy machine, they are fewer."""
+        return min(self.seconds, self.processor_seconds + self.pulse.processor_seconds)
 
     def close(self) -> None:
+        self.processor_seconds += self.pulse.processor_seconds
         attempt, self.attempt = self.attempt, None
         if attempt is not None:
             attempt.close()
@@ -83,8 +95,7 @@ class Team:
             end = NoVerdict(f"it cannot be started: {error}")
         finally:
             seat.seconds += clock.seconds
-            now = seat.attempt.pulse.progress if seat.attempt else None
-            seat.charged += clock.seconds / self.policy.weight(seat.member, seat.seconds, now)
+            seat.charged += clock.seconds / self.policy.weight(seat.member, seat.worked, seat.pulse.progress)
         if isinstance(end, NoVerdict) and end.error:
             self.notes.append(f"the engine `{seat.member.name}` failed: {end.error}")
         if end is not None:

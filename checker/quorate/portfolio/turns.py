@@ -136,8 +136,8 @@ class _Turns:
                 return
             self.team.give_turn(ready[0], self._open(), self.team.policy.turn)
             shown = min(ready, key=self.team.seats.index)
-            now = shown.attempt.pulse.progress if shown.attempt else None
-            self._report(replace(now or Progress(0, 0, 0, 0, 0.0), stage=f"engine {shown.member.name}"))
+            now = shown.pulse.progress or Progress(0, 0, 0, 0, 0.0)
+            self._report(replace(now, stage=f"engine {shown.member.name}"))
 
     # --- the state of the properties ----------------------------------------------------------------
 
