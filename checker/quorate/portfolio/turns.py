@@ -84,12 +84,16 @@ class _Turns:
                 note(subject, "native", found=True)
             self._pause(now)
 
-        answer = self.plain.answer(problem, options, report)
+        answer = self.plain.answer(problem, replace(options, may_optimise=self._may_optimise), report)
         if problem.whole and answer.end is End.COMPLETE and (outside := left_out(problem, options)).end is End.COMPLETE:
             found = {each.subject for each in (*answer.found, *outside.found)}
             for subject in names if FAULT not in found else ():
                 note(subject, answer.engine, found=subject in found)
         return answer
+
+    def _may_optimise(self, now: Progress) -> bool:
+        is_alone = all(seat.has_given_up for seat in self.team.seats)
+        return is_alone or self.team.policy.may_optimise(self.clock.processor_seconds, now)
 
     def _pause(self, now: Progress) -> None:
         """Give the members the time that is due to them. Raises Stopped if the plain search is no longer needed."""
@@ -132,8 +136,8 @@ class _Turns:
                 return
             self.team.give_turn(ready[0], self._open(), self.team.policy.turn)
             shown = min(ready, key=self.team.seats.index)
-            now = shown.attempt.pulse.progress if shown.attempt else None
-            self._report(replace(now or Progress(0, 0, 0, 0, 0.0), stage=f"engine {shown.member.name}"))
+            now = shown.pulse.progress or Progress(0, 0, 0, 0, 0.0)
+            self._report(replace(now, stage=f"engine {shown.member.name}"))
 
     # --- the state of the properties ----------------------------------------------------------------
 
