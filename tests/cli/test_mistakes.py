@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import sys
 from pathlib import Path
 
 import pytest
@@ -91,12 +92,13 @@ def test_a_misspelt_node_is_shown_with_its_line(quorate):
     assert re.findall(r"`(\w+)` first occurs here\n --> t.ndjson:(\d)", printed) == [("main", "1"), ("Main", "3")]
 
 
-@pytest.mark.parametrize(("line", "limit"), [(" extends", "100 bases"), ("\nrefinement R of", "50 abstract specs")])
-def test_a_long_chain_of_files_has_a_stated_limit(quorate, line, limit):
-    for i in range(110):
+@pytest.mark.slow
+@pytest.mark.parametrize("line", [" extends", "\nrefinement R of"])
+def test_a_long_chain_of_files_has_a_stated_limit(quorate, line):
+    for i in range(sys.getrecursionlimit()):
         Path(f"s{i}.spec").write_text(f"spec S{i}{line} s{i + 1}\n")
     code, printed = quorate("lint", "s0.spec")
-    assert code == 2 and f"the limit is {limit}" in printed
+    assert code == 2 and f"too long: the limit is {sys.getrecursionlimit():,}" in printed
 
 
 def test_a_size_has_a_stated_limit(quorate):

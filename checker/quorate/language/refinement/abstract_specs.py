@@ -11,8 +11,7 @@ from quorate.language import ir
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import Reader, base_file
 from quorate.source import Diagnostic, Severity, Source, SpecError
-
-_LONGEST_CHAIN = 50
+from quorate.support.nesting import stack_limit
 
 
 def abstract_specs(
@@ -39,9 +38,6 @@ def _loaded(word: s.Word, refining: Sequence[Source], read: Reader, load: Callab
         around = " refines ".join(f"`{Path(source.name).stem}`" for source in refining)
         hint = f"{around} refines `{word.text}`: remove one of these refinements"
         raise SpecError([Diagnostic("Q0460", f"`{word.text}` refines itself", word.span, hint)])
-    if len(refining) > _LONGEST_CHAIN:
-        message = f"the chain of refinements is too long: the limit is {_LONGEST_CHAIN} abstract specs"
-        raise SpecError([Diagnostic("Q0460", message, word.span, "refine a later spec of the chain directly")])
     try:
         source = read(name)
     except SpecError as error:
@@ -51,6 +47,11 @@ def _loaded(word: s.Word, refining: Sequence[Source], read: Reader, load: Callab
         raise SpecError([Diagnostic("Q0460", message, word.span, hint) for message in messages]) from None
     try:
         return load(source)
+    except RecursionError:
+        if len(refining) > 1:
+            raise
+        message = f"the chain of refinements is too long: {stack_limit()}"
+        raise SpecError([Diagnostic("Q0460", message, word.span, "refine a later spec of it directly")]) from None
     except SpecError as error:
         note = ("the file is refined here", word.span)
         raise SpecError([replace(each, notes=(*each.notes, note)) for each in error.diagnostics]) from None

@@ -25,11 +25,10 @@ from quorate.language.syntax.parser import parse, parse_head, parse_refinements,
 from quorate.language.syntax.visible_names import VisibleNames
 from quorate.source import SUFFIXES, Diagnostic, Severity, Source, Span, SpecError, has_spec_suffix, most_similar
 from quorate.support.frozen import frozen
+from quorate.support.nesting import stack_limit
 
 Reader: TypeAlias = Callable[[str], Source]
 """Returns the text of a file. Raises SpecError if the file cannot be read."""
-
-_LONGEST_CHAIN = 100
 
 
 def sources(path: str | PathLike[str]) -> tuple[Source, ...]:
@@ -67,7 +66,13 @@ def _in_order(before: list[Source], read: Reader, known: dict[str, list[Source]]
     for word in head.extends.bases if head is not None and head.extends is not None else ():
         base = _base(word, before, read)
         if base.name not in known:
-            known[base.name] = _in_order([*before, base], read, known)
+            try:
+                known[base.name] = _in_order([*before, base], read, known)
+            except RecursionError:
+                if len(before) > 1:
+                    raise
+                message = f"the chain of `extends` is too long: {stack_limit()}"
+                raise SpecError([Diagnostic("Q0215", message, word.span, "merge some of these files")]) from None
         found += [source for source in known[base.name] if source.name not in [other.name for other in found]]
     return [*found, before[-1]]
 
@@ -79,9 +84,6 @@ def _base(word: s.Word, before: list[Source], read: Reader) -> Source:
         around = " extends ".join(f"`{Path(source.name).stem}`" for source in before)
         hint = f"{around} extends `{word.text}`: remove one of these `extends`"
         raise SpecError([Diagnostic("Q0215", f"`{word.text}` extends itself through other specs", word.span, hint)])
-    if len(before) > _LONGEST_CHAIN:
-        message = f"the chain of `extends` is too long: the limit is {_LONGEST_CHAIN} bases"
-        raise SpecError([Diagnostic("Q0215", message, word.span, "merge some of these files")])
     try:
         return read(name)
     except SpecError as error:
