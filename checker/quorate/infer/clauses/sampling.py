@@ -11,8 +11,10 @@ from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed, pack
 from quorate.infer.clauses.core import LANES, CSampling, core
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter
+from quorate.language import ir
+from quorate.language.constructs.allowlist import Allowlist, named
 from quorate.native.compiler.state_packing import Layout
-from quorate.native.walks.walker import Walker, first_room
+from quorate.native.walks.walker import ALLOWED, Walker, first_room
 
 MOST_STARTS = 512
 """If there are more initial states, walks begin in a sample of them. The interpreter lists them slowly."""
@@ -21,6 +23,12 @@ _EMPTIEST_PART, _EMPTY_ONE_IN = 16, 5
 
 MOST_BYTES = 1 << 24
 """Of the packed states that are added at once. Their tables are about ten times as large."""
+
+
+class _ProofWalker(Walker):
+    """It also accepts the network that proofs have for synchronous rounds."""
+
+    ALLOWED = Allowlist("the sample", ALLOWED.constructs | named(ir.Network, kind="round"))
 
 
 class InstanceSample:
@@ -32,7 +40,7 @@ class InstanceSample:
         starts = interpreter.few_initial(MOST_STARTS)
         starts = interpreter.some_initial(MOST_STARTS, chance) if starts is None else starts
         problem = Problem(interpreter)
-        self._walker = Walker.compiled(problem, first_room(instance.spec), starts)
+        self._walker = _ProofWalker.compiled(problem, first_room(instance.spec), starts)
         program = self._walker.program
         self._size = 8 * program.layout.state_words
         self._packing = packing_of(circuit.tables, instance, program.layout)
