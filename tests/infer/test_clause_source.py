@@ -175,6 +175,11 @@ def test_variables_that_clauses_cannot_mention_are_named():
     assert circuit_of(text).tables.left_out == ["linked"]
 
 
+def test_definitions_that_clauses_cannot_call_are_named():
+    text = LOCK + "define held = sum n in Node: if holds[n] then 1 else 0\n"
+    assert ClauseGrammar(circuit_of(text).gates).left_out == ["held"]
+
+
 def test_instances_are_as_large_as_the_assumptions_allow_and_satisfy_them():
     instance = next(small_instances(circuit_of(RING), random.Random(0)))
     assert dict(instance.decl.sizes) == {"Node": 3, "Keeper": 1}  # `beyond` has 2^27 values

@@ -7,6 +7,8 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from quorate.infer import repair as repairing
+from quorate.infer import verifier
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions
 from quorate.language.load import load_source
@@ -16,7 +18,7 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Source
 from quorate.verdict import Assurance, Status
 
-from bench.inference import Deletion, drawn
+from bench.inference import PROTOCOLS, Deletion, drawn, raft_part
 from tests.catalogue import one_in, sample
 from tests.mutants import MUTANTS, load_mutant
 
@@ -162,6 +164,57 @@ def test_lemmas_show_that_steps_are_defined_and_in_range() -> None:
     before = prove(load_source(Source("test.spec", PARTIAL)).spec, OPTIONS.proof)
     assert {o.kind for o in before.obligations if o.status is Status.VIOLATED} == {"defined", "range"}
     proved_text(repaired(PARTIAL))
+
+
+def test_an_invariant_that_the_lemmas_imply_is_derived_from_them():
+    found = repaired(STAGES.replace("lemma SecondIsLate\n    b => a\n", ""))
+    assert "proof InOrder\n    from BMeansA, ThirdIsLate" in proved_text(found)
+
+
+def test_new_lemmas_are_proved_again_from_an_empty_cache_with_other_seeds(monkeypatch):
+    calls = []
+
+    def recorded(spec, options, progress, hints):
+        calls.append((options.seed, set(options.only), hints))
+        return prove(spec, options, progress, hints)
+
+    monkeypatch.setattr(verifier, "prove", recorded)
+    found = repaired(LOCK)
+    names = {"Exclusive", *found.patch.names}
+    assert [call[:2] for call in calls[-3:]] == [(0, set()), (1, names), (2, names)]
+    assert len({id(hints) for *_, hints in calls[-3:]}) == 3
+    assert not any("not repeated" in note for note in found.verdict.notes)
+
+
+@pytest.mark.slow
+def test_a_proof_that_fails_with_another_seed_has_a_note(monkeypatch):
+    def unlucky(spec, options, progress, hints):
+        found = prove(spec, options, progress, hints)
+        undecided = tuple(replace(o, status=Status.UNKNOWN) for o in found.obligations)
+        return replace(found, obligations=undecided) if options.seed else found
+
+    monkeypatch.setattr(verifier, "prove", unlucky)
+    found = repaired(LOCK)
+    assert proved_text(found) and sum("not repeated" in note for note in found.verdict.notes) == 1
+
+
+@pytest.mark.slow
+def test_a_search_that_stalls_starts_again(monkeypatch):
+    monkeypatch.setattr(repairing, "_ATTEMPTS", (repairing.Attempt(0, 1, 0), *repairing._ATTEMPTS))
+    assert "lemma" in proved_text(repaired((PROTOCOLS / "sharded_kv.spec").read_text()))
+
+
+@pytest.mark.slow
+@pytest.mark.optimised
+@pytest.mark.parametrize("name", ["flexible_paxos", "learning_switch_quad"])
+def test_two_kinds_of_quorums_and_four_variables_of_a_sort_get_their_lemmas(name):
+    assert "lemma" in proved_text(repaired((PROTOCOLS / f"{name}.spec").read_text()))
+
+
+@pytest.mark.slow
+@pytest.mark.optimised
+def test_election_safety_of_raft_is_proved_from_nothing():
+    assert "exists q in Majority" in proved_text(repaired(raft_part("election").text))
 
 
 def test_a_search_without_time_claims_nothing() -> None:

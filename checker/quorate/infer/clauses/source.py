@@ -196,7 +196,7 @@ class ClauseSource:
             if any(block.violations(gate)):
                 blocks.insert(0, blocks.pop(number))  # similar formulas fail in the same states
                 return False
-        return self._vocabulary.can_quote(formula)
+        return self._vocabulary.can_write(formula)
 
     def _gate(self, conjecture: Conjecture) -> int | None:
         if conjecture not in self._gates:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
@@ -19,6 +20,7 @@ from quorate.infer.clauses.wiring import Wiring
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.formula_printer import FormulaPrinter
 from quorate.language.ir import build
 from quorate.language.traverse import free, freshened, substitute, subterms
 from quorate.support.frozen import frozen_by_identity
@@ -88,8 +90,13 @@ class ClauseGrammar:
         self.templates = sorted(self._templates((), 0, self._operators.variables), key=lambda each: each.cost)
         self._wired.clear()
 
-    def can_quote(self, expr: ir.Expr) -> bool:
-        return self._operators.can_quote(expr)
+    def can_write(self, formula: ir.Expr) -> bool:
+        """Whether a lemma can say this. A step can compute what a formula has no syntax for."""
+        try:
+            FormulaPrinter(self._gates.spec, defaultdict(str)).text(formula)
+        except TypeError:
+            return False
+        return self._operators.can_quote(formula)
 
     def domain(self, type_: ty.Type) -> int:
         """The domain of a variable."""
