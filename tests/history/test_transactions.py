@@ -108,6 +108,8 @@ def test_the_weak_levels_allow_more(text: str, committed: str, atomic: str) -> N
         ("a=1, a?2", "garbage-read"),
         ("a+1 fail, a?11", "duplicate-elements"),
         ("a+1 fail, a?1, a+2 info, a?2, a+3, a?3", ""),
+        ("a+1, a+2 info, a?12, a?21", "incompatible-order"),
+        ("a+1 a+2 fail, a?21", "incompatible-order"),
         ("a=2 a=3, a?2", ""),
         ("a=1 b?2, b=2 a?1", ""),
     ],
@@ -179,9 +181,20 @@ def fits_dirty(order: Sequence[Transaction], dirty: set[KeyAccess], lists: bool)
     return all(fits(at, t, a) for at, (t, a) in enumerate(whole) if a.is_read)
 
 
+def has_one_order(history: Sequence[Transaction], key: Hashable) -> bool:
+    """Whether all reads of a list and all appends to it can be merged."""
+    rest = [a.value for t in history if t.outcome == "ok" for a in t.accesses if a.is_read and a.key == key]
+    rest += [value_after(t.accesses, key, True) for t in history]
+    while first := {each[0] for each in rest if each} - {value for each in rest for value in each[1:]}:
+        rest = [[value for value in each if value not in first] for each in rest]
+    return not any(rest)
+
+
 def is_possible(history: Sequence[Transaction], lists: bool, level: str) -> bool:
     """Try each order of commits, and for each transaction each earlier state as its snapshot."""
     if level == "read-uncommitted":
+        if lists and not all(has_one_order(history, a.key) for t in history for a in t.accesses):
+            return False
         dirty = {a for t in history if t.outcome != "ok" for a in t.accesses}
         return any(fits_dirty(order, dirty, lists) for order in permutations(t for t in history if t.outcome == "ok"))
 

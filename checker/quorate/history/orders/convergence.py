@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from quorate.history.objects.base import is_answer
-from quorate.history.objects.counter import number_of
+from quorate.history.objects.counter import number_of, only_grows
 from quorate.history.objects.sets import GrowingSet, elements_of
 from quorate.history.operations import Inconsistency, Operation, unwritten
 from quorate.history.undecided import NotDecidable
@@ -42,25 +42,28 @@ def of_counter(operations: Sequence[Operation], initial: int, budget: Budget) ->
     """A last read that is not the sum of all completed adds and some unknown ones. Raises NotDecidable and Stopped."""
     last = _last_reads(operations)
     certain = initial + sum(number_of(o) for o in operations if o.f == "add" and o.known)
+    unknown = sorted((o for o in operations if o.f == "add" and not o.known), key=lambda o: -o.begin)
     sums = {certain}
-    for amount in (number_of(o) for o in operations if o.f == "add" and not o.known):
-        budget.check_time()
-        sums |= {each + amount for each in sums}
-    for read in last:
+    for read in sorted(last, key=lambda o: o.end or 0):
+        while read.result not in sums and unknown and not read.precedes(unknown[-1]):
+            budget.check_time()
+            amount = number_of(unknown.pop())
+            sums |= {each + amount for each in sums}
         if read.result not in sums:
             message = f"the last read of a client gives {read.result}, but the completed adds give {certain}"
             return Inconsistency(message, (read,))
-    if len({read.result for read in last}) > 1:
+    is_behind = only_grows(operations) and any(number_of(o) > number_of(last[0]) for o in filter(is_answer, operations))
+    if is_behind or len({read.result for read in last}) > 1:
         raise NotDecidable(_UNSETTLED)
     return None
 
 
 def _last_reads(operations: Sequence[Operation]) -> list[Operation]:
-    """The reads with which clients end after the last completed add. Raises NotDecidable if there are none."""
+    """The last answered read of each client after the last completed add. Raises NotDecidable if there are none."""
     over = max((o.end for o in operations if o.f == "add" and o.end is not None), default=None)
     if over is None:
         raise NotDecidable("no add succeeded")
-    reads = [o for o in {o.process: o for o in operations}.values() if is_answer(o) and o.begin > over]
+    reads = list({o.process: o for o in operations if is_answer(o) and o.begin > over}.values())
     if not reads:
-        raise NotDecidable("no client ends with a read after the last add")
+        raise NotDecidable("no client reads after the last add")
     return reads

@@ -2,9 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
+from graphlib import CycleError, TopologicalSorter
+from itertools import pairwise
 
+from quorate.history.transactions.dependencies import FoundAnomaly
 from quorate.history.transactions.reading import KeyAccess, Transaction
+from quorate.history.values import shown
+
+
+def reordered_elements(transactions: Sequence[Transaction]) -> list[FoundAnomaly]:
+    """Elements of a list that have no single order. A rollback removes elements, but does not move the others."""
+    order: TopologicalSorter[tuple[Hashable, Hashable]] = TopologicalSorter()
+    witnesses = {}
+    for number, t in enumerate(transactions):
+        lists = [(a.key, a.value) for a in t.accesses if a.is_read and t.outcome == "ok"]
+        keys = dict.fromkeys(a.key for a in t.accesses)
+        lists += [(key, [a.value for a in t.accesses if a.key == key and not a.is_read]) for key in keys]
+        for pair in (pair for key, values in lists for pair in pairwise((key, value) for value in values)):
+            if pair not in witnesses:
+                witnesses[pair] = number
+                order.add(pair[1], pair[0])
+    try:
+        order.prepare()
+    except CycleError as error:
+        cycle = error.args[1]
+        text = f"the elements {shown(tuple(value for _, value in cycle[1:]))} have no single order"
+        return [FoundAnomaly("incompatible-order", tuple(sorted({witnesses[pair] for pair in pairwise(cycle)})), text)]
+    return []
 
 
 def without_rollbacks(transactions: Sequence[Transaction], lists: bool) -> list[Transaction]:
