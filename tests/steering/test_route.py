@@ -272,3 +272,9 @@ def test_waypoints_in_a_file_keep_their_lines(command, tmp_path):
 def test_options_that_cannot_be_steered_are_refused(command, option):
     code, text = command("check", "grid.spec", "--via", "true", *option)
     assert code == 2 and "Q0713" in text
+
+
+def test_a_waypoint_need_not_be_defined_outside_of_a_constraint():
+    text = "spec S\nstate x: 0..3 = 0\naction go\n    x := x + 1\ninvariant D\n    4 / (2 - x) > 0\n"
+    spec = quorate.loads(text + "instance i\n    constraint x <= 1\n")
+    assert [p.name for p in spec.check(via=["4 / (2 - x) == 7"], engine="interpreter").violations] == ["Undefined"]

@@ -194,7 +194,8 @@ def _findings(question: Problem, run: _Run, subjects: Iterable[int]) -> dict[int
 def _check_defined(interpreter: Interpreter, waypoint: Goal, state: State) -> None:
     """Raises SpecError if a waypoint is undefined in a state, which is not an error of the spec."""
     try:
-        interpreter.holds(waypoint.clauses, state)
+        if interpreter.is_within_constraints(state):
+            interpreter.holds(waypoint.clauses, state)
     except Fault as fault:
         message = f"{waypoint.name} is undefined in a state on the way: {fault.message}"
         hint = "begin the waypoint with a condition that excludes this case, such as `x != none and`"
