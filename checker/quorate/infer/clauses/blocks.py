@@ -92,14 +92,15 @@ def packed(layout: Layout, values: Iterable[Value]) -> bytes:
     return layout.encode(values).ljust(8 * layout.state_words, b"\0")
 
 
-def packed_state(tables: Tables, instance: Instance, state: State) -> tuple[CPacking, bytes]:
-    """One state of the interpreter, as a block is made of it."""
+def packed_state(tables: Tables, instance: Instance, state: State, *others: State) -> tuple[CPacking, bytes]:
+    """States of the interpreter in one world, as a block is made of them."""
     world = instance.worlds[state[-1]]
     alone = Instance(instance.spec, instance.decl, (world,), instance.open)
-    values = {v.name: value for v, value in zip(instance.spec.variables, state, strict=False) if v.name in tables.roots}
-    shapes = sh.Shapes(world.domains, max(1, *map(_most_items, values.values()), 1))
-    layout = lay_out((name, shapes.of(tables.roots[name].type)) for name in values)
-    return packing_of(tables, alone, layout), packed(layout, values.values())
+    names = {i: v.name for i, v in enumerate(instance.spec.variables) if v.name in tables.roots}
+    rows = tuple(tuple(each[i] for i in names) for each in (state, *others))
+    shapes = sh.Shapes(world.domains, max(1, _most_items(rows)))
+    layout = lay_out((name, shapes.of(tables.roots[name].type)) for name in names.values())
+    return packing_of(tables, alone, layout), b"".join(packed(layout, row) for row in rows)
 
 
 def _most_items(value: Value) -> int:

@@ -5,21 +5,26 @@ from __future__ import annotations
 import ctypes
 import random
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 
 from quorate.explore.problem import Problem
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed, packing_of
 from quorate.infer.clauses.core import LANES, CSampling, core
+from quorate.interpret.evaluation_errors import CutOff, Fault
 from quorate.interpret.instance import Instance
-from quorate.interpret.interpreter import Interpreter
+from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.language.constructs.allowlist import Allowlist, named
 from quorate.native.compiler.state_packing import Layout
 from quorate.native.walks.walker import ALLOWED, Walker, first_room
+from quorate.source import SpecError
 
 MOST_STARTS = 512
 """If there are more initial states, walks begin in a sample of them. The interpreter lists them slowly."""
 _EMPTIEST_PART, _EMPTY_ONE_IN = 16, 5
 """Every fifth mutated state comes from the emptiest sixteenth, since full states seldom violate "something exists"."""
+
+_INTERPRETED = 48  # states; they must fit into one block
 
 MOST_BYTES = 1 << 24
 """Of the packed states that are added at once. Their tables are about ten times as large."""
@@ -92,6 +97,19 @@ class InstanceSample:
         new = [self._states[self._size * i : self._size * (i + 1)] for i in numbers]
         groups = (b"".join(new[i : i + LANES]) for i in range(0, len(new), LANES))
         return [StateBlock(self._circuit, self._packing, group) for group in groups]
+
+
+def interpreted_sample(instance: Instance, chance: random.Random) -> list[State]:
+    """A few reachable states of an instance that is not worth compiling, from a random depth-first search."""
+    found: dict[State, None] = {}
+    with suppress(SpecError, Fault, CutOff):
+        interpreter = Interpreter(instance)
+        open_ = list(interpreter.some_initial(1, chance))
+        while open_ and len(found) < _INTERPRETED:
+            found[state := open_.pop()] = None
+            new = list(dict.fromkeys(after for _, after in interpreter.expand(state).steps if after not in found))
+            open_ += chance.sample(new, len(new))
+    return list(found)
 
 
 def _views(layout: Layout, ignored: set[str]) -> Iterator[int]:

@@ -12,10 +12,11 @@ from quorate.explore.engine import Unavailable
 from quorate.infer.clauses.blocks import MOST_ELEMENTS, LoadedCircuit, StateBlock, packed_state
 from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
 from quorate.infer.clauses.derivation.candidates import derived_clauses
+from quorate.infer.clauses.emptiness import plainly
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
 from quorate.infer.clauses.instances import small_instances
-from quorate.infer.clauses.sampling import InstanceSample
+from quorate.infer.clauses.sampling import InstanceSample, interpreted_sample
 from quorate.infer.clauses.search import CubeQuery, CubeSearch, EmptyCube
 from quorate.infer.clauses.strength import is_among, strongest
 from quorate.infer.clauses.tables import Tables, Untabulated
@@ -135,6 +136,16 @@ class ClauseSource:
         """Treat a state as reachable."""
         self._search.prefer(observed.block)
         self._confirmed.clear()
+
+    def visit(self, instance: Instance) -> None:
+        """Sample the world of a counterexample too. Random constants often enable few steps, but these enable one."""
+        if self.spec.constants and (states := interpreted_sample(instance, self._chance)):
+            block = StateBlock(self._circuit, *packed_state(self._circuit.tables, instance, *states))
+            self._search.add([block])
+            for clause, is_true in self._confirmed.items():
+                if is_true and (gate := self._gate(clause)) is not None and any(block.violations(gate)):
+                    self._confirmed[clause] = False
+                    self._search.prefer(block)
 
     def _instances(self) -> Iterator[InstanceSample]:
         size = sum(isinstance(part, ir.Node) for part in reached(self.spec, self.spec.actions))
@@ -261,7 +272,8 @@ class ClauseSource:
             costs = self._best(plain, most, {*without, *costs}, work_divisor=1)[0] | costs
         if not costs and not exhausted and (latest or variants.count > 1):
             costs, exhausted = self._best(CubeQuery(observed.block, work // 2, extra_costs), most, without)
-        best = [each for each in self._strongest(costs, most) if not self.holds(each, observed)]
+        plain_forms = (form for each in self._strongest(costs, most) for form in plainly(each, self.survives))
+        best = [each for each in plain_forms if each not in without and not self.holds(each, observed)]
         found = (Exclusion(c, frozenset(i for i, o in enumerate(others) if self.excludes(c, o))) for c in best)
         return Exclusions(tuple(found), exhausted and len(best) < most)
 

@@ -43,7 +43,7 @@ class Attempt:
     effort: int
     """For `ClauseSource.excluding`."""
     counterexamples: int
-    """The attempt fails after so many."""
+    """The attempt fails after so many that need a search."""
     most_failures: int
     """A clause with more counterexamples is put aside until the next attempt."""
 
@@ -165,7 +165,7 @@ class Strengthening:
     def attempt(self, limits: Attempt) -> Obligation | None:
         """Find a support for each goal in each scope. If this fails, the result is an obligation that lacks one."""
         self.aside.clear()
-        self.reject([clause for clause in self.costs if not self.source().survives(clause)])  # the sample grows
+        self._reject_false()  # the sample grows
         last = self.counterexamples + limits.counterexamples
         blamed = next(goal.origin for goal in self.roots if isinstance(goal.origin, Obligation))
         while True:
@@ -178,11 +178,8 @@ class Strengthening:
                 continue
             self.counterexamples += 1
             observed = self._observed(goal, solver, model)
-            if observed is not None and self._derive(solver, observed):
-                last += 1
-                continue
-            if observed is not None and self._postpone(goal.origin):
-                last += 1
+            if observed and (self._derive(solver, observed) or self._refute(goal, observed) or self._postpone(goal)):
+                last += 1  # only searches count
                 continue
             is_excluded = observed is not None and self._exclude(goal, solver, observed, limits.effort)
             if isinstance(goal.origin, Conjecture):
@@ -277,8 +274,18 @@ class Strengthening:
         self.pools[solver] |= dict.fromkeys(found)
         return bool(found)
 
-    def _postpone(self, clause: Conjecture | Obligation) -> bool:
+    def _refute(self, goal: InductionGoal, observed: ObservedState) -> bool:
+        """Reject the clauses that are false in the world of a counterexample. True if that of the goal is one."""
+        self.source().visit(observed.instance)
+        self._reject_false()
+        return goal.origin in self.rejected
+
+    def _reject_false(self) -> None:
+        self.reject([clause for clause in self.costs if not self.source().survives(clause)])
+
+    def _postpone(self, goal: InductionGoal) -> bool:
         """Take a derived clause out of the pools at its first failure. It returns if no other one can replace it."""
+        clause = goal.origin
         if not isinstance(clause, Conjecture) or clause in self.failures or not clause.is_derived:
             return False
         self.failures[clause] += 1
