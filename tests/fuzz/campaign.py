@@ -23,6 +23,7 @@ from tests.fuzz.checks import (
     hunted_liveness,
     hunting,
     inference,
+    instantiation,
     interruption,
     lifetimes,
     liveness,
@@ -82,6 +83,7 @@ SAFETY: Mapping[Check, int] = {
     renaming.names_for_c: 29,
     interruption.cuts_prove_nothing: 11,
     inference.repairs_hold: 19,
+    instantiation.instances_prove_nothing_false: 7,
 }
 LIVENESS: Mapping[Check, int] = {
     liveness.rankings_hold: 1,
@@ -96,7 +98,11 @@ LIVENESS: Mapping[Check, int] = {
 }
 LINKS: Mapping[Check, int] = {liveness.losses_agree: 1, export.export_agrees: 3, liveness.fair_runs_agree: 5}
 FORMULAS: Mapping[Check, int] = {export.export_agrees: 2, renaming.names_for_tla: 1, validation.formulas_agree: 3}
-QUANTIFIERS: Mapping[Check, int] = {renaming.names_for_solvers: 1, interruption.cuts_prove_nothing: 5}
+QUANTIFIERS: Mapping[Check, int] = {
+    renaming.names_for_solvers: 1,
+    interruption.cuts_prove_nothing: 5,
+    instantiation.instances_prove_nothing_false: 3,
+}
 TEMPORAL: Mapping[Check, int] = {
     temporal.initial_states_agree: 1,
     temporal.temporal_forms_agree: 1,
@@ -121,11 +127,13 @@ PROTOCOLS: Mapping[Check, int] = {reduction.reductions_agree: 1, deadlock.no_dea
 COUNTING: Mapping[Check, int] = {
     counting.sizes_are_removed_exactly: 1,
     counting.counts_hold: 1,
+    instantiation.instances_prove_nothing_false: 7,
     validation.formulas_agree: 3,
     safety.meanings_agree: 1,
 }
 PARTIAL: Mapping[Check, int] = {
     safety.proofs_hold: 1,
+    instantiation.instances_prove_nothing_false: 7,
     safety.meanings_agree: 1,
     safety.steps_agree: 1,
     safety.bounded_runs_agree: 3,

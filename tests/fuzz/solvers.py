@@ -13,6 +13,7 @@ from unittest.mock import patch
 import z3
 from quorate.prove import prove
 from quorate.prove.solver import discharge
+from quorate.prove.solver.instantiation.search import refute
 from quorate.prove.solver.process import sat, worker
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.threads import Threads
@@ -33,6 +34,8 @@ def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any
     match request["op"]:
         case "prove":
             answer = prover.prove({**request, "fresh": False})
+        case "instantiate":
+            answer = refute(request, z3.Context())
         case "clauses" if len(request["clauses"]) > MOST_CLAUSES:
             answer = {"answer": "unknown", "reason": "too many clauses"}
         case "clauses":

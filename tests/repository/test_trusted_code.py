@@ -15,7 +15,7 @@ PARTS = {
     "the interpreter": "interpret/**/*.py",
     "finiteness": "prove/liveness/finiteness.py prove/liveness/orders.py prove/liveness/conditions.py",
     "the solver's text": "prove/solver/smtlib*.py prove/solver/queries.py prove/solver/cache.py "
-    "prove/solver/process/worker.py prove/logic/normal_forms.py",
+    "prove/solver/process/worker.py prove/solver/instantiation/ground.py prove/logic/normal_forms.py",
     "the plan and the formulas": "prove/logic/*.py prove/counting/*.py prove/obligations.py prove/guidance.py "
     "prove/transitions.py prove/liveness/obligations.py prove/liveness/helpful.py prove/liveness/ranking.py "
     "prove/liveness/simplify.py language/control_paths.py",

@@ -63,6 +63,34 @@ def clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
     return tuple(t.forall(bound, body) for part in named for bound, body in _flat(part))
 
 
+def universal_clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
+    """Like `clauses`, but in Skolem normal form: all witnesses are functions, and all quantifiers are in front.
+
+    Only a quantifier in the argument of an atom stays where it is.
+    """
+    numbers = itertools.count(1)
+    variables: list[Term] = []
+
+    def new(sort: Sort, free: frozenset[t.Name] = frozenset()) -> Term:
+        return t.app(Skolem(origin, next(numbers)), tuple(v for v in variables if v.name in free), sort)
+
+    def matrix(f: Term) -> Term:
+        match f.op:
+            case "and" | "or":
+                return t.rebuild(f, tuple(map(matrix, f.args)))
+            case "forall":
+                variables.extend(f.bound)
+                return t.forall(f.bound, matrix(f.args[0]))
+            case "exists":
+                return matrix(t.substitute(f.args[0], {v.name: new(v.sort, f.free) for v in f.bound}))
+            case _:
+                return f
+
+    apart = t.renamed(negation_normal(formula), "u")  # in this order, because the normal form copies quantifiers
+    parts = [matrix(part) for part in _cases(skolemized(apart, new), lambda: new(t.BOOL))]
+    return tuple(t.forall(bound, body) for part in parts for bound, body in _flat(part, lazily=True))
+
+
 def _cases(f: Term, name: Callable[[], Term]) -> list[Term]:
     """The conjuncts of a formula. In a disjunction, parts with quantifiers get labels, which avoids distribution."""
     if f.op == "and":
@@ -84,26 +112,35 @@ def _cases(f: Term, name: Callable[[], Term]) -> list[Term]:
 _Clause = tuple[tuple[Term, ...], Term]
 
 
-def _flat(f: Term) -> list[_Clause]:
-    """The conjuncts of a formula, each as universal variables and a body."""
+def _flat(f: Term, lazily: bool = False) -> list[_Clause]:
+    """The conjuncts of a formula, each as universal variables and a body.
+
+    `lazily`: a disjunction is distributed only over its parts with quantifiers.
+    """
     match f.op:
-        case "and":
-            return [clause for a in f.args for clause in _flat(a)]
+        case "and" if not (lazily and _witnessed(f)):
+            return [clause for a in f.args for clause in _flat(a, lazily)]
         case "forall":
-            return [(f.bound + bound, body) for bound, body in _flat(f.args[0])]
+            return [(f.bound + bound, body) for bound, body in _flat(f.args[0], lazily)]
         case "or":
-            return _distributed(f)
+            return _distributed(f, lazily)
         case "true":
             return []
         case _:
             return [((), f)]
 
 
-def _distributed(f: Term) -> list[_Clause]:
+def _witnessed(f: Term) -> bool:
+    """Whether a formula without quantifiers mentions a Skolem function."""
+    return not f.quantified and any(x.args and isinstance(x.name, Skolem) for x in t.subterms(f))
+
+
+def _distributed(f: Term, lazily: bool) -> list[_Clause]:
     found: list[_Clause] = [((), t.FALSE)]
     for a in f.args:
-        parts = _flat(a)
+        parts = [((), a)] if lazily and not a.quantified else _flat(a, lazily)
         if len(found) * len(parts) > _MOST_CLAUSES:
-            parts = [((), a)]
+            merged = tuple(dict.fromkeys(v for bound, _ in parts for v in bound)), t.and_(*(body for _, body in parts))
+            parts = [merged if lazily else ((), a)]
         found = [(b + c, t.or_(x, y)) for b, x in found for c, y in parts]
     return [(bound, body) for bound, body in found if body.op != "true"]

@@ -68,6 +68,7 @@ NAMED_PREMISES = tuple(
 CORE = (
     Query("marks", "core", 0.06),
     Query("more triggers", "core", 0.035, widens=True),
+    Query("instances", "core first", 1.0),
     Query("marks, integers", "core", 0.06),
     Query("plain", "core", 0.035),
 )
@@ -85,6 +86,11 @@ _MINIMAL_CORE = _each(
 def _restart(seed: int) -> tuple[Query, ...]:
     """The success of model-based instantiation depends most on the seed."""
     return _each("minimal core", 0.15, "default solver", "plain", seed=seed)
+
+
+def _instances(seconds: float, *seeds: int) -> tuple[Query, ...]:
+    """A search for instances that takes long has usually made too many terms, so a restart is better than more work."""
+    return tuple(Query("instances", "all" if seed % 2 else "core first", seconds, seed) for seed in seeds)
 
 
 def _similar(seed: int) -> tuple[Query, ...]:
@@ -105,14 +111,17 @@ DIRECT = Phase(
 CORE_REUSE = Phase((Query("marks", "reused", 0.03), Query("marks", "universal", 0.025, widens=True)), batch="property")
 SMALL_SCOPE = Phase(CORE, scope=2)
 CORE_MINIMISATION = Phase((*_MINIMAL_CORE, *CORE_WITH_MORE_WORK), scope=3)
-LONGER_QUERIES = Phase(CORE_WITH_MORE_WORK)  # replaces the previous phase if its scope is expensive
+LONGER_QUERIES = Phase((*_instances(1.5, 1, 2, 3), *CORE_WITH_MORE_WORK))
+"""It replaces the previous phase if the scope of that one is expensive."""
 RELEVANCE_FILTER = Phase(_similar(0))
 LARGER_SCOPES = Phase(
     (
+        Query("instances", "minimal core", 0.5),
         *CORE_MINIMISATION.steps,
         *_restart(1),
         *_restart(2),
         Action.EXPLORE_INSTANCES,
+        *_instances(3.0, 4, 5),
         *_similar(1),
         *_similar(2),
         Action.SEARCH_OTHER_SCOPES,

@@ -17,7 +17,7 @@ from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.premise_selection import Relevance
 from quorate.prove.solver.budget import patience, steps
 from quorate.prove.solver.phases import Query
-from quorate.prove.solver.process.requests import Prove, SolverAnswer
+from quorate.prove.solver.process.requests import Instantiate, Prove, SolverAnswer
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.profile import Profile
 from quorate.prove.solver.smtlib import Script, Style, Writer
@@ -60,6 +60,12 @@ class ObligationWork:
     resists_scopes: bool = False
     misguided: bool = False
 
+    @property
+    def unlikely(self) -> list[str]:
+        """The hypotheses that the finite scopes did not need."""
+        o = self.obligation
+        return [f.name for f in o.hypotheses if f.name not in self.core and f.source != o.about] if self.core else []
+
 
 class QueryWriter:
     """Selects the premises of the queries about a plan, and writes their text. Threads share it."""
@@ -77,7 +83,7 @@ class QueryWriter:
         if o.named and work.scopes and not work.core:  # a core of nothing, or none, is no guide
             return o.facts
         match selection:
-            case "all":
+            case "all" | "core first":
                 return o.facts
             case "minimal core":
                 return [f for i, f in enumerate(o.facts) if i in work.minimal_core or f.source == o.about]
@@ -163,17 +169,37 @@ class QuerySession:
     def unsat_core(self, work: ObligationWork, script: Script, query: Query, limit: int) -> Sequence[str] | None:
         """The labels of assertions that contradict each other; None if the solver finds none."""
         limit = max(1, min(limit, work.left))
-        answer = self.ask(script, query, limit)
+        answer = self.ask(script, query, limit, unlikely=work.unlikely if query.premises == "core first" else ())
         taken = answer.get("steps", limit)
         work.left -= max(steps(_LEAST), taken)
         work.gave_up = taken < limit
         work.seconds += answer["seconds"]
         return answer["used"] if answer["answer"] == "unsat" else None
 
-    def ask(self, script: Script, query: Query, limit: int, statistics: bool = False) -> SolverAnswer:
+    def ask(
+        self, script: Script, query: Query, limit: int, statistics: bool = False, unlikely: Sequence[str] = ()
+    ) -> SolverAnswer:
         """The solver's answer after at most `limit` steps."""
+        answer = self.child.ask(self._request(script, query, limit, statistics, unlikely), patience(limit))
+        if answer["answer"] == "error":
+            raise RuntimeError(f"the solver rejected an obligation: {answer['reason']}")
+        return answer
+
+    def _request(
+        self, script: Script, query: Query, limit: int, statistics: bool, unlikely: Sequence[str]
+    ) -> Prove | Instantiate:
         encoding = ENCODINGS[query.encoding]
-        request = Prove(
+        if encoding.style.skolem:
+            return Instantiate(
+                op="instantiate",
+                declarations=script.declarations,
+                assertions=script.assertions,
+                unlikely=unlikely,
+                seed=query.seed,
+                steps=limit,
+            )
+        fresh, self.fresh = self.fresh, False
+        return Prove(
             op="prove",
             declarations=script.declarations,
             assertions=script.assertions,
@@ -181,12 +207,7 @@ class QuerySession:
             simple=encoding.simple,
             shallow=encoding.shallow,
             thorough=encoding.style.thorough,
-            fresh=self.fresh,
+            fresh=fresh,
             statistics=statistics,
             steps=limit,
         )
-        self.fresh = False
-        answer = self.child.ask(request, patience(limit))
-        if answer["answer"] == "error":
-            raise RuntimeError(f"the solver rejected an obligation: {answer['reason']}")
-        return answer

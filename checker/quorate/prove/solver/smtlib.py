@@ -46,7 +46,7 @@ class Style:
     `marks`: use marks for variables that occur in no other atom.
     `witnesses`: also mark the witnesses of existential hypotheses. `generous`: also instantiate the universal
     formulas of guards and the goal with every closed term, including integers. `thorough`: also mark the quorums
-    that the state has for marked terms, and choose some triggers (see `_trigger`).
+    that the state has for marked terms, and choose some triggers (see `_trigger`). `skolem`: in Skolem normal form.
     """
 
     orders: Literal["free", "int", "naturals"] = "free"
@@ -54,6 +54,7 @@ class Style:
     witnesses: bool = True
     generous: bool = False
     thorough: bool = False
+    skolem: bool = False
 
 
 @frozen
@@ -154,6 +155,12 @@ class _Text:
     def piece(self, origin: Origin, formula: Term) -> _Piece:
         t.require_closed(formula)
         axioms = choices.axioms(formula)
+        if self.style.skolem:
+            whole = t.and_(
+                self.first_order(formula), *(t.forall(a.variables, self.first_order(a.body)) for a in axioms)
+            )
+            clauses = normal_forms.universal_clauses(whole, origin)
+            return _Piece(tuple(self.term(t.renamed(c)) for c in clauses), {}, self.symbols, self.sorts)
         closed = [self.first_order(axiom.body) for axiom in axioms if not axiom.variables]
         parts = normal_forms.clauses(t.and_(self.first_order(formula), *closed), origin)
         terms = {x: self.term(x) for x in self.interesting(parts)}

@@ -12,7 +12,15 @@ from quorate.prove.solver.smtlib import Style
 from quorate.support.frozen import frozen
 
 Premises = Literal[
-    "own", "universal", "core", "core and universal", "minimal core", "reused", "reused and similar", "all"
+    "own",
+    "universal",
+    "core",
+    "core and universal",
+    "minimal core",
+    "reused",
+    "reused and similar",
+    "core first",
+    "all",
 ]
 """The properties that a query assumes. The property to prove is always among them.
 
@@ -21,13 +29,17 @@ Premises = Literal[
 * `similar`: those that have many symbols in common with it.
 * `core`: those in the unsat core of a finite scope, and the similar ones.
 * `minimal core`: those in the minimized core of a finite scope. The guards and axioms are limited to these too.
+* `core first`: all, but `instantiation` prefers those in the unsat core of a finite scope.
 * `reused`: those that the same property needed on other paths.
 """
 
 
 @frozen
 class QueryEncoding:
-    """The style of the formulas and the solver's settings. `split`: prove the cases of a disjunction one by one."""
+    """The style of the formulas and the solver's settings. `split`: prove the cases of a disjunction one by one.
+
+    Formulas in Skolem normal form are for `instantiation`, which has no settings.
+    """
 
     style: Style
     relevancy: int = 2
@@ -53,6 +65,7 @@ _PLAIN = Style("free", marks=False, witnesses=False)
 
 ENCODINGS = {
     "marks": QueryEncoding(Style("free")),
+    "instances": QueryEncoding(Style("free", marks=False, witnesses=False, skolem=True)),
     "more triggers": QueryEncoding(Style("free", thorough=True)),
     "marks, integers": QueryEncoding(Style("int")),
     "marks everywhere": QueryEncoding(Style("free", generous=True)),

@@ -27,6 +27,20 @@ class Prove(TypedDict):
     steps: int
 
 
+class Instantiate(TypedDict):
+    """Whether ground instances of labelled formulas contradict each other (see `instantiation`).
+
+    `unlikely`: the labels of those that a proof probably does not need. They get fewer instances.
+    """
+
+    op: Literal["instantiate"]
+    declarations: str
+    assertions: Sequence[tuple[str, str]]
+    unlikely: Sequence[str]
+    seed: int
+    steps: int
+
+
 class Recheck(TypedDict):
     op: Literal["recheck"]
     text: str
@@ -58,7 +72,7 @@ class Shrink(TypedDict):
     steps: int
 
 
-Request = Prove | Recheck | AddClauses | Solve | Shrink
+Request = Prove | Instantiate | Recheck | AddClauses | Solve | Shrink
 
 
 class SolverAnswer(TypedDict, total=False):

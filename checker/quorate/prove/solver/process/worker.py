@@ -145,6 +145,10 @@ class Solvers:
             match request["op"]:
                 case "prove":
                     answer = self.prover.prove(request)
+                case "instantiate":
+                    from quorate.prove.solver.instantiation.search import refute  # most proofs do not need it
+
+                    answer = refute(request, z3.Context())
                 case "recheck":
                     answer = recheck(request)
                 case "clauses":

@@ -20,7 +20,7 @@ from quorate.prove.solver.process.requests import Request, SolverAnswer
 from quorate.prove.solver.profile import Profile
 from quorate.support import host, processes
 
-_PHASES = {"prove": "solver queries", "recheck": "second solver"}
+_PHASES = {"prove": "solver queries", "instantiate": "instantiation", "recheck": "second solver"}
 
 _MOST_IDLE = 4
 _idle: deque[processes.Process] = deque()
