@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import random
 import subprocess
+from dataclasses import replace
 from functools import cache
 
 import pytest
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, packed_state
 from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.clauses.emptiness import plainly
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar, CubeLiteral
 from quorate.infer.clauses.instances import small_instances
@@ -173,6 +175,24 @@ def test_clauses_about_the_cause_of_a_failure_come_before_cheaper_ones():
 def test_variables_that_clauses_cannot_mention_are_named():
     text = LOCK + "record Pair(a: Node, b: Node)\nstate linked: Map[Pair, Bool] = [p in Pair -> false]\n"
     assert circuit_of(text).tables.left_out == ["linked"]
+
+
+def test_the_states_in_the_world_of_a_counterexample_refute_clauses():
+    text = "spec Rare\nsort Key\nconstant keys: Set[Key]\nstate open: Bool = false\n"
+    text += "action unlock\n    require size(keys) == 5\n    open := true\ninvariant Shut\n    not open\n"
+    spec = spec_of(text + "instance five\n    Key = 5\n")
+    source, five = ClauseSource(spec), instantiate(spec, spec.instances[0])
+    clauses = [Conjecture(f"copy {i}", spec.properties[0].clauses[0], 0) for i in range(3)]
+    assert all(map(source.survives, clauses))
+    source.visit(replace(five, worlds=tuple(w for w in five.worlds if len(w.constants["keys"]) == 5)))
+    assert not any(map(source.survives, clauses)) and texts(source, changed(source)) == []
+
+
+def test_sets_that_are_equal_only_if_empty_are_called_empty():
+    spec = spec_of("spec S\nsort N\nstate a: Set[N] = {}\nstate b: Set[N] = {}\ninvariant I\n    a == b\n")
+    clause = Conjecture("equal", spec.properties[0].clauses[0], 0)
+    assert [clause_text(spec, each.formula) for each in plainly(clause, lambda _: True)] == ["a == {}", "b == {}"]
+    assert plainly(clause, lambda _: False) == [clause]
 
 
 def test_definitions_that_clauses_cannot_call_are_named():

@@ -104,6 +104,8 @@ class CubeSearch:
 
     def prefer(self, block: StateBlock) -> None:
         """Make a block one of those that the search reads."""
+        if block in self.blocks[: self._samples.block_count]:
+            return
         if block in self.blocks:
             self.blocks.remove(block)
         self.blocks.insert(self._samples.block_count, block)
