@@ -7,6 +7,7 @@ import pytest
 import z3
 from catalogue import seeds
 from quorate.language import types as ty
+from quorate.language.load import load_source
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.normal_forms import universal_clauses
 from quorate.prove.logic.symbols import LogicVariable, Stored, Uninterpreted
@@ -16,8 +17,8 @@ from quorate.prove.solver.grounding import FiniteScope
 from quorate.prove.solver.instantiation.search import refute
 from quorate.prove.solver.smtlib import Writer
 from quorate.prove.solver.strategies import ENCODINGS
+from quorate.source import Source
 
-from tests.fuzz.case import Case
 from tests.fuzz.planted import Edit
 from tests.fuzz.solvers import solving_here
 
@@ -45,7 +46,10 @@ def formula(random, depth, variables=()):
 
 
 def refuted(seed):
-    random, writer = Random(seed), Writer(planned(Case(SPEC).spec).vocabulary, ENCODINGS["instances"].style)
+    random, writer = (
+        Random(seed),
+        Writer(planned(load_source(Source("s.spec", SPEC)).spec).vocabulary, ENCODINGS["instances"].style),
+    )
     for number in range(40):
         true = []
         with solving_here(), closing(FiniteCheck(FiniteScope({ORDER: 1 + number % 3}, ()), 1.0)) as check:
