@@ -49,7 +49,7 @@ class Refuter:
         work.scopes.add(size)
         o, check = work.obligation, self.checks[size]
         limit = _BRIEF if o.named and size == 2 else _limit(work)
-        outcome = check.decide(o.facts, o.goal, smallest=size > 2, work=limit)
+        outcome = check.decide(o.facts, o.goal, smallest=size > 2 and work.left > 0, work=limit)
         work.seconds += outcome.seconds
         work.resists_scopes |= isinstance(outcome, FiniteUnknown)
         if isinstance(outcome, Core):
