@@ -7,5 +7,6 @@ Most obligations are easy, so the time goes into preparations and failed attempt
 * Obligations about one property usually need the same facts. These are found for one, and then tried for the others.
 * Lemmas about logs produce new terms without end, so early queries allow only short chains of quantifier instances.
 * If Z3 finds no more instances, more triggers take milliseconds where instantiation from models takes seconds.
+* If both fail, `instantiation` chooses the instances. It is slower for easy obligations, but needs no triggers.
 * The SAT solver gets only the clauses that its queries depend on, in the direction in which they use them.
 """
