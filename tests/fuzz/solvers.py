@@ -14,7 +14,7 @@ import z3
 from quorate.prove import prove
 from quorate.prove.solver import discharge
 from quorate.prove.solver.instantiation.search import refute
-from quorate.prove.solver.process import sat, worker
+from quorate.prove.solver.process import worker
 from quorate.prove.solver.process.worker_pool import Child
 from quorate.prove.solver.threads import Threads
 
@@ -28,8 +28,8 @@ MOST_CLAUSES = 200_000
 def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any]:
     """The answer that a solver process would give."""
     if not hasattr(child, "finite"):
-        child.finite = sat.Z3Sat(z3.main_ctx())
-    finite: sat.SatSolver = child.finite
+        child.finite = worker.SatSolver(z3.main_ctx())
+    finite: worker.SatSolver = child.finite
     arguments = {name: value for name, value in request.items() if name != "op"}
     match request["op"]:
         case "prove":
@@ -39,7 +39,7 @@ def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any
         case "clauses" if len(request["clauses"]) > MOST_CLAUSES:
             answer = {"answer": "unknown", "reason": "too many clauses"}
         case "clauses":
-            answer = finite.add(request["clauses"])
+            answer = finite.add(**arguments)
         case "solve":
             answer = finite.solve(**arguments)
         case "shrink":

@@ -60,7 +60,6 @@ EVERYWHERE = ("support", "bounds", "files")
 OUTSIDE = {
     "lark": {"language"},
     "z3": {"prove"},
-    "pycryptosat": {"prove"},
     "cvc5": {"prove"},
     "click": {"cli"},
     "rich": {"cli"},

@@ -9,4 +9,7 @@ Most obligations are easy, so the time goes into preparations and failed attempt
 * If Z3 finds no more instances, more triggers take milliseconds where instantiation from models takes seconds.
 * If both fail, `instantiation` chooses the instances. It is slower for easy obligations, but needs no triggers.
 * The SAT solver gets only the clauses that its queries depend on, in the direction in which they use them.
+
+The SAT solver is that of Z3. CryptoMiniSat is no faster for Raft, and lacks wheels for some supported systems. The
+package that has MiniSat bundles a solver whose licence forbids commercial use.
 """

@@ -68,13 +68,10 @@ class FiniteCheck:
     """A solver process for one scope. Several threads can use it in turn.
 
     `seconds` is the work limit of each query; `spent` counts the solver's steps for all queries.
-    `fastest`: for a search with many queries. Its solver depends on the installation, and may not count all steps.
     """
 
-    def __init__(
-        self, scope: FiniteScope, seconds: float, profile: Profile | None = None, fastest: bool = False
-    ) -> None:
-        self.scope, self.fastest = scope, fastest
+    def __init__(self, scope: FiniteScope, seconds: float, profile: Profile | None = None) -> None:
+        self.scope = scope
         self.steps = steps(seconds)
         self.grounder = SlotGrounder(scope) if scope.slots else Grounder(scope)
         self.profile = profile or Profile()
@@ -164,7 +161,7 @@ class FiniteCheck:
         if self.losses != self.child.losses:  # a new process has no clauses
             self.given, self.losses = 0, self.child.losses
         if len(clauses) > self.given:
-            sent = self.child.ask({"op": "clauses", "fastest": self.fastest, "clauses": clauses[self.given :]}, limit)
+            sent = self.child.ask({"op": "clauses", "clauses": clauses[self.given :]}, limit)
             if sent["answer"] != "added":
                 self.given = 0
                 return {"answer": "unknown", "reason": str(sent.get("reason", "")), "seconds": sent["seconds"]}

@@ -48,10 +48,7 @@ class Recheck(TypedDict):
 
 
 class AddClauses(TypedDict):
-    """The first of these requests chooses the solver (see `sat.sat_solver`)."""
-
     op: Literal["clauses"]
-    fastest: bool
     clauses: Sequence[Sequence[int]]
 
 

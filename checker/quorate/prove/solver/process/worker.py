@@ -11,7 +11,7 @@ import re
 import sys
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from functools import cached_property
 from tempfile import TemporaryFile
@@ -20,8 +20,7 @@ from typing import assert_never
 import z3  # type: ignore[import-untyped]
 
 from quorate.prove.solver.process.requests import Prove, Recheck, Request, SolverAnswer
-from quorate.prove.solver.process.sat import SatSolver, sat_solver
-from quorate.prove.solver.process.z3_answers import answer_of
+from quorate.prove.solver.process.z3_answers import answer_of, taken
 from quorate.support.host import thread_time
 from quorate.support.processes import READY
 
@@ -33,6 +32,9 @@ Lemmas about logs produce new terms without end. With `_DEEP`, its default, Z3 b
 
 _MORE_TRIGGERS = 4
 """The number of triggers with several terms that a thorough query adds to those that Z3 chooses by default."""
+
+_SIMPLIFICATIONS = ("elim_vars", "probing", "asymm_branch", "subsumption", "scc")
+"""These passes over all clauses take longer than they save, because each SAT query uses only a few of the clauses."""
 
 _INSTANCES = re.compile(r"\[quantifier_instances\] +k!(\d+) : +(\d+)")
 """A row of Z3's statistics: the line of a quantifier in the input, and the number of its instances."""
@@ -127,16 +129,107 @@ def recheck(request: Recheck) -> SolverAnswer:
     return {"answer": output.strip()}
 
 
+class SatSolver:
+    """An incremental SAT solver: clauses are added in batches and solved under assumptions."""
+
+    def __init__(self, context: z3.Context) -> None:
+        for name in _SIMPLIFICATIONS:
+            z3.set_param(f"sat.{name}", False)
+        self.context = context.ref()
+        logic = z3.to_symbol("QF_FD", context)  # `z3.SolverFor` would create another context for this name
+        self.solver = z3.Solver(z3.Z3_mk_solver_for_logic(self.context, logic), context)
+        self.literals: dict[int, z3.BoolRef] = {}
+
+    def literal(self, number: int) -> z3.BoolRef:
+        if number not in self.literals:
+            variable = z3.Bool(f"b{abs(number)}", self.solver.ctx)
+            self.literals[number] = variable if number > 0 else z3.Not(variable)
+        return self.literals[number]
+
+    def add(self, clauses: Sequence[Sequence[int]]) -> SolverAnswer:
+        names = sorted({abs(x) for clause in clauses for x in clause})
+        declarations = [f"(declare-const b{name} Bool)" for name in names]
+        texts = [" ".join(f"b{x}" if x > 0 else f"(not b{-x})" for x in clause) for clause in clauses]
+        conjunction = " ".join(f"(or {text})" for text in texts)
+        text = "\n".join([*declarations, f"(assert (and true {conjunction}))"])
+        self.solver.add(z3.parse_smt2_string(text, ctx=self.solver.ctx))
+        return {"answer": "added"}
+
+    def solve(
+        self, assumptions: list[int], steps: int, smallest: bool, kept: list[int], model: list[int]
+    ) -> SolverAnswer:
+        """Whether the assumptions can be true together: an unsat core, or the values of the variables `model`.
+
+        With `smallest`, the answer also has a core that is minimized with limited work. It always contains `kept`.
+        """
+        result = self.check(assumptions, steps)
+        answer = answer_of(self.solver, result)
+        if result == z3.unsat:
+            core = self.core(assumptions)
+            answer |= {"core": core, "smallest": self.minimized(core, steps, kept) if smallest else core}
+        elif result == z3.sat:
+            answer["model"] = self.model(model)
+        return answer
+
+    def check(self, assumptions: list[int], steps: int) -> z3.CheckSatResult:
+        """The solver's result. It uses the C interface, because Python's checks of sorts take longer than solving."""
+        self.solver.set("rlimit", steps)
+        array = (z3.Ast * len(assumptions))(*(self.literal(x).ast for x in assumptions))
+        return z3.CheckSatResult(z3.Z3_solver_check_assumptions(self.context, self.solver.solver, len(array), array))
+
+    def core(self, assumptions: list[int]) -> list[int]:
+        core = self.solver.unsat_core()
+        found = {z3.Z3_ast_vector_get(self.context, core.vector, i).value for i in range(len(core))}
+        return [x for x in assumptions if self.literal(x).ast.value in found]
+
+    def model(self, variables: list[int]) -> list[int]:
+        """The variables that are true in the model."""
+        if not variables:
+            return []
+        model, true = self.solver.model(), z3.BoolVal(True, self.solver.ctx)
+
+        def is_true(x: int) -> bool:
+            symbol = z3.Z3_get_app_decl(self.context, self.literal(x).ast)
+            return bool(z3.Z3_model_get_const_interp(self.context, model.model, symbol).value == true.ast.value)
+
+        return list(filter(is_true, variables))
+
+    def minimized(self, core: list[int], steps: int, kept: list[int]) -> list[int]:
+        """A smaller core: drops assumptions one by one, starting with the last, while the rest is contradictory."""
+        others = [x for x in core if x not in kept]
+        for x in reversed(others):
+            rest = [y for y in others if y != x]
+            if x in others and self.check([*kept, *rest], steps // 20) == z3.unsat:
+                others = self.core(rest)
+        return [*kept, *others]
+
+    def shrink(self, assumptions: list[int], facts: list[int], steps: int, model: list[int]) -> SolverAnswer:
+        """A model of the assumptions in which few facts are true. Facts are made false one by one where possible."""
+        if self.check(assumptions, steps) != z3.sat:
+            return {"answer": "unknown", "reason": "no model"}
+        true = self.model(model)
+        fixed = list(assumptions)
+        last = taken(self.solver) + steps
+        for fact in facts:
+            if fact in true and taken(self.solver) < last:
+                if self.check([*fixed, -fact], steps) == z3.sat:
+                    true = self.model(model)
+                else:
+                    continue
+            fixed.append(-fact)
+        return {"answer": "sat", "model": true, "steps": taken(self.solver)}
+
+
 class Solvers:
     """The solvers of one worker."""
 
     def __init__(self) -> None:
         self.prover = Prover()
-        self.fastest = False
 
     @cached_property
     def finite(self) -> SatSolver:
-        return sat_solver(self.fastest)
+        """Z3 counts steps for each context, so workers in the same process must not share one."""
+        return SatSolver(z3.Context())
 
     def answer(self, request: Request) -> SolverAnswer:
         """The answer to a request, with the CPU `seconds` that it took."""
@@ -152,7 +245,6 @@ class Solvers:
                 case "recheck":
                     answer = recheck(request)
                 case "clauses":
-                    self.fastest = request["fastest"]
                     answer = self.finite.add(request["clauses"])
                 case "solve":
                     answer = self.finite.solve(
