@@ -25,6 +25,8 @@ from quorate.history.check import check_history
         ("counter", "0 ok add 1; 0 ok read 1; 1 ok read 0; 1 info add 2", "inconsistent"),
         ("counter", "0 ok add 1; 1 ok read 6; 0 info add 5", "inconsistent"),
         ("counter", "0 ok add 1; 0 info add 5; 1 ok read 6; 1 ok read 1", "inconclusive"),
+        ("counter", "0 ok add 1; 0 info add -5; 1 ok read -4; 1 ok read 1", "inconclusive"),
+        ("counter", "0 ok add 1; 1 ok read 99; 1 ok read 1", "inconsistent"),
         ("generator", '0 ok generate 1; 1 ok generate "1"; 2 info generate 1', "consistent"),
         ("generator", "0 ok generate [1 2]; 1 ok generate [1 2]", "inconsistent"),
     ],

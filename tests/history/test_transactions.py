@@ -109,6 +109,7 @@ def test_the_weak_levels_allow_more(text: str, committed: str, atomic: str) -> N
         ("a+1 fail, a?11", "duplicate-elements"),
         ("a+1 fail, a?1, a+2 info, a?2, a+3, a?3", ""),
         ("a+1, a+2 info, a?12, a?21", "incompatible-order"),
+        ("a+1, a+2 fail, a?12, a?2", "incompatible-order"),
         ("a+1 a+2 fail, a?21", "incompatible-order"),
         ("a=2 a=3, a?2", ""),
         ("a=1 b?2, b=2 a?1", ""),
@@ -184,6 +185,10 @@ def fits_dirty(order: Sequence[Transaction], dirty: set[KeyAccess], lists: bool)
 def has_one_order(history: Sequence[Transaction], key: Hashable) -> bool:
     """Whether all reads of a list and all appends to it can be merged."""
     rest = [a.value for t in history if t.outcome == "ok" for a in t.accesses if a.is_read and a.key == key]
+    kept = {value for t in history if t.outcome == "ok" for value in value_after(t.accesses, key, True)}
+    before = {(value, frozenset(kept.intersection(each[:i]))) for each in rest for i, value in enumerate(each)}
+    if len(dict(before)) < len(before):
+        return False
     rest += [value_after(t.accesses, key, True) for t in history]
     while first := {each[0] for each in rest if each} - {value for each in rest for value in each[1:]}:
         rest = [[value for value in each if value not in first] for each in rest]

@@ -69,14 +69,14 @@ def number_of(operation: Operation) -> Any:
     return operation.value if operation.f == "add" else operation.result
 
 
-def only_grows(operations: Sequence[Operation]) -> bool:
+def _only_grows(operations: Sequence[Operation]) -> bool:
     return all(number_of(o) >= 0 for o in operations if o.f == "add")
 
 
 def _decrease(operations: Sequence[Operation]) -> Inconsistency | None:
     """A read that gives less than an earlier one, although no amount is negative."""
     largest: Operation | None = None
-    for moment, read in moments([o for o in operations if is_answer(o)]) if only_grows(operations) else ():
+    for moment, read in moments([o for o in operations if is_answer(o)]) if _only_grows(operations) else ():
         if moment == read.end:
             largest = max(largest or read, read, key=number_of)
         elif largest is not None and number_of(read) < number_of(largest):
@@ -88,7 +88,7 @@ class _Results(Lookahead):
     """The results of the remaining reads. A counter that only grows must not pass the smallest one."""
 
     def __init__(self, operations: Sequence[Operation]) -> None:
-        self.only_grows = only_grows(operations)
+        self.only_grows = _only_grows(operations)
         self.negated = sorted(-number_of(o) for o in operations if is_answer(o))  # so that changes are near the end
 
     def is_free(self, operation: Operation, state: ObjectState) -> bool:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from quorate.history.objects.base import is_answer
-from quorate.history.objects.counter import number_of, only_grows
+from quorate.history.objects.counter import number_of
 from quorate.history.objects.sets import GrowingSet, elements_of
 from quorate.history.operations import Inconsistency, Operation, unwritten
 from quorate.history.undecided import NotDecidable
@@ -52,8 +52,12 @@ def of_counter(operations: Sequence[Operation], initial: int, budget: Budget) ->
         if read.result not in sums:
             message = f"the last read of a client gives {read.result}, but the completed adds give {certain}"
             return Inconsistency(message, (read,))
-    is_behind = only_grows(operations) and any(number_of(o) > number_of(last[0]) for o in filter(is_answer, operations))
-    if is_behind or len({read.result for read in last}) > 1:
+    amounts = [*(number_of(o) for o in operations if o.f == "add" and o.known), number_of(last[0]) - certain]
+    low, high = (initial + sum(side(0, amount) for amount in amounts) for side in (min, max))
+    beyond = next((o for o in operations if is_answer(o) and not low <= number_of(o) <= high), None)
+    if beyond is not None and all(o.known for o in operations if o.f == "add"):
+        return Inconsistency(f"a read gives {beyond.result}, but the adds give a value from {low} to {high}", (beyond,))
+    if beyond is not None or len({read.result for read in last}) > 1:
         raise NotDecidable(_UNSETTLED)
     return None
 

@@ -32,9 +32,28 @@ def reordered_elements(transactions: Sequence[Transaction]) -> list[FoundAnomaly
     return []
 
 
+def skipped_elements(transactions: Sequence[Transaction]) -> list[FoundAnomaly]:
+    """Two reads with different committed elements before a dirty one. Committed elements are never removed."""
+    dirty, first = _dirty(transactions), dict[tuple[Hashable, Hashable], tuple[int, int]]()
+    for number, t in enumerate(transactions):
+        for _, key, values in (a for a in t.accesses if a.is_read and t.outcome == "ok"):
+            committed = 0
+            for value in values:
+                if (key, value) not in dirty:
+                    committed += 1
+                elif (other := first.setdefault((key, value), (committed, number)))[0] != committed:
+                    text = f"the reads have different committed elements before {shown(value)}"
+                    return [FoundAnomaly("incompatible-order", tuple(sorted({other[1], number})), text)]
+    return []
+
+
+def _dirty(transactions: Sequence[Transaction]) -> set[tuple[Hashable, Hashable]]:
+    return {(a.key, a.value) for t in transactions if t.outcome != "ok" for a in t.accesses if not a.is_read}
+
+
 def without_rollbacks(transactions: Sequence[Transaction], lists: bool) -> list[Transaction]:
     """The history in which failed transactions may have written, and lists have only elements that certainly stay."""
-    dirty = {(a.key, a.value) for t in transactions if t.outcome != "ok" for a in t.accesses if not a.is_read}
+    dirty = _dirty(transactions)
 
     def cleaned(access: KeyAccess) -> KeyAccess:
         is_read, key, value = access

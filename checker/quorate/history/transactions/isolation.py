@@ -8,7 +8,7 @@ from itertools import pairwise
 
 from quorate.history.transactions.cycles import Graph, forbidden_cycles, graph_of, ranks, shortened
 from quorate.history.transactions.dependencies import Chain, Dependencies, Dependency, FoundAnomaly, Version, overwrites
-from quorate.history.transactions.dirty_reads import reordered_elements, without_rollbacks
+from quorate.history.transactions.dirty_reads import reordered_elements, skipped_elements, without_rollbacks
 from quorate.history.transactions.fractured_reads import fractured_reads
 from quorate.history.transactions.levels import IsolationLevel, Visibility
 from quorate.history.transactions.reading import Transaction
@@ -28,7 +28,7 @@ def find_anomalies(
     """Anomalies that the level forbids. Empty only if an execution exists. Raises NotDecidable and Stopped."""
     reordered = []
     if level.reads is Visibility.UNCOMMITTED:
-        reordered = reordered_elements(transactions) if lists else []
+        reordered = (reordered_elements(transactions) or skipped_elements(transactions)) if lists else []
         transactions = without_rollbacks(transactions, lists)
     known = Dependencies(transactions, lists, level.reads, initial, budget)
     findings, edges = list(known.findings), list(known.edges)
