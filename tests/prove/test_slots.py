@@ -76,3 +76,29 @@ def test_a_step_that_needs_more_messages_than_slots_is_not_called_idle() -> None
     found = verdict(NOTES + ALARM + HEARD + PAST)
     assert found.assurance is Assurance.PROVED
     assert not any("alarm" in note for note in found.notes)
+
+
+CROWDED = """
+spec Slot
+sort N
+assume forall a, b, c, d in N: a == b or a == c or a == d or b == c or b == d or c == d
+message M(a: N, b: N, c: N, d: N, e: N, f: N) from N to N
+network lossy, duplicating, reordering
+role N
+    durable x: Bool = any
+    on M(m)
+        x := true
+initially
+    exists n in N: n.x
+    forall n, k in N where n.x or k.x: send M(n, n, n, n, n, n) from n to k
+invariant P
+    exists n in N: n.x
+instance i
+    N = 2
+"""
+
+
+@pytest.mark.slow
+def test_more_initial_messages_than_slots_do_not_limit_the_sizes():
+    found = verdict(CROWDED)
+    assert found.assurance is Assurance.PROVED and "single element" not in repr(found)

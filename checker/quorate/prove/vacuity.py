@@ -98,7 +98,7 @@ def _size_limit(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> str:
         return f"the assumptions allow {' and '.join(limits)}"
     sorts = [sort for sort in checks[0].scope.sizes if isinstance(sort, ty.Sort | ty.Order)]
     several = (each for each in _other_scopes(plan, facts) if all(each.sizes[sort] > 1 for sort in sorts))
-    if _possible(checks, facts) or _possible_in(several, facts):
+    if _possible(checks, facts) or _possible_in(chain(without_slots(checks), several), facts):
         return ""
     return "of the small sizes, the assumptions allow only those with a single element of some sort"
 
