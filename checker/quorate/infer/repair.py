@@ -23,7 +23,7 @@ from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import Patch
 from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol
 from quorate.language import ir
-from quorate.prove.prove import growing, planned
+from quorate.prove.prove import growing
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.verdict import Assurance, Cut, ObligationResult, Status
@@ -127,7 +127,7 @@ class _Session:
             return
         self.explore(failing, _STATES_BEFORE)
         self.verifier.hunt(failing)
-        goals, profile = Goals(planned(base.spec if base else self.spec)), self.options.profile
+        goals, profile = Goals(self.verifier.plan(base)), self.options.profile
         search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.working(search, goal))
         with closing(search):
             fallbacks = Fallbacks(search)
@@ -146,7 +146,7 @@ class _Session:
         with suppress(_Stuck):
             for number in range(_MOST_PROVER_ROUNDS):
                 self.stuck = failing[0].name
-                steps: list[Callable[[_Failing], None]] = [fallbacks.require, fallbacks.enlarge]
+                steps: list[Callable[[_Failing], None]] = [fallbacks.reopen, fallbacks.require, fallbacks.enlarge]
                 if number > 0 and all(o.status is Status.UNKNOWN for o in failing):
                     undecided.append((len(failing), patch))
                     steps += [fallbacks.probe, fallbacks.narrow]
@@ -181,7 +181,7 @@ class _Session:
                 search.restart()
             if (o := search.attempt(limits)) is None:
                 self.enter("reducing")
-                fallbacks.conclude()
+                fallbacks.conclude([str(line.name) for line in self.verifier.dropped])
                 search.reduce()
                 self.enter("searching")
                 return

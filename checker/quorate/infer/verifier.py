@@ -13,7 +13,8 @@ from quorate.infer.search.fallbacks import Additions
 from quorate.infer.text.patch import Patch, Premises, patched
 from quorate.infer.violations import RunFinder
 from quorate.language import ir
-from quorate.prove.prove import prove
+from quorate.prove.obligations import ProofPlan
+from quorate.prove.prove import inheritance, planned, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
@@ -75,6 +76,11 @@ class Verifier:
             return None
         clauses = [clause.formula for clause in additions.clauses]
         return patched(self.spec, clauses, [*self.dropped, *additions.proofs], list(self.false))
+
+    def plan(self, patch: Patch | None) -> ProofPlan:
+        """The obligations as the prover has them."""
+        spec = patch.spec if patch else self.spec
+        return planned(spec, inheritance(spec, self._plain, lambda _: self.waiting()).proved)
 
     def failing(self, patch: Patch | None, effort: ProofEffort) -> list[ObligationResult]:
         """The obligations to work on next: those of safety, or else those of liveness."""

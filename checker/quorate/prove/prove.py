@@ -21,7 +21,7 @@ from quorate.language.senders import never_lost
 from quorate.prove.counting.plan import counting_notes, with_counting
 from quorate.prove.cross_check import cross_check
 from quorate.prove.failures.from_lists import reconsidered
-from quorate.prove.inherited import inherited
+from quorate.prove.inherited import Inherited, inherited
 from quorate.prove.kernel import Accepted, accept
 from quorate.prove.liveness.orders import without_ends
 from quorate.prove.liveness.plan import with_liveness
@@ -91,8 +91,7 @@ def _proof(
 ) -> tuple[Verdict, Accepted]:
     """The verdict of `prove`, and the kernel's result from which it is made."""
     clock = Stopwatch()
-    endless = options.endless or bool(spec.rankings and endless_orders(spec))
-    known = inherited(spec, partial(_abstract_proof, replace(options, endless=endless), progress))
+    known = inheritance(spec, options, progress)
     with options.profile.phase("obligations"):
         obligations = planned(spec, known.proved, options.only)
     obligations = without_ends(obligations, {order.name for order in spec.orders if options.endless})
@@ -161,6 +160,12 @@ def _for_other_solvers(
     if options.smt2 is not None:
         _write(options.smt2, results)
     return rechecked(results, options.timeout, options.jobs) if options.recheck else (results, ())
+
+
+def inheritance(spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgress], None]) -> Inherited:
+    """What a spec inherits from the proofs of its abstract specs."""
+    endless = options.endless or bool(spec.rankings and endless_orders(spec))
+    return inherited(spec, partial(_abstract_proof, replace(options, endless=endless), progress))
 
 
 def _abstract_proof(options: ProofOptions, progress: Callable[[ProofProgress], None], abstract: ir.Spec) -> Accepted:

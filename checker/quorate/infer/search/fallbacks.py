@@ -9,7 +9,7 @@ from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.search.sizes import ScopeSizes
 from quorate.infer.search.strengthening import Strengthening
 from quorate.infer.text.patch import Premises
-from quorate.prove.obligations import Obligation
+from quorate.prove.obligations import Obligation, ObligationKind
 from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult, Status
 
@@ -31,6 +31,8 @@ class Fallbacks:
         self.search, self.plan = search, search.goals.plan
         self.sizes = ScopeSizes(self.plan)
         self.narrowed: set[tuple[str, str]] = set()
+        self.concluded: dict[str, list[Obligation]] = {}
+        """The invariants that have got a `proof`, with the obligations that it has replaced."""
         for each in self.sizes.first():
             search.add_scope(each)
 
@@ -66,17 +68,30 @@ class Fallbacks:
         for each in self.sizes.further(formulas):
             self.search.add_scope(each)
 
-    def conclude(self) -> None:
-        """Derive each invariant that the others imply by a `proof`. One state is easier for the prover than a step."""
-        spec, roots = self.plan.spec, (goal.origin for goal in self.search.roots)
-        open_ = {o.about for o in roots if isinstance(o, Obligation) and o.kind == "kept"}
+    def conclude(self, inductive: Collection[str]) -> None:
+        """Derive each invariant that the others imply by a `proof`, except the `inductive` ones.
+
+        One state is easier for the prover than a step. But a `proof` would hide the body of a folded definition.
+        """
+        spec, givens = self.plan.spec, (*self.plan.axioms, *self.plan.ranges)
         guided = {proof.name for proof in (*spec.proofs, *spec.step_proofs)} | {name for name, _ in self.narrowed}
-        for p in spec.properties:
-            if p.kind == "invariant" and p.name in open_ - guided:
-                givens, facts = (*self.plan.axioms, *self.plan.ranges), self.plan.invariants
-                goals = enumerate(fact.formula for fact in facts if fact.source == p.name)
+        for p in () if spec.folded else spec.properties:
+            steps = self._roots(p.name, "kept")
+            if p.kind == "invariant" and steps and p.name not in {*guided, *inductive, *self.concluded}:
+                goals = enumerate(fact.formula for fact in self.plan.invariants if fact.source == p.name)
                 each = [Obligation(p.name, "derived", p.span, f, givens, (), p.name, i, named=True) for i, f in goals]
-                self.search.conclude(each)
+                if self.search.is_supported(each):
+                    self.search.require(each, instead_of=steps)
+                    self.concluded[p.name] = steps
+
+    def reopen(self, failing: Sequence[ObligationResult]) -> None:
+        """Go back to the steps of an invariant if the prover does not accept its new `proof`."""
+        for name in (o.property for o in failing if o.kind == "derived" and o.property in self.concluded):
+            self.search.require(self.concluded[name], instead_of=self._roots(name, "derived"))
+
+    def _roots(self, name: str, kind: ObligationKind) -> list[Obligation]:
+        origins = (goal.origin for goal in self.search.roots)
+        return [o for o in origins if isinstance(o, Obligation) and (o.about, o.kind) == (name, kind)]
 
     def narrow(self, failing: Sequence[ObligationResult]) -> None:
         """Give undecided obligations a `proof` that names the few properties that they need in the scopes."""
@@ -84,7 +99,7 @@ class Fallbacks:
             if not o.named and not o.rests_on and len(o.hypotheses) > _FEW_HYPOTHESES:
                 self.narrowed.add((o.about, o.action))
                 own = tuple(fact for fact in o.hypotheses if fact.source == o.about)
-                self.search.require([replace(o, hypotheses=own, named=True)], instead_of=o)
+                self.search.require([replace(o, hypotheses=own, named=True)], instead_of=[o])
 
     def avoid(self, failing: Sequence[ObligationResult], names: Sequence[str]) -> None:
         """Reject the costliest clause on which an undecided obligation rests. `names` has the lemma of each clause.

@@ -90,13 +90,11 @@ class Goals:
 
         `added` has the premises that derived properties have got so far.
         """
-        below = {
-            proof.name: added.get(proof.name, frozenset()).union(proof.premises) for proof in self.plan.spec.proofs
-        }
+        declared = {proof.name: proof.premises for proof in self.plan.spec.proofs}
 
         @cache
         def rests_on_it(name: str) -> bool:
-            return name == o.about or any(map(rests_on_it, below.get(name, ())))
+            return name == o.about or any(map(rests_on_it, (*declared.get(name, ()), *added.get(name, ()))))
 
         named = {fact.source for fact in o.hypotheses}
         others = dict.fromkeys(fact.source for fact in self.plan.invariants if fact.source not in named)

@@ -3,6 +3,8 @@
 A counterexample adds the clauses that exclude it to a *pool*. A goal may assume the whole pool, and its *support* is
 the cheapest part that suffices. Only the clauses in supports are *needed*, and get goals of their own.
 
+Derived clauses are offered first, because they cost no search and are mostly easy to prove.
+
 As in endive (Schultz, Dardik and Tripakis, 2022), clauses that exclude more counterexamples are preferred. But no
 choice is final: a support comes from an unsatisfiable core, and a clause that keeps failing is withdrawn.
 """
@@ -12,7 +14,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
-from itertools import islice
+from itertools import islice, product
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource, ObservedState
@@ -97,8 +99,8 @@ class Strengthening:
                         found.append(o)
         return found
 
-    def require(self, obligations: Iterable[Obligation], instead_of: Obligation | None = None) -> None:
-        self.roots = {goal: None for goal in self.roots if goal.origin is not instead_of}
+    def require(self, obligations: Iterable[Obligation], instead_of: Sequence[Obligation] = ()) -> None:
+        self.roots = {goal: None for goal in self.roots if goal.origin not in instead_of}
         self.roots |= dict.fromkeys(map(self.goals.of_obligation, obligations))
 
     def add_scope(self, scope: FiniteScope) -> None:
@@ -321,22 +323,14 @@ class Strengthening:
 
     # --- reduction
 
-    def conclude(self, obligations: Sequence[Obligation]) -> bool:
-        """If the needed clauses imply a property, replace the goals of its steps by these obligations about a state."""
-        pairs = [(self.goals.of_obligation(o), solver) for solver in self.pools for o in obligations]
+    def is_supported(self, obligations: Sequence[Obligation]) -> bool:
+        """Whether further obligations follow from some needed clauses or properties. They keep these supports."""
         needed, supports = self.by_cost(self.needed()), {}
-        for goal, solver in pairs:
+        for solver, goal in product(self.pools, map(self.goals.of_obligation, obligations)):
             self.working(goal)
             if not isinstance(found := self._cheapest(goal, solver, needed), frozenset) or not found:
                 return False
             supports[goal, solver] = found
-        replaced = [
-            g
-            for g in self.roots
-            if isinstance(o := g.origin, Obligation) and o.kind == "kept" and o.about == obligations[0].about
-        ]
-        self.roots = {goal: None for goal in self.roots if goal not in replaced}
-        self.require(obligations)
         self.supports |= supports
         return True
 

@@ -41,9 +41,11 @@ class SpecEditor:
         self._deleted: set[_Key] = set()
 
     def use(self, name: str, step: str, premises: Iterable[str]) -> None:
-        """Add premises to a `proof`, which may be new. Without premises, delete it."""
+        """Add premises to the `proof` that covers a step, or to a new one. Without premises, delete it."""
         if names := list(premises):
-            self._added.setdefault((name, step), []).extend(names)
+            written = {_key(item) for item in self._all if isinstance(item, s.ProofItem)} - self._deleted
+            keys = [(name, step), (name, s.EVERY_STEP), (name, "")]  # the last is for an `assert`
+            self._added.setdefault(next(filter(written.__contains__, keys), keys[0]), []).extend(names)
         else:
             self._deleted.add((name, step))
 
