@@ -122,6 +122,7 @@ NAMES = {
     "x in owned => forall z in Node: z not in underway[x]": "OwnedMeansNotUnderway",
     "x in owned => clock[y] <= clock[x]": "OwnedMeansClockOrdered",
     "x in owned => zero < clock[x]": "OwnedMeansClockAboveZero",
+    "x in owned and up[x] => underway[x] == {}": "OwnedAndUpMeansNoUnderway",
     "x in underway[y] => y in underway[x]": "UnderwayIsClosed",
     "x in underway[y] => underway[x] == {}": "UnderwayExcludesOtherUnderway",
     "x in underway[y] => x != y": "NeverUnderwayForItself",

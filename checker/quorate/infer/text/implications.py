@@ -41,7 +41,7 @@ def implication(style: NamingStyle, formula: ir.Expr) -> Implication:
 
 
 def _is_claim(conclusion: ir.Expr) -> bool:
-    """Whether it is a single one, and does more than tell two variables apart."""
+    """Whether it is a single one, and is not just `x != y` for two variables."""
     return not isinstance(conclusion, ir.Or) and (
         not _is_negative(conclusion) or _simplicity(children(conclusion)[0]) == 0
     )

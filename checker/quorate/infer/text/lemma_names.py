@@ -45,7 +45,9 @@ def _names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:
     effect, alone = "And".join(effects[:2]), len(effects) == len(clause.conclusions) == 1
     if not causes:
         yield _fact(spec, first) if alone else effect or "Lemma"
-    for number in range(1, len(causes) + 1):
+    is_absence = isinstance(first, ir.Binary) and first.operator == "==" and is_blank(plain(first.right))
+    least = max(1, len(causes)) if is_absence else 1  # with fewer, "no entries" would seem to be always true
+    for number in range(least, len(causes) + 1):
         cause = "And".join(causes[:number])
         match first:
             case ir.Binary("==", left) if not effect:
