@@ -60,7 +60,7 @@ class Site:
         return Fact(tuple(each for each in fact.premises if each not in self.true), fact.claim)
 
     def consequences(self, anchors: Anchors) -> list[Fact]:
-        """What the lemmas so far say about the entries and members that the step reads."""
+        """The instances of the lemmas so far, for the entries and members that the step reads."""
         reads = (*self.guards, *(Fact((), each) for each in self.written))
         found = list(dict.fromkeys(x for fact in reads for x in self._lemmas(anchors, fact)))
         found += self._instances(found)

@@ -90,7 +90,7 @@ class Step:
     # --- guards
 
     def facts(self, formula: Term, premises: tuple[Term, ...] = ()) -> Iterator[Fact]:
-        """The facts that a formula implies. What it says to exist becomes an unknown."""
+        """The facts that a formula implies. Each existential variable becomes an unknown."""
         terms, whole = self.terms, Fact(premises, formula)
         match formula.expr:
             case ir.Const():

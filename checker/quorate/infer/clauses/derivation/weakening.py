@@ -11,7 +11,7 @@ from quorate.language import types as ty
 
 
 def weaker(terms: Terms, fact: Fact) -> Iterator[Fact]:
-    """Facts that this one implies: values grow, sequences get longer, and a node goes on to another mode."""
+    """Facts that this one implies: values grow, sequences get longer, and a node changes its mode."""
     claims: list[Term] = []
     match fact.claim:
         case Term("<", (a, b)):
