@@ -110,6 +110,7 @@ def test_the_weak_levels_allow_more(text: str, committed: str, atomic: str) -> N
         ("a+1 fail, a?1, a+2 info, a?2, a+3, a?3", ""),
         ("a+1, a+2 info, a?12, a?21", "incompatible-order"),
         ("a+1, a+2 fail, a?12, a?2", "incompatible-order"),
+        ("a+1, a+8 a+9 fail, a?18, a?9", "incompatible-order"),
         ("a+1 a+2 fail, a?21", "incompatible-order"),
         ("a=2 a=3, a?2", ""),
         ("a=1 b?2, b=2 a?1", ""),
@@ -183,16 +184,14 @@ def fits_dirty(order: Sequence[Transaction], dirty: set[KeyAccess], lists: bool)
 
 
 def has_one_order(history: Sequence[Transaction], key: Hashable) -> bool:
-    """Whether all reads of a list and all appends to it can be merged."""
-    rest = [a.value for t in history if t.outcome == "ok" for a in t.accesses if a.is_read and a.key == key]
+    """Whether the reads of a list and the appends to it fit one order, in which no read skips a committed element."""
+    reads = [a.value for t in history if t.outcome == "ok" for a in t.accesses if a.is_read and a.key == key]
     kept = {value for t in history if t.outcome == "ok" for value in value_after(t.accesses, key, True)}
-    before = {(value, frozenset(kept.intersection(each[:i]))) for each in rest for i, value in enumerate(each)}
-    if len(dict(before)) < len(before):
-        return False
-    rest += [value_after(t.accesses, key, True) for t in history]
-    while first := {each[0] for each in rest if each} - {value for each in rest for value in each[1:]}:
-        rest = [[value for value in each if value not in first] for each in rest]
-    return not any(rest)
+    appended = [value_after(t.accesses, key, True) for t in history]
+    order = {pair for each in (*reads, *appended) for pair in combinations(each, 2)}
+    while more := {(a, d) for a, b in order for c, d in order if b == c} - order:
+        order |= more
+    return all(a != b and (a not in kept or all(a in each for each in reads if b in each)) for a, b in order)
 
 
 def is_possible(history: Sequence[Transaction], lists: bool, level: str) -> bool:

@@ -2,52 +2,48 @@
 
 from __future__ import annotations
 
+from collections import Counter, defaultdict
 from collections.abc import Hashable, Sequence
 from graphlib import CycleError, TopologicalSorter
-from itertools import pairwise
+from itertools import accumulate, pairwise
 
 from quorate.history.transactions.dependencies import FoundAnomaly
 from quorate.history.transactions.reading import KeyAccess, Transaction
 from quorate.history.values import shown
 
+_Element = tuple[Hashable, Hashable]  # a key, and a value in its list
 
-def reordered_elements(transactions: Sequence[Transaction]) -> list[FoundAnomaly]:
-    """Elements of a list that have no single order. A rollback removes elements, but does not move the others."""
-    order: TopologicalSorter[tuple[Hashable, Hashable]] = TopologicalSorter()
-    witnesses = {}
-    for number, t in enumerate(transactions):
-        lists = [(a.key, a.value) for a in t.accesses if a.is_read and t.outcome == "ok"]
+
+def misplaced_elements(transactions: Sequence[Transaction]) -> list[FoundAnomaly]:
+    """Elements of a list without a single order. A rollback moves no element, and removes no committed one."""
+    reads = [(i, a) for i, t in enumerate(transactions) if t.outcome == "ok" for a in t.accesses if a.is_read]
+    lists = [(i, a.key, a.value) for i, a in reads]
+    for i, t in enumerate(transactions):
         keys = dict.fromkeys(a.key for a in t.accesses)
-        lists += [(key, [a.value for a in t.accesses if a.key == key and not a.is_read]) for key in keys]
-        for pair in (pair for key, values in lists for pair in pairwise((key, value) for value in values)):
-            if pair not in witnesses:
-                witnesses[pair] = number
-                order.add(pair[1], pair[0])
+        lists += [(i, key, [a.value for a in t.accesses if a.key == key and not a.is_read]) for key in keys]
+    before: defaultdict[_Element, dict[_Element, int]] = defaultdict(dict)  # with a transaction that shows this
+    for i, key, values in lists:
+        for first, second in pairwise(values):
+            before[key, second].setdefault((key, first), i)
     try:
-        order.prepare()
+        order = list(TopologicalSorter(before).static_order())
     except CycleError as error:
         cycle = error.args[1]
         text = f"the elements {shown(tuple(value for _, value in cycle[1:]))} have no single order"
-        return [FoundAnomaly("incompatible-order", tuple(sorted({witnesses[pair] for pair in pairwise(cycle)})), text)]
+        return [FoundAnomaly("incompatible-order", tuple(sorted({before[b][a] for a, b in pairwise(cycle)})), text)]
+    dirty, committed = _dirty(transactions), Counter[_Element]()  # the most committed elements before each one
+    for element in order:
+        committed[element] = max((committed[each] + (each not in dirty) for each in before[element]), default=0)
+    for i, (_, key, values) in reads:
+        counts = accumulate(((key, value) not in dirty for value in values), initial=0)
+        for value, count in zip(values, counts, strict=False):
+            if count < committed[key, value]:
+                text = f"T1 read {shown(value)} without a committed element that comes before it"
+                return [FoundAnomaly("incompatible-order", (i, *sorted({*before[key, value].values()} - {i})), text)]
     return []
 
 
-def skipped_elements(transactions: Sequence[Transaction]) -> list[FoundAnomaly]:
-    """Two reads with different committed elements before a dirty one. Committed elements are never removed."""
-    dirty, first = _dirty(transactions), dict[tuple[Hashable, Hashable], tuple[int, int]]()
-    for number, t in enumerate(transactions):
-        for _, key, values in (a for a in t.accesses if a.is_read and t.outcome == "ok"):
-            committed = 0
-            for value in values:
-                if (key, value) not in dirty:
-                    committed += 1
-                elif (other := first.setdefault((key, value), (committed, number)))[0] != committed:
-                    text = f"the reads have different committed elements before {shown(value)}"
-                    return [FoundAnomaly("incompatible-order", tuple(sorted({other[1], number})), text)]
-    return []
-
-
-def _dirty(transactions: Sequence[Transaction]) -> set[tuple[Hashable, Hashable]]:
+def _dirty(transactions: Sequence[Transaction]) -> set[_Element]:
     return {(a.key, a.value) for t in transactions if t.outcome != "ok" for a in t.accesses if not a.is_read}
 
 

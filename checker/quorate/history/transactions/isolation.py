@@ -8,7 +8,7 @@ from itertools import pairwise
 
 from quorate.history.transactions.cycles import Graph, forbidden_cycles, graph_of, ranks, shortened
 from quorate.history.transactions.dependencies import Chain, Dependencies, Dependency, FoundAnomaly, Version, overwrites
-from quorate.history.transactions.dirty_reads import reordered_elements, skipped_elements, without_rollbacks
+from quorate.history.transactions.dirty_reads import misplaced_elements, without_rollbacks
 from quorate.history.transactions.fractured_reads import fractured_reads
 from quorate.history.transactions.levels import IsolationLevel, Visibility
 from quorate.history.transactions.reading import Transaction
@@ -26,10 +26,21 @@ def find_anomalies(
     initial: Hashable = None,
 ) -> list[FoundAnomaly]:
     """Anomalies that the level forbids. Empty only if an execution exists. Raises NotDecidable and Stopped."""
-    reordered = []
-    if level.reads is Visibility.UNCOMMITTED:
-        reordered = (reordered_elements(transactions) or skipped_elements(transactions)) if lists else []
-        transactions = without_rollbacks(transactions, lists)
+    if level.reads is not Visibility.UNCOMMITTED:
+        return _anomalies(transactions, lists, level, budget, initial)
+    cleaned = without_rollbacks(transactions, lists)
+
+    def qualified(found: FoundAnomaly) -> FoundAnomaly:
+        differs = found.text and any(cleaned[i].accesses != transactions[i].accesses for i in found.transactions)
+        return found._replace(text=f"{found.text} (counting only committed elements)") if differs else found
+
+    findings = list(map(qualified, _anomalies(cleaned, lists, level, budget, initial)))
+    return findings or (misplaced_elements(transactions) if lists else [])
+
+
+def _anomalies(
+    transactions: Sequence[Transaction], lists: bool, level: IsolationLevel, budget: Budget, initial: Hashable
+) -> list[FoundAnomaly]:
     known = Dependencies(transactions, lists, level.reads, initial, budget)
     findings, edges = list(known.findings), list(known.edges)
     try:
@@ -47,7 +58,7 @@ def find_anomalies(
     if findings:
         return [shortened(finding, transactions) for finding in findings]
     if level.reads is not Visibility.ONE_MOMENT:
-        return reordered or _weak_anomalies(known, lists)
+        return _weak_anomalies(known, lists)
     found = _schedule(known, edges, level.snapshot)
     if isinstance(found, NoOrder):
         return [shortened(_example(known, edges, found, level.snapshot), transactions)]
