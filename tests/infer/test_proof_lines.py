@@ -78,3 +78,20 @@ def test_a_new_proof_line_that_stays_undecided_is_taken_back(tmp_path, monkeypat
     monkeypatch.setattr(verifier, "prove", weak)
     found = repaired(tmp_path, "invariant P\n    c subset a")
     assert found.proved and not found.patch.proofs
+
+
+@pytest.mark.parametrize(
+    "ending",
+    [
+        "after three(n)\n    assert Bad: n not in a",
+        "lemma Bad\n    a == {}\ninstance i\n    N = 1\n    check Bad",
+    ],
+)
+def test_a_false_lemma_that_cannot_be_removed_ends_the_search_with_its_run(ending, tmp_path):
+    found = repaired(tmp_path, f"invariant P\n    c subset a\n{ending}")
+    assert ([p.name for p in found.verdict.violations], found.patch, found.counterexamples) == (["Bad"], None, 0)
+
+
+def test_no_lemma_mentions_the_hidden_variable_of_an_assertion(tmp_path):
+    found = repaired(tmp_path, "state flag: Bool = false\nafter three(n)\n    assert A: not flag")
+    assert found.proved and [lemma.name for lemma in found.patch.lemmas] == ["NeverFlag"]

@@ -5,7 +5,7 @@ properties inductive, and `text/` writes them into the spec. The ordinary prover
 
 The method is inductive strengthening with candidates that are true in reachable states, as in endive (Schultz, Dardik
 and Tripakis, 2022): each counterexample to induction selects lemmas that exclude it. Like DistAI (Yao et al., 2021), it
-tests candidates in sampled states of small instances. Unlike both, it lists only the candidates that it derives from the
+tests candidates in sampled states of small instances. Unlike both, it lists only the candidates that come from the
 steps. If none of these excludes a counterexample, it searches a grammar for the cheapest ones that do.
 The user gives no predicates or templates.
 """

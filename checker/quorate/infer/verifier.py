@@ -36,7 +36,7 @@ class ProofEffort(Enum):
 
 
 class WrongProtocol(Exception):
-    """A run violates a property that is not a lemma, or a lemma of a spec that has no other properties."""
+    """A run violates a property that is not a lemma, or a lemma that the spec cannot do without."""
 
 
 class ObligationsChanged(Exception):
@@ -153,11 +153,16 @@ class Verifier:
         false = {p.name: p for p in verdict.violations if p.name in lemmas}
         self.false |= false
         has_purpose = any(p.kind in ("invariant", "step", "liveness") for p in self.spec.claims)
-        if any(p.kind != "lemma" or not has_purpose for p in verdict.violations):
+        if any(p.kind != "lemma" or not has_purpose or not self._is_removable(p.name) for p in verdict.violations):
             self.verdict, self.patch = verdict, None
             raise WrongProtocol
         if false:
             raise ObligationsChanged
+
+    def _is_removable(self, lemma: str) -> bool:
+        """An assertion is part of a step, and an instance that names a lemma needs it."""
+        named = [name for decl in self.spec.instances for name in (*(decl.only or ()), *decl.expected_violations)]
+        return lemma not in (*named, *(p.name for p in self.spec.properties if p.asserted))
 
 
 def _failing(verdict: Verdict) -> list[ObligationResult]:

@@ -37,6 +37,8 @@ class SpecEditor:
         self._source, self._removed = spec.source, removed
         self._all = compose(spec.source, {base.name: base for base in spec.bases}.__getitem__)[0].items
         self._own = parse(spec.source)[0].items
+        self._stepless = {p.name for p in spec.properties if p.asserted} | {p.name for p in spec.liveness}
+        """The properties whose `proof` covers steps without naming one."""
         self._added: dict[_Key, list[str]] = {}
         self._deleted: set[_Key] = set()
 
@@ -44,7 +46,7 @@ class SpecEditor:
         """Add premises to the `proof` that covers a step, or to a new one. Without premises, delete it."""
         if names := list(premises):
             written = {_key(item) for item in self._all if isinstance(item, s.ProofItem)} - self._deleted
-            keys = [(name, step), (name, s.EVERY_STEP), (name, "")]  # the last is for an `assert`
+            keys = [(name, step), (name, s.EVERY_STEP), *([(name, "")] if name in self._stepless else [])]
             self._added.setdefault(next(filter(written.__contains__, keys), keys[0]), []).extend(names)
         else:
             self._deleted.add((name, step))

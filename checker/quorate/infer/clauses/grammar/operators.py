@@ -49,7 +49,8 @@ class Operators:
 
     def __init__(self, tables: Tables, make: ExpressionMaker, usage: Usage) -> None:
         self.spec, self._tables, self._make, self._usage = tables.spec, tables, make, usage
-        self._stored = [v for v in self.spec.variables if v.name in tables.roots and v.kind not in _UNWRITTEN]
+        named = tables.roots.keys() - {p.asserted for p in self.spec.properties}
+        self._stored = [v for v in self.spec.variables if v.name in named and v.kind not in _UNWRITTEN]
         sets = [(v, v.type.item) for v in self._stored if v.holds_messages and isinstance(v.type, ty.Set)]
         self._networks = [(v, kind) for v, kind in sets if isinstance(kind, ty.Message)]
         self.messages: dict[ty.Type, ir.VariableDecl] = {
