@@ -81,6 +81,8 @@ def _obstacle(found: ProofRepair) -> str:
             return "no lemma is missing, but a liveness property needs a ranking"
         case _ if found.stuck:
             return f"no candidate excludes a counterexample to `{found.stuck}`"
+        case _ if false := found.verdict.violations:
+            return f"a run violates {', '.join(p.name for p in false)}; correct or delete what is false"
         case _:
             return "the search found no lemmas that complete the proof"
 
