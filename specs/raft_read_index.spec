@@ -132,14 +132,15 @@ lemma LaterCommitIsNotConfirmed
             n.term < s.term and not sent Confirmed(n.term, n.round) from s to n
 
 proof UnknownCommitIsLater
-    from LeaderKnowsItsCommits, CommittableAgrees, CommittedInItsTerm, CommittedIsInItsTerm,
-        LeadersEntryIsOfALeader, TermsGrow, CandidateVotesForItself, LogEnds
+    from LeaderKnowsItsCommits, MatchIsAck, LeaderAcksItself, LaterLeaderHasIt, LeadersAgree,
+        LeaderHasItsLog, LaterLeadersHaveIt, CommittedIsInItsTerm, CommittedInItsTerm,
+        LeaderWasElected, LeadersEntryIsOfALeader, TermsGrow, CandidateVotesForItself, LogEnds
 proof CommittedByThoseInTheTerm
     from CommittedByQuorum, CommittedInItsTerm, AckIsOfTheTerm
 
 proof AckedIsKept by Server.on AppendEntries
-    from AckedIsKept, SenderHasIt, AppendIsOfTheLeader, LeadersEntryIsOfALeader, LeadersAgree,
-        LogAgreesWithLeader, EntryIsOfALeader, AckIsOfTheTerm, LogEnds, EntriesHaveTerms
+    from AckedIsKept, LaterLeaderHasIt, EntryIsOfALeader, AppendIsOfTheLeader, LogAgreesWithLeader,
+        LeadersEntryIsOfALeader, LeadersAgree, AckIsOfTheTerm, LogEnds, EntriesHaveTerms
 proof LaterCommitIsNotConfirmed by Server.begin_read
     from LaterCommitIsNotConfirmed, UnknownCommitIsLater, CommittedByThoseInTheTerm,
         ConfirmedWasAsked, ConfirmIsOfTheLeader

@@ -243,10 +243,6 @@ proof CommitIsCommitted by Server.on AppendEntries
         TermIsWhole, LogAgreesWithLeader, AppendIsOfTheLeader, LogEnds, EntriesHaveTerms,
         LogIsWhole, SnapshotFits, CommitIsInLog
 
-replace proof UpToDateHasIt
-    from LaterLeaderHasIt, PrefixIsOfALeader, EntryIsOfALeader, LogEnds, TermsGrow, TermIsWhole,
-        SnapshotFits
-
 replace proof LogMatching
     from PrefixIsOfALeader, LogIsWhole
 replace proof LeaderCompleteness
@@ -255,8 +251,8 @@ replace proof LeaderCompleteness
 replace proof StateMachineSafety
     from KnownIsCommitted, LogIsWhole, SnapshotIsCommitted, LogEnds
 replace proof CommittedIsNeverLost
-    from QuorumHasTheCommit, CommittedIsInItsTerm, CommittedInItsTerm, PrefixIsOfALeader,
-        LogIsWhole, SnapshotIsCommitted
+    from CommittedByQuorum, AckedIsKept, CommittedInItsTerm, CommittedIsInItsTerm,
+        PrefixIsOfALeader, LogIsWhole, SnapshotIsCommitted
 proof TermsGrowAfterASnapshot
     from TermsGrow, TermIsWhole, LogIsWhole, SnapshotFits, SnapshotIsCommitted
 proof OneServerSendsInATerm

@@ -10,10 +10,7 @@
 # a commit alone, so the proof does not cover a crash that loses such a write.
 
 spec RaftEtcd extends raft_etcd_fixed
-    without AckedIsKept, VoterAsksForIt, LaterLeaderHasIt, UpToDateHasIt,
-        SenderHasIt, ElectionIsKnown, WinnerIsTheFirst, WinnerHasIt, QuorumOfACommitStays,
-        QuorumHasTheCommit, WinnerHasTheCommit, WinnerHasCommitted, CommittableIsAcked,
-        CommittableIsInLaterLeaders, CommittableAgrees, CommitIsInLog, OverwrittenIsSent
+    without AckedIsKept, VoterAsksForIt, LaterLeaderHasIt, CommitIsInLog, OverwrittenIsSent
 
 constant first: Set[Server]                     # the members before any entry is applied
 

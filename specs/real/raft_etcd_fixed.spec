@@ -141,7 +141,7 @@ lemma AckedIsOfTheSender
 proof AckedIsOfTheSender
     from AppendIsOfTheLeader, CommitIsInLaterLeaders, LogAgreesWithLeader, LogEnds, EntriesHaveTerms
 proof OverwrittenIsSent
-    from SenderHasIt, AppendIsOfTheLeader, LogEnds
+    from LaterLeaderHasIt, EntryIsOfALeader, AppendIsOfTheLeader, LogAgreesWithLeader, LogEnds
 proof AckedIsKept by Server.on AppendEntries
     from AckedIsKept, OverwrittenIsSent, AckedIsOfTheSender, AppendIsOfTheLeader,
         LogAgreesWithLeader, LogEnds
