@@ -10,7 +10,8 @@
 # a commit alone, so the proof does not cover a crash that loses such a write.
 
 spec RaftEtcd extends raft_etcd_fixed
-    without AckedIsKept, VoterAsksForIt, LaterLeaderHasIt, CommitIsInLog, OverwrittenIsSent
+    without AckedIsKept, VoterAsksForIt, LaterLeaderHasIt, CommittableIsAcked, CommitIsInLog,
+        OverwrittenIsSent
 
 constant first: Set[Server]                     # the members before any entry is applied
 
