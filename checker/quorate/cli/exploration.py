@@ -75,7 +75,7 @@ class Exploration:
         if len(verdicts) > 1:
             self._print_recap(verdicts)
         self.formats.write(self.console, report_of(results, found.warnings, code))
-        recommend(self.console, results)
+        recommend(self.console, self.formats, results)
         return code
 
     def _results(

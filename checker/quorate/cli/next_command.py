@@ -12,6 +12,7 @@ import click
 from quorate.cli.app import VERBS
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.output.console import Console
+from quorate.cli.output.report_files import Formats
 from quorate.report.results import Result
 from quorate.verdict import Outcome, Status, Verdict
 
@@ -26,12 +27,12 @@ class _Next(NamedTuple):
         return f"\nTo {self.purpose}: quorate {shlex.join(self.words)}"
 
 
-def recommend(console: Console, results: Sequence[Result]) -> None:
-    """Prints the command for the first result that determines the exit code."""
+def recommend(console: Console, formats: Formats, results: Sequence[Result]) -> None:
+    """Prints the command for the first result that determines the exit code, unless a program reads the output."""
     results = [each for each in results if each.outcome is not Outcome.SKIPPED]
     code, context = worst(of_outcome(each.outcome) for each in results), click.get_current_context()
     result = next((each for each in results if of_outcome(each.outcome) is code), None)
-    if result is None:
+    if result is None or formats.fill_stdout:
         return
     can_resume = context.params.get("disk") and result.outcome is Outcome.BUDGET  # it has its own advice
     if code not in _WITHOUT_ADVICE and not can_resume:

@@ -63,5 +63,5 @@ def command(
     settings = find_settings(Path.cwd(), None if config is None else Path(config)).with_limits(**limits)
     report = ProjectRun(settings, cache, console, jobs or cores(), fail_fast).report(paths, changed)
     publish(console, report, formats, os.environ.get("GITHUB_ACTIONS") == "true" if github is None else github)
-    recommend(console, report.results)
+    recommend(console, formats, report.results)
     return Exit(report.exit_code)

@@ -110,7 +110,8 @@ def command(
         console.out(report(answer, console.look, View(full)))
     code = _code(answer)
     formats.write(console, report_of([of_verdict(as_verdict(answer), task.path)], exit_code=code), to_json(answer))
-    recommend_manual(console, code)
+    if not formats.fill_stdout:
+        recommend_manual(console, code)
     return code
 
 

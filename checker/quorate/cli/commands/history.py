@@ -91,7 +91,8 @@ def command(
         hint = "give the command more memory, or check a shorter history"
         console.diagnose([Diagnostic("Q0722", "out of memory before the result", hint=hint)])
     code = worst(map(_code, answers))
-    recommend_manual(console, code)
+    if json_target != STDOUT:
+        recommend_manual(console, code)
     return code
 
 

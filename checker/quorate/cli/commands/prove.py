@@ -73,7 +73,7 @@ def command(
     console.diagnose((*found.errors, *found.warnings))
     if found.errors:
         formats.write(console, report_of(found.results, found.warnings, Exit.USAGE))
-        recommend(console, found.results)
+        recommend(console, formats, found.results)
         return Exit.USAGE
     if repair:
         from quorate.cli.repairing import RepairRequest, repair_files
@@ -93,7 +93,7 @@ def command(
     if dot is not None:
         draw_graphs(results, dot)
     formats.write(console, report_of(results, found.warnings, code))
-    recommend(console, results)
+    recommend(console, formats, results)
     return code
 
 
