@@ -36,7 +36,7 @@ def test_a_part_of_raft_has_only_its_properties(name: str) -> None:
     assert not spec.proofs and not spec.step_proofs
     assert ("elected" in {variable.name for variable in spec.variables}) == (name != "election")
     if name == "no_helpers":
-        assert names > {*SAFETY, *INSIGHTS} and "WinnerHasIt" not in names
+        assert names > {*SAFETY, *INSIGHTS} and "TermsGrow" not in names
     else:
         expected = {"election": SAFETY[:1], "matching": SAFETY[:2], "four": SAFETY, "insights": SAFETY + INSIGHTS}
         assert names == set(expected[name])
