@@ -92,10 +92,9 @@ def test_lemmas_are_printed_and_then_written_without_a_second_search(shell: Shel
 def test_a_false_lemma_is_named_with_its_run_and_commented_out(shell: Shell) -> None:
     shell.path.write_text(FALSE_LEMMA)
     assert shell("prove", "--repair") == 1
-    assert (
-        shell.out.startswith("The lemma NobodyAsks is violated after 1 step\n")
-        and "NobodyAsks commented out" in shell.out
-    )
+    assert shell.out.startswith(
+        "The lemma NobodyAsks is violated after 1 step\n"
+    ) and "NobodyAsks commented out" in " ".join(shell.out.split())
     assert shell("prove", "--repair", "--write") == 0
     assert "# lemma NobodyAsks\n#     forall" in shell.path.read_text() and shell("prove", "--no-cache") == 0
 
