@@ -217,6 +217,18 @@ def test_election_safety_of_raft_is_proved_from_nothing():
     assert "exists q in Majority" in proved_text(repaired(raft_part("election").text))
 
 
+@pytest.mark.slow
+def test_the_solver_finds_the_constants_that_refute_a_candidate():
+    found = repaired((PROTOCOLS / "database_chain.spec").read_text())
+    assert "aborted" in proved_text(found) and len(found.patch.names) <= 4
+
+
+@pytest.mark.slow
+def test_an_explicit_lemma_is_no_hypothesis_of_a_candidate():
+    text = "spec S\nstate y: Bool = false\nstate z: Bool = false\naction go\n    y := z\n"
+    assert repaired(f"{text}invariant Safe\n    not y\nexplicit lemma Z\n    not z\n").proved
+
+
 def test_a_search_without_time_claims_nothing() -> None:
     found = repaired(LOCK, replace(OPTIONS, total=0.0))
     assert (found.proved, found.patch, found.cut) == (False, None, "time")

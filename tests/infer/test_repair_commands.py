@@ -94,7 +94,7 @@ def test_a_false_lemma_is_named_with_its_run_and_commented_out(shell: Shell) -> 
     assert shell("prove", "--repair") == 1
     assert shell.out.startswith(
         "The lemma NobodyAsks is violated after 1 step\n"
-    ) and "NobodyAsks commented out" in " ".join(shell.out.split())
+    ) and "NobodyAsks taken out" in " ".join(shell.out.split())
     assert shell("prove", "--repair", "--write") == 0
     assert "# lemma NobodyAsks\n#     forall" in shell.path.read_text() and shell("prove", "--no-cache") == 0
 

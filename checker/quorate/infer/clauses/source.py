@@ -40,6 +40,9 @@ MUTATED_STATES = 2_048
 SCREEN_BLOCKS = 48
 """The blocks in which thousands of formulas are tested. The few that are then used get the whole sample."""
 
+FEW_STATES = 8
+"""For each world. A sample with fewer has almost only initial states."""
+
 MOST_DOUBLINGS = 2
 """How often more effort doubles the sample. This limits its memory."""
 
@@ -111,6 +114,11 @@ class ClauseSource:
     def states(self) -> int:
         """The number of sampled states."""
         return sum(block.count for block in self._search.blocks)
+
+    @property
+    def is_shallow(self) -> bool:
+        """Whether the random values of the constants have enabled hardly any step."""
+        return bool(self.spec.constants) and all(s.count < FEW_STATES * len(s.instance.worlds) for s in self._samples)
 
     @property
     def notes(self) -> tuple[str, ...]:

@@ -117,7 +117,7 @@ class Fallbacks:
         ]
         used = {p for goal in hard for p in search.support(goal) if isinstance(p, Conjecture)}
         suspects = used or {goal.origin for goal in hard if isinstance(goal.origin, Conjecture)}
-        search.reject(search.by_cost(suspects)[-1:])
+        search.reject(search.pools.by_cost(suspects)[-1:])
 
     def _obligations(self, results: Collection[ObligationResult]) -> list[Obligation]:
         """The obligations of the same properties and actions, unless they are narrowed. Names change with the text."""

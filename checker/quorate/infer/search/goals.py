@@ -44,6 +44,9 @@ class Goals:
     def __init__(self, plan: ProofPlan) -> None:
         self.plan = plan
         self.actions = {action.qualified: action for action in plan.spec.actions}
+        explicit = {p.name for p in plan.spec.properties if p.explicit}
+        self.offered = tuple(fact for fact in plan.invariants if fact.source not in explicit)
+        """The hypotheses of an obligation without a `proof`."""
         self.of_clause = cache(lambda clause: tuple(self._of_clause(clause)))
         self.of_obligation = cache(self._of_obligation)
         self.formula = cache(self._formula)
@@ -52,9 +55,9 @@ class Goals:
         """The formula of a premise, about the state before a step."""
         if isinstance(premise, str):
             return t.and_(*(fact.formula for fact in self.plan.invariants if fact.source == premise))
-        return self._truth(premise, self.plan.state.__getitem__)
+        return self.truth(premise, self.plan.state.__getitem__)
 
-    def _truth(self, clause: Conjecture, state: SymbolicState) -> Term:
+    def truth(self, clause: Conjecture, state: SymbolicState) -> Term:
         return self.plan.evaluator.truth(clause.formula, Environment({}, state))
 
     def _of_obligation(self, o: Obligation) -> InductionGoal:
@@ -69,20 +72,20 @@ class Goals:
         plan, reads = self.plan, self.plan.evaluator.analysis.reads(clause.formula)
         start = tuple(fact.formula for fact in (*plan.axioms, *plan.initial))
         yield InductionGoal(
-            "a new lemma initially", clause, self._truth(clause, plan.start.__getitem__), start, initial=True
+            "a new lemma initially", clause, self.truth(clause, plan.start.__getitem__), start, initial=True
         )
         for step in plan.transitions:
             if not step.path.writes.isdisjoint(reads):
-                known = (*plan.axioms, *plan.ranges, *step.guards, *plan.invariants)
+                known = (*plan.axioms, *plan.ranges, *step.guards, *self.offered)
                 facts = (*(f.formula for f in known), *(c.formula for c in step.checks), self.formula(clause))
                 name, about = f"a new lemma by {step.path.action}", (clause.formula, self.actions[step.path.action])
                 yield InductionGoal(
-                    name, clause, self._truth(clause, step.after.state), facts, about, action=step.path.action
+                    name, clause, self.truth(clause, step.after.state), facts, about, action=step.path.action
                 )
 
     def implied(self, clause: Conjecture) -> InductionGoal:
         """The goal that the properties of the spec imply a clause."""
-        known = (*self.plan.axioms, *self.plan.ranges, *self.plan.invariants)
+        known = (*self.plan.axioms, *self.plan.ranges, *self.offered)
         return InductionGoal("a new lemma", clause, self.formula(clause), tuple(fact.formula for fact in known))
 
     def unnamed(self, o: Obligation, added: Mapping[str, frozenset[str]]) -> list[str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import replace
-from itertools import combinations, islice
+from itertools import combinations, islice, starmap
 
 from quorate.language import types as ty
 from quorate.prove.logic.symbols import Sort, instance_sorts
@@ -30,9 +30,15 @@ class ScopeSizes:
 
     def further(self, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
         """Larger scopes, except those in which the formulas become too large."""
-        for each in (self._scope(3, 3), self._scope(2, 4), self._scope(4, 2)):
-            if sum(instances(formula, each) for formula in formulas) <= _CHEAP:
-                yield each
+        return self._cheap(formulas, (3, 3), (2, 4), (4, 2))
+
+    def largest(self, formulas: Sequence[Term]) -> FiniteScope | None:
+        """One scope for formulas that are expected to be satisfiable, which is easier to decide."""
+        return next(self._cheap(formulas, (4, 3), (3, 3)), None)
+
+    def _cheap(self, formulas: Sequence[Term], *sizes: tuple[int, int]) -> Iterator[FiniteScope]:
+        scopes = starmap(self._scope, sizes)
+        return (each for each in scopes if sum(instances(formula, each) for formula in formulas) <= _CHEAP)
 
     def named(self, sizes: Mapping[str, int]) -> FiniteScope:
         """The scope with these sizes of the sorts and orders."""

@@ -5,37 +5,27 @@ the cheapest part that suffices. Only the clauses in supports are *needed*, and 
 
 Derived clauses are offered first, because they cost no search and are mostly easy to prove.
 
-As in endive (Schultz, Dardik and Tripakis, 2022), clauses that exclude more counterexamples are preferred. But no
-choice is final: a support comes from an unsatisfiable core, and a clause that keeps failing is withdrawn.
+No choice is final: a support comes from an unsatisfiable core, and a clause that keeps failing is withdrawn.
 """
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
-from itertools import islice, product
+from itertools import product
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource, ObservedState
 from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicState
+from quorate.infer.search.pools import Pools
 from quorate.infer.search.scopes import ScopeSolver
+from quorate.infer.search.short_runs import ShortRuns
 from quorate.prove.obligations import Obligation
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.prove.solver.profile import Profile
 from quorate.support.frozen import frozen
-
-_BATCH = 12
-"""The clauses that one counterexample adds to the pool. More save counterexamples, but make each query larger."""
-_REMEMBERED = 24
-"""The earlier counterexamples that a clause should exclude too. Each new clause is evaluated in all of them."""
-_FAILURE_COST = 0.5
-"""Each counterexample to a clause adds this to its cost, so that a clause that is hard to prove gets replaced."""
-_RANK_COST = 0.1
-"""Each clause that the source prefers adds this to the cost. It is small, so the source's order decides close cases."""
-_EXCLUSION_BONUS = 1.5
-"""A clause that excludes all earlier counterexamples costs this much less. It favours general clauses."""
 
 
 @frozen
@@ -63,26 +53,21 @@ class Strengthening:
         self.goals, self.source, self.profile, self.working = goals, source, profile, working
         self.roots: dict[InductionGoal, None] = {}
         """The goals of the obligations of the spec, as an ordered set."""
-        self.pools: dict[ScopeSolver, dict[Conjecture, None]] = {}
-        """For each scope, the smallest first, the clauses that were offered in it."""
+        self.solvers: list[ScopeSolver] = []
+        """One for each scope, the smallest first."""
+        self.pools = Pools(source)
         self.supports: dict[tuple[InductionGoal, ScopeSolver], frozenset[Premise]] = {}
         """For each goal that is decided in a scope, the premises that it needs there."""
         self.askers: dict[Premise, tuple[InductionGoal, ScopeSolver]] = {}
         """For each premise, the goal that has made it needed."""
-        self.costs: dict[Conjecture, float] = {}
-        self.failures: Counter[Conjecture] = Counter()
-        """The number of counterexamples to each clause."""
-        self.aside: set[Conjecture] = set()
-        """The clauses that this attempt no longer uses."""
-        self.rejected: set[Conjecture] = set()
-        """The clauses that are never used again."""
-        self.earlier: defaultdict[Conjecture | None, list[ObservedState]] = defaultdict(list)
-        """The counterexamples to each clause, and to the obligations of the spec."""
+        self._runs: ShortRuns | None = None
         self.counterexamples = 0
 
     def close(self) -> None:
-        for solver in self.pools:
+        for solver in self.solvers:
             solver.close()
+        if self._runs is not None:
+            self._runs.close()
 
     def fail(self, obligations: Iterable[Obligation]) -> list[Obligation]:
         """The obligations that fail in a scope, although the needed clauses hold.
@@ -90,7 +75,7 @@ class Strengthening:
         New solvers answer this, so that later counterexamples do not depend on which others the cache has proved.
         """
         left, found = list(obligations), []
-        for scope in (solver.scope for solver in self.pools):
+        for scope in (solver.scope for solver in self.solvers):
             with closing(ScopeSolver(self.goals, scope, self.profile)) as solver:
                 for o in left:
                     goal = self.goals.of_obligation(o)
@@ -104,19 +89,17 @@ class Strengthening:
         self.roots |= dict.fromkeys(map(self.goals.of_obligation, obligations))
 
     def add_scope(self, scope: FiniteScope) -> None:
-        if all(solver.scope != scope for solver in self.pools):
-            self.pools[ScopeSolver(self.goals, scope, self.profile)] = {}
+        if all(solver.scope != scope for solver in self.solvers):
+            self.solvers.append(ScopeSolver(self.goals, scope, self.profile))
 
     def offer(self, clauses: Iterable[Conjecture]) -> None:
         """Add clauses to the pool of the first scope."""
-        for clause in clauses:
-            self.costs.setdefault(clause, clause.cost)
-            next(iter(self.pools.values()))[clause] = None
+        self.pools.add(self.solvers[0], clauses)
 
     def reject(self, clauses: Iterable[Conjecture]) -> None:
         """Never use these clauses again."""
-        self.rejected.update(clauses)
-        self._withdraw(self.rejected)
+        self.pools.rejected.update(clauses)
+        self._withdraw(self.pools.rejected)
 
     # --- what is needed
 
@@ -126,23 +109,18 @@ class Strengthening:
         for goal in todo:
             if new := self.support(goal) - seen:
                 seen |= new
-                for clause in self.by_cost(p for p in new if isinstance(p, Conjecture)):
+                for clause in self.pools.by_cost(p for p in new if isinstance(p, Conjecture)):
                     found.append(clause)
                     todo += self.goals.of_clause(clause)
         return found
 
     def support(self, goal: InductionGoal) -> frozenset[Premise]:
-        return frozenset().union(*(self.supports.get((goal, solver), ()) for solver in self.pools))
+        return frozenset().union(*(self.supports.get((goal, solver), ()) for solver in self.solvers))
 
     def goals_of(self, clauses: Iterable[Conjecture]) -> Iterator[InductionGoal]:
         yield from self.roots
         for clause in clauses:
             yield from self.goals.of_clause(clause)
-
-    def by_cost(self, clauses: Iterable[Conjecture]) -> list[Conjecture]:
-        return sorted(
-            clauses, key=lambda clause: (self.costs[clause] + _FAILURE_COST * self.failures[clause], clause.key)
-        )
 
     def _unnamed(self, goal: InductionGoal) -> list[str]:
         if not isinstance(goal.origin, Obligation) or not goal.origin.named:
@@ -161,12 +139,12 @@ class Strengthening:
 
     def _open(self, needed: Sequence[Conjecture]) -> Iterator[tuple[InductionGoal, ScopeSolver]]:
         """The goals without a support, those of the smallest scope first."""
-        pairs = ((goal, solver) for solver in self.pools for goal in self.goals_of(needed))
+        pairs = ((goal, solver) for solver in self.solvers for goal in self.goals_of(needed))
         return (pair for pair in pairs if pair not in self.supports)
 
     def attempt(self, limits: Attempt) -> Obligation | None:
         """Find a support for each goal in each scope. If this fails, the result is an obligation that lacks one."""
-        self.aside.clear()
+        self.pools.aside.clear()
         self._reject_false()  # the sample grows
         last = self.counterexamples + limits.counterexamples
         blamed = next(goal.origin for goal in self.roots if isinstance(goal.origin, Obligation))
@@ -180,14 +158,16 @@ class Strengthening:
                 continue
             self.counterexamples += 1
             observed = self._observed(goal, solver, model)
-            if observed and (self._derive(solver, observed) or self._refute(goal, observed) or self._postpone(goal)):
+            if observed and (
+                self.pools.add_derived(solver, observed, needed) or self._refute(goal, observed) or self._postpone(goal)
+            ):
                 last += 1  # only searches count
                 continue
-            is_excluded = observed is not None and self._exclude(goal, solver, observed, limits.effort)
+            is_excluded = observed and self.pools.add_searched(solver, observed, self.needed(), goal, limits.effort)
             if isinstance(goal.origin, Conjecture):
-                self.failures[goal.origin] += 1
-                if not is_excluded or self.failures[goal.origin] > limits.most_failures:
-                    self.aside.add(goal.origin)
+                self.pools.failures[goal.origin] += 1
+                if not is_excluded or self.pools.failures[goal.origin] > limits.most_failures:
+                    self.pools.aside.add(goal.origin)
                     self._withdraw({goal.origin})
             else:
                 blamed = goal.origin
@@ -198,19 +178,23 @@ class Strengthening:
 
     def restart(self) -> None:
         """After a failed attempt, take back each choice of a clause that has had a counterexample."""
-        self._unpool(set(self.failures))
+        self._unpool(set(self.pools.failures))
 
     def _supported(self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture]) -> FiniteModel | None:
         """Give the goal a support, reject clauses that it should not use, or return a counterexample."""
-        others = self.by_cost(self.pools[solver].keys() - self.aside - self.rejected - set(needed))
-        found = solver.decide(goal, []) if goal.initial else self._cheapest(goal, solver, self.by_cost(needed), others)
+        others = self.pools.by_cost(self.pools.usable(solver) - set(needed))
+        found = (
+            solver.decide(goal, [])
+            if goal.initial
+            else self._cheapest(goal, solver, self.pools.by_cost(needed), others)
+        )
         if isinstance(found, FiniteModel):
             return found
         found = self.support(goal) if found is None else found  # the prover may decide it
         if restated := [clause for clause in others if clause in found and self._restates(clause, goal)]:
             self.reject(restated)
             return None
-        for smaller in self.pools:  # what a smaller scope has chosen may only be enough for its size
+        for smaller in self.solvers:  # what a smaller scope has chosen may only be enough for its size
             if smaller is solver:
                 break
             if not self.supports[goal, smaller] <= found:
@@ -222,7 +206,7 @@ class Strengthening:
     def _restates(self, clause: Conjecture, goal: InductionGoal) -> bool:
         """Whether a clause for a derived property says nothing new. It would be as hard to prove as that property."""
         is_derived = isinstance(goal.origin, Obligation) and goal.origin.kind == "derived"
-        return is_derived and all(solver.follows(self.goals.implied(clause), []) for solver in self.pools)
+        return is_derived and all(solver.follows(self.goals.implied(clause), []) for solver in self.solvers)
 
     def _cheapest(
         self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture], others: Sequence[Conjecture] = ()
@@ -242,16 +226,15 @@ class Strengthening:
     def _own(self, goal: InductionGoal) -> list[Premise]:
         """The support of a goal so far, in a fixed order."""
         support = self.support(goal)
-        clauses = self.by_cost(p for p in support if isinstance(p, Conjecture))
+        clauses = self.pools.by_cost(p for p in support if isinstance(p, Conjecture))
         return [*sorted(p for p in support if isinstance(p, str)), *clauses]
 
     def _withdraw(self, clauses: set[Conjecture]) -> None:
         self.supports = {pair: support for pair, support in self.supports.items() if support.isdisjoint(clauses)}
 
     def _unpool(self, clauses: set[Conjecture]) -> None:
-        """Do without these clauses, until a counterexample brings them back."""
         self._withdraw(clauses)
-        self.pools = {solver: {c: None for c in pool if c not in clauses} for solver, pool in self.pools.items()}
+        self.pools.remove(clauses)
 
     def _observed(self, goal: InductionGoal, solver: ScopeSolver, model: FiniteModel) -> ObservedState | None:
         """The state to exclude. There is none for a goal about the initial states, whose clause is rejected."""
@@ -264,54 +247,32 @@ class Strengthening:
         state = solver.state(model, plan.state.__getitem__)
         return None if state is None else self.source().observe(*state)
 
-    def _barred(self, solver: ScopeSolver) -> set[Conjecture]:
-        return self.aside | self.rejected | {*self.pools[solver], *self.needed()}
-
-    def _derive(self, solver: ScopeSolver, observed: ObservedState) -> bool:
-        """Add derived clauses that exclude a counterexample to the pool of its scope. False if there is none."""
-        found = list(
-            islice(self.source().derived_excluding(observed, self._barred(solver).union(self.failures)), _BATCH)
-        )
-        self.costs |= {clause: clause.cost for clause in found}
-        self.pools[solver] |= dict.fromkeys(found)
-        return bool(found)
-
     def _refute(self, goal: InductionGoal, observed: ObservedState) -> bool:
-        """Reject the clauses that are false in the world of a counterexample. True if that of the goal is one."""
-        self.source().visit(observed.instance)
+        """Reject the clauses that are false in the world of a counterexample. True if that of the goal is one.
+
+        If the sample has hardly any steps, the first failure of a clause also starts a search for such a world.
+        """
+        source, clause = self.source(), goal.origin
+        source.visit(observed.instance)
+        is_new = clause not in self.pools.failures
+        if isinstance(clause, Conjecture) and is_new and source.is_shallow and source.survives(clause):
+            self._runs = self._runs or ShortRuns(self.goals, self.profile)
+            if (world := self._runs.world_against(clause)) is not None:
+                source.visit(world)
         self._reject_false()
-        return goal.origin in self.rejected
+        return goal.origin in self.pools.rejected
 
     def _reject_false(self) -> None:
-        self.reject([clause for clause in self.costs if not self.source().survives(clause)])
+        self.reject([clause for clause in self.pools.costs if not self.source().survives(clause)])
 
     def _postpone(self, goal: InductionGoal) -> bool:
         """Take a derived clause out of the pools at its first failure. It returns if no other one can replace it."""
         clause = goal.origin
-        if not isinstance(clause, Conjecture) or clause in self.failures or not clause.is_derived:
+        if not isinstance(clause, Conjecture) or clause in self.pools.failures or not clause.is_derived:
             return False
-        self.failures[clause] += 1
+        self.pools.failures[clause] += 1
         self._unpool({clause})
         return True
-
-    def _exclude(self, goal: InductionGoal, solver: ScopeSolver, observed: ObservedState, effort: int) -> bool:
-        """The same with clauses of other pools, or else from a search."""
-        clause = goal.origin if isinstance(goal.origin, Conjecture) else None
-        source, pool, barred = self.source(), self.pools[solver], self._barred(solver)
-        earlier = self.earlier[clause][-_REMEMBERED:]
-        self.earlier[clause].append(observed)
-        if known := [other for other in self.costs if other not in barred and source.excludes(other, observed)]:
-            pool |= dict.fromkeys(self.by_cost(known)[:_BATCH])
-            return True
-        for level in range(effort, effort + 2):
-            answer = source.excluding(observed, earlier, _BATCH, level, goal.about, barred)
-            if answer.found or answer.exhausted:
-                break
-        for rank, each in enumerate(answer.found):
-            cost = each.conjecture.cost + _RANK_COST * rank - _EXCLUSION_BONUS * len(each.also) / (1 + len(earlier))
-            self.costs[each.conjecture] = min(cost, self.costs.get(each.conjecture, cost))
-            pool[each.conjecture] = None
-        return bool(answer.found)
 
     def _reachable(self, solver: ScopeSolver, model: FiniteModel, values: SymbolicState) -> None:
         """Add a state to the samples, and reject the clauses that are false in it."""
@@ -319,14 +280,14 @@ class Strengthening:
             source = self.source()
             observed = source.observe(*state)
             source.accept(observed)
-            self.reject([clause for clause in self.costs if not source.holds(clause, observed)])
+            self.reject([clause for clause in self.pools.costs if not source.holds(clause, observed)])
 
     # --- reduction
 
     def is_supported(self, obligations: Sequence[Obligation]) -> bool:
         """Whether further obligations follow from some needed clauses or properties. They keep these supports."""
-        needed, supports = self.by_cost(self.needed()), {}
-        for solver, goal in product(self.pools, map(self.goals.of_obligation, obligations)):
+        needed, supports = self.pools.by_cost(self.needed()), {}
+        for solver, goal in product(self.solvers, map(self.goals.of_obligation, obligations)):
             self.working(goal)
             if not isinstance(found := self._cheapest(goal, solver, needed), frozenset) or not found:
                 return False
@@ -336,16 +297,16 @@ class Strengthening:
 
     def reduce(self) -> None:
         """After a successful attempt, do without each clause that the others can replace, the costliest first."""
-        for clause in reversed(self.by_cost(self.needed())):
+        for clause in reversed(self.pools.by_cost(self.needed())):
             needed = self.needed()
             if clause in needed:
-                self._replace(clause, self.by_cost(other for other in needed if other != clause))
+                self._replace(clause, self.pools.by_cost(other for other in needed if other != clause))
 
     def _replace(self, clause: Conjecture, rest: Sequence[Conjecture]) -> None:
         """The goal that has asked for the clause is tried first, since it most likely still needs it."""
-        pairs = ((goal, solver) for solver in self.pools for goal in self.goals_of(rest))
+        pairs = ((goal, solver) for solver in self.solvers for goal in self.goals_of(rest))
         users = [pair for pair in pairs if clause in self.supports[pair]]
-        implied = {solver: solver.decide(self.goals.implied(clause), rest, len(rest)) for solver in self.pools}
+        implied = {solver: solver.decide(self.goals.implied(clause), rest, len(rest)) for solver in self.solvers}
         supports = {}
         for goal, solver in sorted(users, key=lambda pair: pair != self.askers[clause]):
             self.working(goal)

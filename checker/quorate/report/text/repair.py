@@ -59,7 +59,7 @@ def changes(found: ProofRepair) -> str:
     parts = [
         count(len(found.lemmas), "new lemma") if found.lemmas else "",
         count(lines, "changed `proof` line") if lines else "",
-        f"{false} commented out" if false else "",
+        f"{false} taken out" if false else "",
     ]
     *others, last = [part for part in parts if part] or ["no change"]
     return f"{', '.join(others)} and {last}" if others else last

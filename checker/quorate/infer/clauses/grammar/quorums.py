@@ -13,7 +13,7 @@ from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analysis import Analysis
+from quorate.language.analysis import Analysis, conjuncts
 from quorate.language.ir import build
 from quorate.language.traverse import bottom_up, children, everything, free, rebuild, substitute, subterms
 from quorate.support.frozen import frozen
@@ -101,7 +101,7 @@ class Quorums:
         for part in self._parts:
             if isinstance(part, ir.Quantified) and part.kind == "forall" and is_quorum(part.binders[0].domain):
                 if len(part.binders) == 1:
-                    yield from ((part.binders[0], each) for each in _conjuncts(part.body))
+                    yield from ((part.binders[0], each) for each in conjuncts(part.body))
             elif isinstance(part, ir.Binary) and part.operator == "subset" and is_quorum(part.left):
                 yield from self._members(part.right)
             elif part in sets:
@@ -109,7 +109,7 @@ class Quorums:
 
     def _members(self, group: ir.Expr) -> Iterator[tuple[ir.Binder, ir.Expr]]:
         if isinstance(group, ir.SetOf) and group.where is not None and len(group.binders) == 1:
-            yield from ((group.binders[0], each) for each in _conjuncts(group.where))
+            yield from ((group.binders[0], each) for each in conjuncts(group.where))
         elif isinstance(group.type, ty.Set):
             member = self._make.binder(group.type.item)
             yield member, build.compare(build.use(member), "in", group)
@@ -152,8 +152,4 @@ def _replaced(expr: ir.Expr, old: ir.Expr, new: ir.Expr) -> ir.Expr:
 
 
 def _guards(path: cp.Path) -> Iterator[ir.Expr]:
-    return (each for item in path.items if isinstance(item, cp.Guard) for each in _conjuncts(item.condition))
-
-
-def _conjuncts(formula: ir.Expr) -> tuple[ir.Expr, ...]:
-    return formula.items if isinstance(formula, ir.And) else (formula,)
+    return (each for item in path.items if isinstance(item, cp.Guard) for each in conjuncts(item.condition))

@@ -1,0 +1,65 @@
+"""Bounded model checking in which the solver chooses the constants.
+
+Some protocols take steps only if several constants fit together, which random values seldom do. The solver finds
+values with which a short run violates a clause. They are only a proposal: the interpreter samples their world.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from itertools import pairwise
+
+from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.search.goals import Goals, InductionGoal, SymbolicState
+from quorate.infer.search.scopes import ScopeSolver
+from quorate.infer.search.sizes import ScopeSizes
+from quorate.interpret.instance import Instance
+from quorate.prove.logic import terms as t
+from quorate.prove.logic.symbols import Stored
+from quorate.prove.logic.terms import Term
+from quorate.prove.logic.values import SymbolicValue
+from quorate.prove.solver.finite_scope import FiniteModel
+from quorate.prove.solver.profile import Profile
+from quorate.prove.transitions import transition
+
+_STEPS = 4  # so that each element of a sort can take part in a step of its own
+
+_State = Mapping[str, SymbolicValue]
+
+
+class ShortRuns:
+    """The runs of at most a few steps, in all worlds of one scope."""
+
+    def __init__(self, goals: Goals, profile: Profile) -> None:
+        self.goals, self.plan = goals, goals.plan
+        symbol, variables = self.plan.evaluator.signature.symbol, self.plan.spec.variables
+        later = ({v.name: symbol(v.type, Stored(v.name, i + 1)) for v in variables} for i in range(_STEPS))
+        self.states: list[_State] = [self.plan.start, *later]
+        steps = (self._step(i, *pair) for i, pair in enumerate(pairwise(self.states), start=1))
+        self.facts = (*(fact.formula for fact in (*self.plan.axioms, *self.plan.initial)), *steps)
+        scope = ScopeSizes(self.plan).largest(self.facts)
+        self.solver = None if scope is None else ScopeSolver(goals, scope, profile)
+
+    def close(self) -> None:
+        if self.solver is not None:
+            self.solver.close()
+
+    def world_against(self, clause: Conjecture) -> Instance | None:
+        """An instance in which a run violates the clause, if the solver finds one."""
+        if self.solver is None:
+            return None
+        last = self.states[-1].__getitem__
+        model = self.solver.decide(InductionGoal("a short run", clause, self.goals.truth(clause, last), self.facts), [])
+        found = self.solver.state(model, last) if isinstance(model, FiniteModel) else None
+        return None if found is None else found[0]
+
+    def _step(self, number: int, before: _State, after: _State) -> Term:
+        """A step leads from one state to the other, or they are equal."""
+        e, variables = self.plan.evaluator, self.plan.spec.variables
+
+        def becomes(values: SymbolicState) -> Term:
+            return t.and_(*(e.signature.equal(v.type, after[v.name], values(v.name)) for v in variables))
+
+        steps = (transition(e, each.path, before, number) for each in self.plan.transitions)
+        taken = (t.and_(*(f.formula for f in (*s.guards, *s.checks)), becomes(s.after.state)) for s in steps)
+        return t.or_(becomes(before.__getitem__), *taken)
