@@ -7,6 +7,7 @@ values with which a short run violates a clause. They are only a proposal: the i
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 from itertools import pairwise
 
 from quorate.infer.clauses.conjectures import Conjecture
@@ -17,10 +18,11 @@ from quorate.interpret.instance import Instance
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Stored
 from quorate.prove.logic.terms import Term
-from quorate.prove.logic.values import SymbolicValue
+from quorate.prove.logic.values import NotInLogic, SymbolicValue
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.profile import Profile
 from quorate.prove.transitions import transition
+from quorate.source import SpecError
 
 _STEPS = 4  # so that each element of a sort can take part in a step of its own
 
@@ -60,6 +62,10 @@ class ShortRuns:
         def becomes(values: SymbolicState) -> Term:
             return t.and_(*(e.signature.equal(v.type, after[v.name], values(v.name)) for v in variables))
 
-        steps = (transition(e, each.path, before, number) for each in self.plan.transitions)
-        taken = (t.and_(*(f.formula for f in (*s.guards, *s.checks)), becomes(s.after.state)) for s in steps)
-        return t.or_(becomes(before.__getitem__), *taken)
+        ways = [becomes(before.__getitem__)]
+        for each in self.plan.transitions:
+            with suppress(NotInLogic, SpecError):  # the proof leaves such a step out, too
+                step = transition(e, each.path, before, number)
+                conditions = (*(f.formula for f in step.guards), *(c.formula for c in step.checks))
+                ways.append(t.and_(*conditions, becomes(step.after.state)))
+        return t.or_(*ways)
