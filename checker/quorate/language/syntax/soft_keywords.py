@@ -11,7 +11,7 @@ from quorate.language.syntax.tree_builder import Leaf
 _BEFORE_NAME = words(
     "max min sent flying check allow expect always no strongly buffered engine taken unfolding induction"
 )
-_BEFORE_BINDING = words("sum fold reach")
+_BEFORE_BINDING = words("sum fold reach choose")
 # After the block of an `if`, the tables of the parser also allow the next member of a role.
 _MEMBERS = words("on action timeout procedure define durable volatile ghost fault replace extend")
 _AFTER_OPERANDS = BINARY | words("not then else where by from to for of")
@@ -26,6 +26,8 @@ def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
             return not _operand_follows(symbols) and following.type != "number" and texts[0] not in ("not", "(", "{")
         case "initially" | "always" if word.text == "initially" or before in ("eventually", ":"):
             return not _formula_follows(symbols)
+        case "any" if before == "fair" and texts[0] == "(":
+            return texts[2] in (",", ")")
         case text if text in _BEFORE_NAME or (text == "any" and before == "fair"):
             return not _operand_follows(symbols)
         case text if text in _BEFORE_BINDING:
@@ -34,6 +36,8 @@ def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
             return following.type != "word"
         case "sync":
             return not _operand_follows(symbols) and texts[0] != "_NL"
+        case "without" if before == "view":
+            return not _operand_follows(symbols)
         case "without":
             return texts[0] != "lemmas"
         case "every":
@@ -42,7 +46,7 @@ def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
             return texts[0] != "_NL"
         case "fair":
             return texts[0] not in ("_NL", "where")
-        case "constraint":
+        case "constraint" | "view":
             return texts[0] in ("=", "<=")
         case _:
             return False

@@ -268,6 +268,14 @@ class Extremum(Tree):
 
 
 @frozen
+class Choose(Tree):
+    """`choose x in D where w`"""
+
+    binding: Binding
+    where: ExprTree | None
+
+
+@frozen
 class Sum(Tree):
     """`sum x in D, y in E where w: body`"""
 
@@ -313,7 +321,7 @@ class Sent(Tree):
 ExprTree: TypeAlias = (
     Number | Name | Dot | Apply | Method | Subscript | Slice | Unary | BinaryOperation | Connective | Comparison
     | Conditional | Quantifier | SetFilter | SetImage | MapImage | SetDisplay | SeqDisplay | Extremum | Wildcard
-    | Sent | SentDomain | Suffix | Is | SeqImage | Sum | Fold | Reach
+    | Sent | SentDomain | Suffix | Is | SeqImage | Sum | Fold | Reach | Choose
 )  # fmt: skip
 
 # --- statements -------------------------------------------------------------------------------------
@@ -411,9 +419,9 @@ class SkipStatement(Tree):
 
 @frozen
 class AssertStatement(Tree):
-    """`assert Name: condition`"""
+    """`assert Name: condition`, or `assert condition`"""
 
-    name: Word
+    name: Word | None
     condition: ExprTree
 
 
@@ -536,9 +544,10 @@ class MessageItem(Tree):
 
 @frozen
 class NetworkItem(Tree):
-    """`network lossy, reordering`"""
+    """`network lossy, reordering`. With `for Request, Reply`, it carries only these `messages`."""
 
     flags: tuple[Word, ...]
+    messages: tuple[Word, ...] = ()
 
 
 @frozen
@@ -637,13 +646,14 @@ class WaitItem(Tree):
 
 @frozen
 class RoleItem(Tree):
-    """The declaration of a role.
+    """The declaration of a role. A `single` role has one node.
 
     `members` contains replacements and extensions only until the spec is merged with its bases.
     """
 
     name: Word
     members: tuple[RoleDeclaration | ReplaceItem, ...] = ()
+    single: bool = False
 
 
 @frozen
@@ -675,10 +685,14 @@ class FairItem(Tree):
 
 @frozen
 class StepPattern(Tree):
-    """`Server.on Vote(s, _)`. `target` is as in `FairItem`; `arguments` is None if there are no parentheses."""
+    """`Server.on Vote(s, _)`. `target` is as in `FairItem`; `arguments` is None if there are no parentheses.
+
+    `(receive(p) where e)` means a part of these steps.
+    """
 
     target: tuple[Word, ...]
     arguments: tuple[ExprTree, ...] | None
+    where: ExprTree | None = None
 
 
 @frozen
@@ -736,9 +750,16 @@ class AssumingNoLine(Tree):
 
 
 @frozen
+class AssumingRecurringLine(Tree):
+    """`assuming always eventually goal`"""
+
+    goal: ExprTree | Taken
+
+
+@frozen
 class LivenessItem(Tree):
     name: Word
-    lines: tuple[TemporalClause | AssumingLine | AssumingNoLine, ...]
+    lines: tuple[TemporalClause | AssumingLine | AssumingNoLine | AssumingRecurringLine, ...]
 
 
 @frozen
@@ -913,6 +934,20 @@ class ConstraintLine(Tree):
 
 
 @frozen
+class ViewLine(Tree):
+    """`view a, b`: states with the same values of these count as one."""
+
+    values: tuple[ExprTree, ...]
+
+
+@frozen
+class ViewWithoutLine(Tree):
+    """`view without x, Server.log`: states that differ only in these variables count as one."""
+
+    variables: tuple[Word, ...]
+
+
+@frozen
 class EngineLine(Tree):
     """`engine NAME`"""
 
@@ -921,7 +956,8 @@ class EngineLine(Tree):
 
 InstanceLine: TypeAlias = (
     Setting | QuorumOfSize | QuorumListed | Limit | ExpectLine | CheckLine | AllowDeadlock | ConstraintLine | EngineLine
-)
+    | ViewLine | ViewWithoutLine
+)  # fmt: skip
 
 
 @frozen

@@ -99,7 +99,7 @@ class Builder(Transformer[Any, Any]):
     def _only(self, _span: Span, part: Any) -> Any:
         return part
 
-    meets = after_names = parameter = clause = premise_line = after_steps = else_block = _only
+    meets = after_names = parameter = clause = premise_line = after_steps = else_block = for_messages = _only
     from_role = to_role = from_value = where = by = sent_from = sent_to = result = measure = _only
 
     def _list(self, _span: Span, *parts: Any) -> Trees:
@@ -164,8 +164,12 @@ class Builder(Transformer[Any, Any]):
     ) -> s.MessageItem:
         return s.MessageItem(span, name, fields or (), sender, receiver)
 
-    def network(self, span: Span, *flags: s.Word) -> s.NetworkItem:
-        return s.NetworkItem(span, flags)
+    def network(self, span: Span, *parts: Any) -> s.NetworkItem:
+        *flags, messages = parts
+        return s.NetworkItem(span, tuple(flags), messages or ())
+
+    def single_role(self, span: Span, name: s.Word, members: Trees = ()) -> s.RoleItem:
+        return s.RoleItem(span, name, members, single=True)
 
     def network_flag(self, span: Span, first: s.Word, second: s.Word | None) -> s.Word:
         if second is not None and first.text != "fair":
@@ -252,6 +256,7 @@ class Builder(Transformer[Any, Any]):
 
     assuming = s.AssumingLine
     assuming_no = s.AssumingNoLine
+    assuming_recurring = s.AssumingRecurringLine
     while_true = s.WhileLine
     least = s.LeastLine
     taken = s.Taken
@@ -348,6 +353,10 @@ class Builder(Transformer[Any, Any]):
     allow_deadlock = s.AllowDeadlock
     constraint = s.ConstraintLine
     engine = s.EngineLine
+    view_without = s.ViewWithoutLine
+
+    def view(self, span: Span, *values: s.ExprTree) -> s.ViewLine:
+        return s.ViewLine(span, values)
 
     def check_without_lemmas(self, span: Span) -> s.CheckLine:
         return s.CheckLine(span, ())
@@ -389,6 +398,9 @@ class Builder(Transformer[Any, Any]):
     assertion = s.AssertStatement
     inherited = s.InheritedStatement
     for_all = s.ForallStatement
+
+    def unnamed_assertion(self, span: Span, condition: s.ExprTree) -> s.AssertStatement:
+        return s.AssertStatement(span, None, condition)
 
     @first_word
     def fair(self, span: Span, word: str, where: s.ExprTree | None) -> s.FairStatement:
@@ -450,6 +462,9 @@ class Builder(Transformer[Any, Any]):
     def generic(self, span: Span, name: str, *arguments: s.TypeTree) -> s.GenericType:
         return s.GenericType(span, name, arguments)
 
+    def optional_range(self, span: Span, low: s.ExprTree, high: s.ExprTree) -> s.OptionType:
+        return s.OptionType(span, s.RangeType(low.span.to(high.span), low, high))
+
     def option_domain(self, span: Span, item: s.ExprTree) -> s.OptionType:
         if not isinstance(item, s.Name):
             hint = "only a type can be optional: `Name?`"
@@ -476,6 +491,7 @@ class Builder(Transformer[Any, Any]):
     map_image = s.MapImage
     seq_image = s.SeqImage
     is_case = s.Is
+    choose = s.Choose
     total = s.Sum
     fold = s.Fold
     reach = s.Reach
