@@ -13,6 +13,7 @@ from typing import Literal, TypeVar
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Broken, EnumValue, Failed, Symbols, TypeName
+from quorate.language.elaborate.every_step import is_after_any
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
@@ -320,6 +321,8 @@ class Declarations:
 
     def _single_lies(self) -> frozenset[str]:
         """The kinds of messages that the spec only handles, and sends from the node that takes the step."""
+        if any(is_after_any(self.symbols, item) for item in self._of(s.AfterItem)):  # it observes each lie
+            return frozenset()
         in_roles = s.walk(tuple(self._of(s.RoleItem)))
         own = {id(tree) for tree in in_roles if isinstance(tree, s.SendStatement) and tree.sender is None}
         others = (x for x in s.walk(self.items) if id(x) not in own and not isinstance(x, s.HandlerItem | s.WaitItem))

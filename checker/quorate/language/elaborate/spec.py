@@ -26,6 +26,7 @@ from quorate.language.elaborate.context import (
     TypeName,
 )
 from quorate.language.elaborate.declarations import Declarations
+from quorate.language.elaborate.every_step import with_updates
 from quorate.language.elaborate.formulas import name_resolution
 from quorate.language.elaborate.formulas.binders import self_binder
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
@@ -154,6 +155,7 @@ class _Elaborator:
         # last, because these steps change the links that any formula uses, also a constraint
         generated = (*Networking(self.symbols).losses(), *Rounds(self.symbols).steps(), *self.partitions.steps())
         self.actions = self.liveness.resolve((*self.steps.actions, *generated))
+        self.actions = tuple(with_updates(self.symbols, action, self.steps.after_any) for action in self.actions)
         diagnostics = _once_each(
             sorted(dict.fromkeys(self.report.diagnostics), key=lambda diagnostic: diagnostic.order)
         )

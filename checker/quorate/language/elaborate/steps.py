@@ -9,6 +9,7 @@ from typing import Literal, NoReturn
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Failed, Role, Scope, Symbols
+from quorate.language.elaborate.every_step import is_after_any
 from quorate.language.elaborate.fairness import StepFairness
 from quorate.language.elaborate.formulas.binders import bind_all, local, self_binder, unshadowed
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -29,7 +30,8 @@ from quorate.source import Span
 class Steps:
     """The actions of one file, in order, and their positions by qualified name.
 
-    `failed` has the names of those with an error in their head. Their uses are not reported.
+    `failed` has the names of those with an error in their head. Their uses are not reported. `after_any` has the ghost
+    updates of every step, which the actions do not have yet.
     """
 
     items: tuple[s.Declaration, ...]
@@ -39,6 +41,7 @@ class Steps:
     actions: list[ir.ActionDecl] = field(default_factory=list)
     positions: dict[str, int] = field(default_factory=dict)
     failed: set[str] = field(default_factory=set)
+    after_any: tuple[ir.Statement, ...] = ()
 
     @property
     def fairness(self) -> StepFairness:
@@ -202,6 +205,13 @@ class Steps:
     # --- ghost updates ------------------------------------------------------------------------------
 
     def _attach(self, item: s.AfterItem) -> None:
+        if is_after_any(self.symbols, item):
+            if item.names:
+                span = item.names[0].span.to(item.names[-1].span)
+                hint = "delete the parentheses, or name one step instead of `any`"
+                self.symbols.report.error("Q0303", "`after any` has no parameters", span, hint)
+            self.after_any += self.bodies.body(item.body, Scope(old=True), BodyKind(after=True))
+            return
         position = self.position(item.target, "after")
         action = self.actions[position]
         scope = replace(parameter_scope(self.expressions, action, item.names, item.span), old=True)

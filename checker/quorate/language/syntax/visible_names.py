@@ -13,6 +13,9 @@ from quorate.language.syntax import tree as s
 from quorate.language.syntax.inherited_proofs import private_from
 from quorate.source import Span
 
+ACTION_ANY = "action any"
+"""The name under which a place sees an action `any`, which decides what `after any` means."""
+
 
 @dataclass
 class VisibleNames:
@@ -55,6 +58,8 @@ def declared(items: Iterable[s.Tree]) -> Iterator[tuple[str, s.Word]]:
                 yield from ((f"{message.text}.{each.name.text}", each.name) for each in fields)
                 if receiver is not None:
                     yield f"{message.text}.to", receiver
+            case s.ActionItem(_, "action" | "timeout", s.Word(_, "any") as name):
+                yield ACTION_ANY, name
             case s.EnumItem():
                 yield from ((word.text, word) for word in (item.name, *item.values))
             case (

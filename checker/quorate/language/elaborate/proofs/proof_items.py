@@ -73,7 +73,8 @@ class Proofs:
             instantiated=tuple(name for name in names if name not in whole),
             unfolded=unfolded_definitions(self.symbols, item),
         )
-        step = action.qualified if action is not None else ir.EVERY_STEP if item.step else ""
+        is_about_steps = bool(item.step) or (goal is not None and goal.asserted is not None)
+        step = action.qualified if action is not None else ir.EVERY_STEP if is_about_steps else ""
         return ir.Proof(item.name.text, item.name.span, names, step, hints)
 
     def _has_errors(self, p: ir.Property) -> bool:
@@ -87,6 +88,9 @@ class Proofs:
         named = self.steps.actions[self.steps.position(item.step, "by")] if is_one else None
         if goal is None or goal.asserted is None:
             return named, goal.clauses if goal else ()
+        for each in statements(self.steps.after_any):
+            if isinstance(each, ir.Assign) and each.variable == goal.asserted:
+                return named, (each.value,)
         for action in self.steps.actions:
             for each in statements(action.history):
                 if isinstance(each, ir.Assign) and each.variable == goal.asserted:

@@ -45,8 +45,8 @@ class Need(IntEnum):
 
 
 def for_one_crash(spec: ir.Spec) -> ir.Spec:
-    """The spec without the old connections that matter only if there is a second crash."""
-    roles = {action.role for action in spec.actions if action.needs_two_crashes}
+    """The spec without the old connections that matter only if there is a second crash, or to ghost updates."""
+    roles = {action.role for action in spec.actions if action.needs_two_crashes and not action.history}
     flags = {_flag_name(role) for role in roles if role is not None}
     unused = flags | {v.name for v in spec.variables for role in roles if v.name.startswith(f"unsent {role} ")}
 
@@ -60,7 +60,7 @@ def for_one_crash(spec: ir.Spec) -> ir.Spec:
     actions = (
         replace(action, body=tuple(filter(remains, action.body))) if action.role in roles else action
         for action in spec.actions
-        if not action.needs_two_crashes
+        if not (action.needs_two_crashes and action.role in roles)
     )
     return replace(spec, variables=tuple(v for v in spec.variables if v.name not in unused), actions=tuple(actions))
 
