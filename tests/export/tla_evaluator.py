@@ -423,7 +423,15 @@ _INFIX: dict[str, Callable[[Any, Any], Any]] = {
     "ominus": lambda a, b: Function(Counter(a) - Counter(b)),
 }
 
+
+def _asserted(condition: bool, message: str) -> bool:
+    if not condition:
+        raise Undefined(message)
+    return True
+
+
 _STANDARD: dict[str, Callable[..., Any]] = {
+    "Assert": _asserted,
     "Cardinality": lambda s: len(list(s)),
     "Len": len,
     "Append": lambda s, item: sequence([*s.values(), item]),

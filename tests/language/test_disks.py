@@ -344,7 +344,7 @@ role Node
         ("buffered a; buffered b, a", "skip", "Q0202 `a` is buffered twice"),
         ("buffered a", "sync b", "Q0430 `b` is not buffered"),
         ("buffered a", "a := synced(b)", "Q0430 `synced(b)` does not read a buffered field"),
-        ("buffered a", "sync; require b", "Q0403 `require` must come before all effects"),
+        ("buffered a", "sync; require b", "Q0403 `require` must come before `sync`"),
         ("", "; ".join(["sync"] * 33), "Q0430 `Node.go` has more than 32 syncs"),
         ("", "send Done after sync", "Q0431 `Done` waits for a sync, but `Node` has no buffered fields"),
         ("buffered a; send Done after sync", "skip", "Q0431 `Node` does not send `Done`"),

@@ -135,7 +135,6 @@ def test_the_new_words_are_names_elsewhere() -> None:
             "both",
         ),
         (ROLE + "    extend on Up\n        fair\n", "Q0423 `extend` cannot change the fairness", "`fair enter`"),
-        (ROLE + "    extend on Up\n        inherited\n        require seen\n", "Q0403 `require` must", "beginning"),
         (HEAD + "extend action a(x in Node)\n    skip\n", "Q0101 unexpected `in`", "without types"),
         (HEAD + "extend role Node\n    require seen\n", "Q0101 a role is extended without", "delete `extend`"),
         (ROLE + "    require seen except upp\n", "Q0201 unknown step `upp`", "did you mean `up`?"),

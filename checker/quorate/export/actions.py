@@ -108,6 +108,8 @@ class Actions:
                     return []
                 parts = condition.items if isinstance(condition, ir.And) else (condition,)
                 return [replace(item, condition=part) for part in parts]
+            case Define(_, value, span, history) if ir.is_assertion(value):  # TLC does not evaluate an unused name
+                return [Guard(value, span, history)]
             case Choose(_, where) if where is not None:
                 return [replace(item, where=None), *self._split(Guard(where, item.span))]
             case _:

@@ -152,6 +152,9 @@ class TlaExpressions:
                 return self.term(operand, replace(scope, primed=False))
             case ir.Lift(operand=operand):
                 return self.term(operand, scope)
+            case ir.Unwrap(operand=operand) if expr.assertion:
+                holds = self.term(operand.condition, scope) if isinstance(operand, ir.If) else Tla("FALSE")
+                return call("Assert", holds, Tla(f'"the assertion in line {expr.span.line} is false"'))
             case ir.Unwrap(operand=operand):
                 return call("SomeElement" if isinstance(expr.type, ty.Order) else "Some", self.term(operand, scope))
             case ir.FieldOf(operand=operand, field=name):

@@ -83,7 +83,8 @@ class Module:
 
     def extended(self) -> str:
         bags = self.words & {"EmptyBag", "SetToBag", "BagToSet", "BagCardinality"}
-        return "Integers, FiniteSets, Sequences" + (", Bags" if bags else "") + (", TLC" if ":>" in self.code else "")
+        tlc = ":>" in self.code or "Assert" in self.words
+        return "Integers, FiniteSets, Sequences" + (", Bags" if bags else "") + (", TLC" if tlc else "")
 
     # --- declarations -------------------------------------------------------------------------------
 

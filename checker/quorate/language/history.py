@@ -57,7 +57,7 @@ def why_history_is_kept(spec: ir.Spec, constraints: tuple[ir.Expr, ...]) -> str 
 
 
 def without_assertions(spec: ir.Spec, but: Collection[str] = ()) -> ir.Spec:
-    """The spec without the `assert`s in its ghost updates, except for those with these names."""
+    """The spec without the named `assert`s in its ghost updates, except for those with these names."""
     dropped = frozenset(p.asserted for p in spec.properties if p.asserted and p.name not in but)
     if not dropped:
         return spec
@@ -213,7 +213,8 @@ class _History:
                     self.read |= self._reads(condition) | conditions
                 case ir.Let(binder, value):
                     self.locals[binder.uid] = self._reads(value)
-                    self._evaluate(value if checked else None, conditions)
+                    is_claim = ir.is_assertion(value) and self.errors is not HistoryErrors.OF_SENDS
+                    self._evaluate(value if checked or is_claim else None, conditions)
                 case ir.Pick(binder, where):
                     self._choose(binder)
                     self.read |= conditions

@@ -106,7 +106,7 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _unnamed(keyword, item, item.name.span)
         case s.AfterItem():
             found = (tree for tree in s.walk(item) if isinstance(tree, s.AssertStatement))
-            asserts = (_named("lemma", tree, tree.name, tree.name, "property") for tree in found)
+            asserts = (_named("lemma", tree, tree.name, tree.name, "property") for tree in found if tree.name)
             return _unnamed(keyword, item, item.target[0].span.to(item.target[-1].span), tuple(asserts)[::-1])
         case s.ProofItem(_, name, step):
             return _unnamed(keyword, item, name.span.to((name, *step)[-1].span))

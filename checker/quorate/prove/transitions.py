@@ -53,9 +53,12 @@ class Condition:
     formula: Term
     kind: ObligationKind
     owner: str
+    is_assertion: bool = False
 
     @property
     def text(self) -> str:
+        if self.is_assertion:
+            return f"the assertion in line {self.span.line} always holds"
         return f"line {self.span.line} {'is defined' if self.kind == 'defined' else 'is in range'}"
 
 
@@ -158,16 +161,16 @@ class _Taking:
 
     def must_be_defined(self, expr: ir.Expr, span: Span, history: bool = False) -> None:
         """Require that an expression is defined. The end of an order disables the step, except in ghost updates."""
-        self.check(span, defined(expr, self.env, self.e), "defined", DEFINEDNESS)
+        self.check(span, defined(expr, self.env, self.e), "defined", DEFINEDNESS, ir.is_assertion(expr))
         edge = inside(expr, self.env, self.e)
         if history:
             self.check(span, edge, "defined", DEFINEDNESS)
         elif edge.op != "true":
             self.fact("edge", edge)
 
-    def check(self, span: Span, condition: Term, kind: ObligationKind, owner: str) -> None:
+    def check(self, span: Span, condition: Term, kind: ObligationKind, owner: str, is_assertion: bool = False) -> None:
         if condition.op != "true":
-            self.checks.append(Condition(span, tuple(self.facts), condition, kind, owner))
+            self.checks.append(Condition(span, tuple(self.facts), condition, kind, owner, is_assertion))
 
     def assigned(self, variable: str, expr: ir.Expr, span: Span, history: bool) -> SymbolicValue:
         """The assigned value. It must be defined and within the variable's range, even if it is overwritten later."""

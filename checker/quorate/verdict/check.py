@@ -12,6 +12,9 @@ from quorate.verdict.trace import Clause, Place, Trace
 ERROR_NAMES = {"undefined": "Undefined", "range": "Range"}
 """For each kind of operation that fails, the name of its result."""
 
+FAILED_ASSERTION = "Q0451"
+"""The code of the undefined operation that a false `assert` is."""
+
 
 @frozen
 class PropertyResult:

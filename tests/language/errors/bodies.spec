@@ -43,23 +43,9 @@ procedure set_of(n in counts, m in {1}, k in sent Ping)
 action late_guards
     x := 1
     require x == 1
-#   ^^^^^^^^^^^^^^ Q0403: `require` must come before all effects
-#   help: steps are atomic: move it to the beginning
-#   note: the first effect is here | x := 1
     pick n in Node
-#   ^^^^^^^^^^^^^^ Q0403: `pick` must come before all effects
-#   help: steps are atomic: move it to the beginning
-#   note: the first effect is here | x := 1
     guarded()
-#   ^^^^^^^^^ Q0403: `guarded(…)` must come before all effects
-#   help: steps are atomic: move it to the beginning
-#   note: the first effect is here | x := 1
-#   note: the procedure has a guard here | require x == 0
     through()
-#   ^^^^^^^^^ Q0403: `through(…)` must come before all effects
-#   help: steps are atomic: move it to the beginning
-#   note: the first effect is here | x := 1
-#   note: the procedure has a guard here | guarded()
 
 action late_after_branch(n in Node)
     if x == 0
@@ -69,16 +55,10 @@ action late_after_branch(n in Node)
     else
         skip
     require x == 1
-#   ^^^^^^^^^^^^^^ Q0403: `require` must come before all effects
-#   help: steps are atomic: move it to the beginning
-#   note: the first effect is here | x := 1
 
 action late_after_call
     effect()
     require x == 1
-#   ^^^^^^^^^^^^^^ Q0403: `require` must come before all effects
-#   help: steps are atomic: move it to the beginning
-#   note: the first effect is here | effect()
 
 action fine(n in Node)
     if x == 0

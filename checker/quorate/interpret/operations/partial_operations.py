@@ -12,6 +12,7 @@ from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import CutOff, Fault, try_the_rest
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.verdict.check import FAILED_ASSERTION
 
 # A function from the tuple of a map or sequence, and a key, to the position of the key in the tuple.
 PositionOf: TypeAlias = Callable[[tuple[Value, ...], Value], int]
@@ -23,11 +24,12 @@ def unwrap(option: Eval, expr: ir.Unwrap, spec: ir.Spec) -> Eval:
     what = f"`{field.span.text}` is none, so it has no value"
     if isinstance(field, ir.FieldOf) and ty.union(spec, field.operand.type):
         what = f"the case of `{field.operand.span.text}` has no field `{field.field}`"
+    code, what = (FAILED_ASSERTION, f"the assertion `{expr.assertion}` is false") if expr.assertion else ("Q0601", what)
 
     def the(s: StateValues, e: Env) -> Value:
         value = option(s, e)
         if value is None:
-            raise Fault("Q0601", what, expr.span)
+            raise Fault(code, what, expr.span)
         return value
 
     return the

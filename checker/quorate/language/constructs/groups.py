@@ -38,6 +38,7 @@ treat all elements of a sort alike."""
 
 PARTIAL = (
     named((ir.Unwrap, ir.Next, ir.Previous, ir.Subsets), "operand")
+    | named(ir.Unwrap, ignored="assertion")
     | named(ir.At, "operand key")
     | named(ir.WithAt, "operand key value")
     | named(ir.SeqLiteral, "items")

@@ -135,8 +135,8 @@ class Definition:
 class Procedure:
     """A procedure, elaborated at its first use.
 
-    `guard` is the position of a `require` or `pick` in it or in a procedure that it calls. `effects` is true if it
-    changes the state.
+    `guard` is the position of a `require` or `pick` in it or in a procedure that it calls. `syncs` is true if one of
+    them has a `sync`.
     """
 
     qualified: str
@@ -147,7 +147,7 @@ class Procedure:
     reads: Reads = field(default_factory=lambda: Reads())
     depth: int = 0
     guard: Span | None = None
-    effects: bool = False
+    syncs: bool = False
     working: bool = False
     failed: bool = False
 

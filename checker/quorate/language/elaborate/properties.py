@@ -29,9 +29,9 @@ class Properties:
                 self._named(item.name, seen)
             if isinstance(item, s.PropertyItem):
                 self._property(item)
-            for tree in assertions.within(item):
-                self._named(tree.name, seen)
-                self.declared.append(assertions.lemma(tree))
+            for name, condition in assertions.within(item):
+                self._named(name, seen)
+                self.declared.append(assertions.lemma(name, condition))
 
     def _named(self, name: s.Word, seen: dict[str, s.Word]) -> None:
         """Report a name that is already declared."""
@@ -66,7 +66,7 @@ class Properties:
     def _unnamed(self, kind: str) -> str:
         """The name of a declaration without one: its keyword, unless a property has that name."""
         named = [item.name for item in self.items if isinstance(item, s.PropertyItem | s.LivenessItem)]
-        named += [tree.name for item in self.items for tree in assertions.within(item)]
+        named += [name for item in self.items for name, _ in assertions.within(item)]
         return f"unnamed {kind}" if any(name is not None and name.text == kind for name in named) else kind
 
 

@@ -164,6 +164,7 @@ class _Elaborator:
             return None, diagnostics
         spec = self.refinements.completed(self._spec(head.name, instances))
         only_in_properties(self.symbols, spec)
+        assertions.never_disable(self.symbols, spec)
         return None if self.report.diagnostics else spec, tuple(self.report.diagnostics)
 
     def _spec(self, name: s.Word, instances: tuple[ir.InstanceDecl, ...]) -> ir.Spec:
@@ -186,7 +187,7 @@ class _Elaborator:
             constants=tuple(self.declarations.constants),
             variables=(
                 *(variable.decl for variable in self.variables),
-                *(assertions.variable(tree) for item in self.file.items for tree in assertions.within(item)),
+                *(assertions.variable(word) for item in self.file.items for word, _ in assertions.within(item)),
                 *Disks(symbols).variables(variable.decl for variable in self.variables),
                 *network,
                 *rounds.variables(),

@@ -1,6 +1,6 @@
 """Elaboration of statements.
 
-Steps are atomic, so on every path through a body, guards and choices must come before effects.
+A node can crash at a `sync`, and the start of its step has then happened. So no guard or choice can follow a `sync`.
 """
 
 from __future__ import annotations
@@ -41,10 +41,10 @@ from quorate.support.frozen import frozen
 
 @dataclass
 class BodyProgress:
-    """The first guard or choice, and the first effect, on a path through a body."""
+    """The first guard or choice, and the first `sync`, on a path through a body."""
 
     guard: Span | None = None
-    effect: Span | None = None
+    sync: Span | None = None
 
 
 @frozen
@@ -98,7 +98,6 @@ class Bodies:
             case s.PickStatement():
                 return self._pick(tree, scope, kind)
             case s.AssignStatement(span, target, value):
-                kind.progress.effect = kind.progress.effect or span
                 return [self._assign(span, target, value, scope, kind)], scope
             case s.SendStatement(span):
                 self._sends(span, kind)
@@ -110,7 +109,7 @@ class Bodies:
                     self.report.error(
                         "Q0412", "`sync` is not allowed in ghost updates", span, "move it into the action"
                     )
-                kind.progress.effect = kind.progress.effect or span
+                kind.progress.sync = kind.progress.sync or span
                 return [Disks(self.symbols).sync(tree, scope)], scope
             case s.IfStatement():
                 return [self._choice(tree, scope, kind)], scope
@@ -118,11 +117,11 @@ class Bodies:
                 return [self._invoke(tree, scope, kind)], scope
             case s.SkipStatement():
                 return [], scope
-            case s.AssertStatement(span, _, condition):
-                if not kind.after:
-                    hint = "move it into an `after` block of the step, or write `require` for a guard"
-                    self.report.error("Q0427", "`assert` is allowed only in ghost updates", span, hint)
-                return [assertions.update(tree, self.expressions.boolean(condition, scope))], scope
+            case s.AssertStatement(span, name, condition):
+                test = self.expressions.boolean(condition, scope)
+                if kind.after and name is not None:
+                    return [assertions.update(name, test, span)], scope
+                return [assertions.check(self.symbols, name, test, span)], scope
             case s.ExtensionStatement():
                 return [*self._extension(tree, scope, kind)], scope
             case s.InheritedStatement(span):
@@ -157,10 +156,10 @@ class Bodies:
         if kind.after:
             hint = "ghost updates cannot disable a step; move it into the action, or use `if`"
             self.report.error("Q0412", f"`{what}` is not allowed in ghost updates", span, hint)
-        if kind.progress.effect is not None:
-            hint = "steps are atomic: move it to the beginning"
-            first = ("the first effect is here", kind.progress.effect)
-            self.report.error("Q0403", f"`{what}` must come before all effects", span, hint, first, *notes)
+        if kind.progress.sync is not None:
+            hint = "a crash at the `sync` keeps the start of the step: move this line above it"
+            first = ("the step syncs here", kind.progress.sync)
+            self.report.error("Q0403", f"`{what}` must come before `sync`", span, hint, first, *notes)
         kind.progress.guard = kind.progress.guard or span
 
     def _let(self, span: Span, name: s.Word, tree: s.ExprTree, scope: Scope) -> tuple[list[ir.Statement], Scope]:
@@ -181,7 +180,7 @@ class Bodies:
         return [*picks, ir.Pick(binders[-1], test, tree.span)], inner
 
     def _choice(self, tree: s.IfStatement, scope: Scope, kind: BodyKind) -> ir.Choice:
-        """An `if` statement. After it, the path contains the guards and effects of all branches."""
+        """An `if` statement. After it, the path contains the guards and syncs of all branches."""
         branches: list[tuple[ir.Expr, tuple[ir.Statement, ...]]] = []
         before, ends = kind.progress, list[BodyProgress]()
         for condition, body in tree.branches:
@@ -191,7 +190,7 @@ class Bodies:
         ends.append(replace(before))
         otherwise = self.body(tree.otherwise, scope, replace(kind, progress=ends[-1]))
         before.guard = next((end.guard for end in ends if end.guard), None)
-        before.effect = next((end.effect for end in ends if end.effect), None)
+        before.sync = next((end.sync for end in ends if end.sync), None)
         return ir.Choice(tuple(branches), otherwise, tree.span)
 
     def _branch(
@@ -212,8 +211,8 @@ class Bodies:
         decl = self.procedure(symbol, span)
         if symbol.guard is not None:
             self._guard(span, kind, f"{name.text}(…)", ("the procedure has a guard here", symbol.guard))
-        if symbol.effects:
-            kind.progress.effect = kind.progress.effect or span
+        if symbol.syncs:
+            kind.progress.sync = kind.progress.sync or span
         scope.reads.add(symbol.reads, span)
         self.expressions.reach(span, symbol.depth)
         node = (scope.node,) if symbol.role is not None else ()
@@ -269,7 +268,7 @@ class Bodies:
             kind = BodyKind(parameters=parameters)
             body = self.body(procedure.item.body, scope, kind)
             self.protocol_reads(procedure.reads, procedure.role is not None)
-            procedure.guard, procedure.effects = kind.progress.guard, kind.progress.effect is not None
+            procedure.guard, procedure.syncs = kind.progress.guard, kind.progress.sync is not None
             parameters = (*node, *parameters)
             procedure.decl = ir.ProcedureDecl(procedure.qualified, procedure.span, parameters, body)
         return procedure.decl
@@ -303,13 +302,11 @@ class Bodies:
         if kind.after:
             hint = "send the message in the action itself"
             self.report.error("Q0412", "`send` is not allowed in ghost updates", span, hint)
-        kind.progress.effect = kind.progress.effect or span
 
     def _forall(self, tree: s.ForallStatement, scope: Scope, kind: BodyKind) -> list[ir.Statement]:
         if isinstance(tree.statement, s.SendStatement):
             self._sends(tree.span, kind)
             return messages.at_once(self.symbols, forall_statements.send(self.expressions, tree, tree.statement, scope))
-        kind.progress.effect = kind.progress.effect or tree.span
         return [forall_statements.assign(self.expressions, tree, tree.statement, scope, kind.after)]
 
     def _assign(self, span: Span, target: s.ExprTree, tree: s.ExprTree, scope: Scope, kind: BodyKind) -> ir.Assign:

@@ -8,7 +8,7 @@ from typing import Literal, NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import Failed, Role, Scope, Symbols
+from quorate.language.elaborate.context import EnumValue, Failed, Role, Scope, Symbols
 from quorate.language.elaborate.every_step import is_after_any
 from quorate.language.elaborate.fairness import StepFairness
 from quorate.language.elaborate.formulas.binders import bind_all, local, self_binder, unshadowed
@@ -118,7 +118,7 @@ class Steps:
             known = self.symbols.names.get(word.text)
             if known is None and role is not None:
                 known = role.members.get(word.text)
-            first = known.span if known is not None else None
+            first = None if known is None or isinstance(known, EnumValue) else known.span
         if first is not None:
             self.symbols.duplicate(word, first)
         return first is not None

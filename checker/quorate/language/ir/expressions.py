@@ -189,9 +189,18 @@ class Lift(Node):
 
 @frozen
 class Unwrap(Node):
-    """The value in an option. Partial: undefined for none."""
+    """The value in an option. Partial: undefined for none.
+
+    If it stands for an `assert`, then `assertion` has the name or the text by which reports refer to that.
+    """
 
     operand: Expr
+    assertion: str = field(default="", repr=False)  # not part of the identity of a search on disk
+
+
+def is_assertion(expr: Expr) -> bool:
+    """Whether the expression stands for an `assert`: it is true, or undefined if the assertion fails."""
+    return isinstance(expr, Unwrap) and bool(expr.assertion)
 
 
 @frozen

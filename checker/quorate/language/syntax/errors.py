@@ -348,7 +348,7 @@ _SHAPES = {
     "private": "`private proof`, alone",
     "unfolding": "`unfolding lacks, misses`",
     "induction": "`induction on t`",
-    "assert": "`assert Name: condition` in an `after` block; the guard of a step is `require condition`",
+    "assert": "`assert condition` or `assert Name: condition`; the guard of a step is `require condition`",
     "instance": "`instance small`, with lines such as `Acceptor = 3` below",
     "require": "`require promised < m.ballot`",
     "let": "`let x = value`",

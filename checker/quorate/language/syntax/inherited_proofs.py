@@ -137,7 +137,7 @@ class _Removal:
                 used = {name.text, *(premise.name.text for premise in premises)}
                 is_lost = not used.isdisjoint(self.missing) or any(map(self._is_missing, s.walk(premises)))
                 return is_lost or name.text in self.proofs or self._is_cut(name)
-            case s.PropertyItem(_, "lemma", s.Word() as name) | s.AssertStatement(_, name):
+            case s.PropertyItem(_, "lemma", s.Word() as name) | s.AssertStatement(_, s.Word() as name):
                 return name.text in self.names or self._is_cut(name)
             case s.VariableItem() | s.DefineItem():
                 return _qualified(role, tree.name) in self.names

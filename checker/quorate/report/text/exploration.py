@@ -13,6 +13,7 @@ from quorate.report.text.style import TIED, Cell, Look, Tone, printable, seconds
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
 from quorate.support.plurals import count
 from quorate.verdict import Assurance, Clause, Contribution, Expectation, Place, PropertyResult, Status, Verdict
+from quorate.verdict.check import FAILED_ASSERTION
 
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
 _LIMITS = ("crashes", "timeouts", "partitions", "messages")
@@ -140,9 +141,13 @@ def _listed(results: tuple[PropertyResult, ...]) -> str:
     return ", ".join(map(_outcome, results))
 
 
+def _error(result: PropertyResult) -> str:
+    return "failed assertion" if result.code == FAILED_ASSERTION else _ERRORS[result.kind]
+
+
 def _outcome(result: PropertyResult) -> str:
     if result.kind in _ERRORS:
-        return f"{_ERRORS[result.kind]} {_when(result)}"
+        return f"{_error(result)} {_when(result)}"
     if result.status is Status.UNREACHED:
         return f"{result.name} is unreachable"
     return f"{result.name} {_when(result) or 'is violated'}"
@@ -232,7 +237,7 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
         case _, "deadlock":
             return f"Deadlock {when}: {why_deadlock(result)}"
         case _, kind if kind in _ERRORS:
-            return f"{_ERRORS[kind].capitalize()} {when}"
+            return f"{_error(result).capitalize()} {when}"
         case _, "step" if result.message:  # a log deviates, and the trace has only the accepted steps
             return f"{result.name}: {result.message}"
         case _, "step" if result.trace is not None:

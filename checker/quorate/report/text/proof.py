@@ -157,7 +157,7 @@ def headline(o: ObligationResult) -> str:
         case "helpful":
             return f"{o.property}: no fair step makes the ranking smaller"
         case "defined":
-            return o.name.replace(" is defined", " can be undefined")
+            return o.name.replace(" is defined", " can be undefined").replace(" always holds", " can be false")
         case _:
             return f"{o.name} is false"
 
