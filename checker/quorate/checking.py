@@ -54,6 +54,9 @@ def check_instance(
     """
     chosen = engines.engine(engine)
     if storage is not None:
+        if decl.view is not None:
+            hint = "remove `--disk`, or delete this line"
+            raise SpecError([Diagnostic("Q0713", "`--disk` does not work with a view", decl.view.span, hint)])
         return check(spec, decl, options, progress, engine=engines.with_storage(chosen, storage))
     advised = replace(chosen, explore=SearchAdviser(chosen, spec, invocation or Invocation(decl.name)).explore)
     if route is not None:

@@ -8,6 +8,7 @@ from typing import Any
 
 from quorate.bounds import Bound
 from quorate.explore.capabilities import Preserves
+from quorate.language.views import AppliedView
 from quorate.support.budget import cause_of
 from quorate.support.frozen import frozen
 
@@ -61,7 +62,7 @@ class Answer:
     the lowest number that leads to it from the previous level. `bounds`: the states in which each bound disables a
     step. `engine`: the engine that did the search, with what it `preserves`. `notes`: sentences to show with the
     result. `symmetry`: the sorts that symmetry reduction was applied to. `up_to_symmetry`: states that differ only by
-    a renaming were counted as one.
+    a renaming were counted as one. `view`: so were the states that agree in this view.
     """
 
     end: End
@@ -79,6 +80,7 @@ class Answer:
     symmetry: tuple[str, ...] = ()
     preserves: Preserves = Preserves.NOTHING
     up_to_symmetry: bool = False
+    view: AppliedView | None = None
 
 
 class TooManyStates(Exception):

@@ -26,4 +26,5 @@ class Accepts(Flag):
     SYMMETRY = auto()
     HASH_COMPACT = auto()
     DISK = auto()
-    EVERYTHING = SYMMETRY | HASH_COMPACT | DISK
+    VIEW = auto()
+    EVERYTHING = SYMMETRY | HASH_COMPACT | DISK | VIEW

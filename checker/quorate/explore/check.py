@@ -19,6 +19,7 @@ from quorate.explore.problem import Goal, Options, Problem, problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.reference import INTERPRETER
 from quorate.explore.unchecked import with_unchecked_deadlock
+from quorate.explore.views import under_view, with_hidden_findings
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.interpreter import State
@@ -27,6 +28,7 @@ from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
 from quorate.language.liveness import checked_liveness, without_liveness
 from quorate.language.senders import never_lost
+from quorate.language.views import applied_view, hidden_variables
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict
 
@@ -56,7 +58,9 @@ def check(
             # It may still show that there is none, but does not go on for this.
             question = problem(interpreter, replace(options, deadlock=False), whole=whole)
             question = replace(question, deadlock=wanted.deadlock)
+        question = replace(question, view=applied_view(interpreter.spec, decl))
         answer = with_left_out(question, options, lambda: engine.answer(question, options, progress))
+        answer = with_hidden_findings(question, answer)
         if wanted.deadlock and Preserves.DEADLOCKS not in answer.preserves:
             unchecked = f"deadlocks are not checked: the engine `{answer.engine}` does not find them"
             question, answer = replace(question, deadlock=False), replace(answer, notes=(unchecked, *answer.notes))
@@ -82,6 +86,8 @@ def _liveness_results(
         why = f"the engine `{answer.engine}` does not check liveness"
     elif answer.end is not End.COMPLETE or any(found.subject == FAULT for found in answer.found):
         why = "the search did not cover all states"
+    elif answer.view is not None and answer.view.doubt is not None:
+        why = "the view may hide runs; check it in an instance without `view`"
     else:
         return check_liveness(spec, decl, lambda steps: runs(steps, options, progress, answer), options.budget)
     return LivenessResults(tuple(unknown(p, f"not checked: {why}") for p in wanted))
@@ -145,6 +151,7 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
         reach = replace(reach, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
     results = (*_results(question, answer, reach, unconfirmed), *liveness.properties)
     census = _census(question, answer, reach.assurance is Assurance.EXHAUSTIVE)
+    ignores_view = answer.view is None and hidden_variables(instance.spec, instance.decl.view)
     verdict = Verdict(
         spec=instance.spec.name,
         instance=instance.decl.name,
@@ -158,7 +165,7 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
             results,
             answer.states,
             reach.assurance is Assurance.EXHAUSTIVE,
-            answer.preserves,
+            answer.preserves & ~Preserves.COUNTS if ignores_view else answer.preserves,
             up_to_symmetry=answer.up_to_symmetry,
         ),
         reason=reach.reason,
@@ -177,7 +184,7 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
     if verdict.failures or (verdict.violations and answer.end is End.FOUND and not unconfirmed):
         verdict = replace(verdict, assurance=Assurance.VIOLATED, reason="")
-    return verdict
+    return under_view(verdict, answer)
 
 
 _UNCONFIRMED = "not decided: the run that was found does not fit the declared network and limits"

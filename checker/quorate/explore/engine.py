@@ -26,7 +26,7 @@ GOALS = named(Goal, "name clauses", kind="invariant lemma step reachable probe w
 def require(allowed: Allowlist, problem: Problem) -> None:
     """Raise Unavailable unless all constructs in the spec, the instance and the goals are on the list."""
     instance = problem.interpreter.instance
-    if obstacle := allowed.obstacle(instance.spec, instance.decl, *problem.goals):
+    if obstacle := allowed.obstacle(instance.spec, instance.decl, *problem.evaluated):
         raise Unavailable(obstacle)
 
 
@@ -66,6 +66,10 @@ class Engine:
 
     def answer(self, problem: Problem, options: Options, progress: OnProgress = None) -> Answer:
         """The result of `explore`, with the engine that did the search. This engine may have chosen another one."""
+        if problem.view is not None and Accepts.VIEW not in self.accepts:
+            found = self.answer(replace(problem, view=None), options, progress)
+            ignored = f"the view is not used: the engine `{self.name}` does not support it"
+            return replace(found, notes=(*found.notes, ignored))
         found = self.explore(problem, options, progress)
         if found.engine:
             return found

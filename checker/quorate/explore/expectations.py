@@ -96,6 +96,6 @@ def notes(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[str, ...]:
     written = next((each for each in spec.instances if each.name == decl.name), decl)
     dropped = [e for e in written.expected if isinstance(e, ir.ExpectStates) and e not in decl.expected]
     found = [f"`expect {_count(e)}` is not compared: sizes were set from outside the file" for e in dropped]
-    if obstacle := why_history_is_kept(spec, decl.constraints):
+    if obstacle := why_history_is_kept(spec, decl.formulas):
         found.append(f"all ghost state is kept: {obstacle}")
     return tuple(found)

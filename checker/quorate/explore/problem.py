@@ -10,10 +10,12 @@ from quorate.explore.answer import DEADLOCK, FAULT
 from quorate.explore.capabilities import Preserves
 from quorate.explore.progress import Progress
 from quorate.explore.vacuity import probes
+from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import fault_in_step
 from quorate.language import ir
+from quorate.language.views import AppliedView
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.support.frozen import frozen
@@ -60,6 +62,24 @@ class Problem:
     """The only waypoint that is looked for. It is in `stop_on`, and the answer can have several runs to it."""
     orbits: bool = False
     """Whether states must be counted with symmetry reduction."""
+    view: AppliedView | None = None
+    """Only the first state that is found with each view is counted, checked and expanded."""
+
+    @property
+    def evaluated(self) -> tuple[Goal, ...]:
+        """The goals, and the values of the view as further ones, for analyses of all that a search evaluates."""
+        values = self.view.values if self.view else ()
+        return (*self.goals, *(Goal("view", "probe", (value,), value.span) for value in values))
+
+    def view_of(self, state: State) -> tuple[Value, ...] | None:
+        """The visible variables, the values of the view, and the world. None if a value is undefined."""
+        if self.view is None:
+            return state
+        try:
+            values = [self.interpreter.evaluate(value, state) for value in self.view.values]
+        except Fault:
+            return None
+        return (*(state[i] for i in self.view.visible), *values, state[-1])
 
     @property
     def subjects(self) -> tuple[int, ...]:
@@ -117,6 +137,8 @@ class Problem:
                     interpreter.holds(goal.clauses, last, old)
             if is_explored and self.deadlock and interpreter.is_stuck(last):
                 interpreter.may_stop(last)
+            for value in self.view.values if self.view and is_explored else ():
+                interpreter.evaluate(value, last)
         except Fault as fault:
             return fault
         return fault_in_step(interpreter, last) if is_explored else None

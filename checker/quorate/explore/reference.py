@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from quorate.explore.answer import Answer
-from quorate.explore.capabilities import Preserves
+from quorate.explore.capabilities import Accepts, Preserves
 from quorate.explore.engine import Engine
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns
@@ -25,12 +25,16 @@ def explore(problem: Problem, options: Options, progress: OnProgress = None, sta
     interpreter = problem.interpreter
     most = min((limit for limit in (states, options.states) if limit is not None), default=None)
     limits = Limits(options.depth, options.budget, problem.stop_on, problem.deadlock, most)
-    limits = replace(limits, enough=problem.enough, target=problem.target)
+    limits = replace(
+        limits, enough=problem.enough, target=problem.target, view=problem.view_of if problem.view else None
+    )
     watches = [Watch() if problem.ignores(i) else watch(interpreter, goal) for i, goal in enumerate(problem.goals)]
     model = _Model(problem.initial, interpreter.expand, interpreter.may_stop)
     answer = search(model, len(interpreter.spec.actions), watches, limits, progress)
     sizes = interpreter.instance.worlds[0].domains.sizes
-    return replace(answer, up_to_symmetry=all(sizes[sort.name] == 1 for sort in interpreter.spec.sorts))
+    return replace(
+        answer, view=problem.view, up_to_symmetry=all(sizes[sort.name] == 1 for sort in interpreter.spec.sorts)
+    )
 
 
 @frozen
@@ -58,7 +62,7 @@ def reference_runs(
     return ReferenceRuns(steps, options.budget, progress)
 
 
-INTERPRETER = Engine("interpreter", explore, Preserves.EVERYTHING, fair_runs=reference_runs)
+INTERPRETER = Engine("interpreter", explore, Preserves.EVERYTHING, Accepts.VIEW, fair_runs=reference_runs)
 
 
 def up_to(states: int) -> Engine:

@@ -5,7 +5,7 @@ It does not depend on the language: a model provides initial states and steps, a
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
@@ -58,6 +58,8 @@ class Limits:
     `stop_on`: the search ends after the level in which one of these subjects (see `Found`) is found. `enough`: it ends
     when all of these are found, unless there are none. `target`: a watch on states for which the answer has a run to
     each state of that level in which it is true, up to `MOST_WITNESSES`.
+
+    `view`: of the states for which it has one value, only the first is visited. The value None is a fault.
     """
 
     depth: int | None = None
@@ -68,6 +70,7 @@ class Limits:
     work: float | None = None
     enough: frozenset[int] = frozenset()
     target: int | None = None
+    view: Callable[[Any], Hashable] | None = None
 
 
 _MEMORY_EVERY = 256  # states between two checks of the memory in use
@@ -91,6 +94,7 @@ class _Search:
     began: float = field(default_factory=thread_time)
     reported: float = 0.0
     parents: dict[Any, Any] = field(default_factory=dict)
+    views: set[Hashable] = field(default_factory=set)
     found: dict[int, tuple[Any, ...]] = field(default_factory=dict)
     witnesses: list[Found] = field(default_factory=list)
     bounds: dict[Bound, int] = field(default_factory=dict)
@@ -129,7 +133,7 @@ class _Search:
         self.choose_watches()
         for state in self.model.initial():
             self.check_limits()
-            if state not in self.parents:
+            if state not in self.parents and (self.limits.view is None or self.is_new(self.limits.view(state))):
                 self.parents[state] = None
                 self.level.append(state)
                 self.look(state)
@@ -149,14 +153,14 @@ class _Search:
 
     def expand(self, state: Any) -> None:
         expansion = self.model.expand(state)
-        parents, following = self.parents, self.following
+        parents, following, view = self.parents, self.following, self.limits.view
         for action, successor in expansion.steps:
             self.taken[action] += 1
-            if successor not in parents:
+            if successor not in parents and (view is None or self.is_new(view(successor))):
                 parents[successor] = state
                 following[successor] = action
                 self.look(successor)
-            elif following.get(successor, -1) > action:
+            elif following.get(successor, -1) > action and view is None:
                 following[successor] = action
             self.look_at_step(state, successor)
         for successor in expansion.beyond:
@@ -169,6 +173,12 @@ class _Search:
         if expansion.stuck and self.limits.deadlock:
             self.look_for_deadlock(state)
 
+    def is_new(self, view: Hashable) -> bool:
+        """Record a view, and return whether no earlier state had it."""
+        known = view in self.views
+        self.views.add(view)
+        return not known
+
     # --- watches ------------------------------------------------------------------------------------
 
     def choose_watches(self) -> None:
@@ -178,6 +188,8 @@ class _Search:
         self.on_steps = [(i, watch.on_step) for i, watch in wanted if watch.on_step is not None]
 
     def look(self, state: Any) -> None:
+        if self.limits.view is not None and None in self.views and self.limits.view(state) is None:
+            self.hit(FAULT, state)
         for i, on_state in self.on_states:
             try:
                 if on_state(state):

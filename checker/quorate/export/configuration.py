@@ -25,6 +25,7 @@ def configuration_text(instance: Instance, module: Module) -> str:
     lines += ["INVARIANTS", *(f"    {name}" for name in invariants)]
     lines += ["PROPERTIES", *(f"    {name}" for name in temporal)] if temporal else []
     lines += ["CONSTRAINT Constraint"] if decl.constraints else []
+    lines += [f"VIEW {module.view_name}"] if module.hidden else []
     lines += ["\\* TLC shows how to reach a situation if you add one of these to the invariants:"] if reachable else []
     lines += [f"\\*  {name}" for name in reachable]
     built_in = checks_deadlock(decl) and not module.has_faults

@@ -20,6 +20,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build
 from quorate.language.traverse import everything
+from quorate.language.views import hidden_variables
 
 
 class Module:
@@ -32,6 +33,8 @@ class Module:
     def __init__(self, spec: ir.Spec, names: Names, instances: Sequence[Instance], deadlock: bool) -> None:
         self.spec, self.names, self.deadlock = spec, names, deadlock
         self.open, self.constraints = instances[0].open, instances[0].decl.constraints
+        self.view, self.view_name = instances[0].decl.view, names.local("StateView", ())
+        self.hidden = hidden_variables(spec, self.view)
         self.has_faults = not all(action.prevents_deadlock for action in spec.actions)
         self.values, self.comments = ConstantValues(instances, names), Comments(spec)
         self.expressions = TlaExpressions(spec, names)
@@ -48,6 +51,7 @@ class Module:
             ("behaviour", self.behaviour()),
             ("properties", self.properties()),
             *([("values of constants", self.values.lines())] if self.values.definitions else []),
+            *([("view", self.viewed(self.view))] if self.view and self.hidden else []),
         )
         return "\n".join(line for title, lines in sections for line in ("", _title(title), *lines))
 
@@ -176,6 +180,12 @@ class Module:
             yield from ("", *comment) if (comment := self.comments.of(assumption)) else ()
             for clause in (c for c in assumption.clauses if not self.expressions.analysis.reads(c)):
                 yield from [""] * (not comment) + after("ASSUME ", self.expressions.lines(clause, TlaScope()))
+
+    def viewed(self, view: ir.View) -> Iterator[str]:
+        """The definition of the view. It comes last, since no bound name may repeat the name of an earlier one."""
+        parts = [self.names["value", v.name] for v in self.spec.variables if v.name not in self.hidden]
+        parts += [f"({self.expressions.term(value, TlaScope()).text})" for value in view.values]
+        yield from ("", f"{self.view_name} == <<{', '.join(parts)}>>")
 
     def within_constraint(self, formula: Tla) -> Tla:
         """TLC also checks an invariant in the states that a constraint cuts off. This one is true there."""

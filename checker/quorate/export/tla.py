@@ -64,23 +64,32 @@ def export(spec: ir.Spec, decls: Iterable[ir.InstanceDecl]) -> tuple[Exported, .
 
 
 def instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
-    """What TLC explores for an instance. Liveness is explored apart if its fair runs have more steps."""
+    """What TLC explores for an instance. Liveness is explored apart if its fair runs have more steps, or if there
+    is a view, since a cycle of views need not be a run."""
     for name, value in decl.constants:
         if isinstance(value, ir.OfSize):
             raise unsupported(f"`{name}`, which takes each set of a size in turn,", value.size.span)
     small = for_instance(spec, decl)
-    if not has_more_steps(small):
+    if not has_more_steps(small) and not (small.liveness and decl.view):
         return (instantiate(small, decl),)
     live = tuple(p.name for p in small.liveness)
-    fair = replace(decl, name=f"{decl.name}_fair_runs", only=live, expected=(), allow_deadlock=True)
-    losing = with_limits(for_fair_runs(spec, decl), dict(decl.limits))
+    fair = replace(decl, name=f"{decl.name}_fair_runs", only=live, expected=(), allow_deadlock=True, view=None)
+    losing = (
+        with_limits(for_fair_runs(spec, decl), dict(decl.limits)) if has_more_steps(small) else for_instance(spec, fair)
+    )
     return instantiate(for_instance(without_liveness(spec), decl), decl), instantiate(losing, fair)
 
 
 def _shape(instance: Instance) -> object:
     """The properties that instances must have in common to share a module."""
     limits = frozenset(name for name, _ in instance.decl.limits)
-    return frozenset(v.name for v in instance.spec.variables), limits, instance.open, instance.decl.constraints
+    return (
+        frozenset(v.name for v in instance.spec.variables),
+        limits,
+        instance.open,
+        instance.decl.constraints,
+        instance.decl.view,
+    )
 
 
 def _exported(spec: ir.Spec, group: Sequence[Instance], suffix: str) -> Exported:

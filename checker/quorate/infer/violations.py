@@ -46,7 +46,7 @@ class RunFinder:
 
     def _explored(self, decl: ir.InstanceDecl, names: list[str], states: int) -> Verdict | None:
         """None if the instance has an error. `check` reports these; proofs do not depend on instances."""
-        decl = replace(decl, only=tuple(names), expected=(), engine=None)
+        decl = replace(decl, only=tuple(names), expected=(), engine=None, view=None)
         options = Options(states=states, deadlock=False, stop_at_first=False, threads=1)
         try:
             found = check(self.spec, decl, options, lambda _: self.tick(), engine=engine("auto"))

@@ -47,8 +47,15 @@ def without_history(
     """
     if why_history_is_kept(spec, constraints):
         return spec
-    history = _History(spec, constraints, errors, fair_runs)
+    names = frozenset(v.name for v in spec.variables if _is_history(spec, v))
+    history = _History(spec, names, constraints, errors, fair_runs)
     return _without_variables(spec, history, history.names - history.needed())
+
+
+def influential(spec: ir.Spec, names: frozenset[str], watched: tuple[ir.Expr, ...]) -> frozenset[str]:
+    """Those of these variables on which a step, an error, a property, a `watched` value or any other variable may
+    depend after the initial state."""
+    return _History(replace(spec, initially=()), names, watched, HistoryErrors.ALL, fair_runs=False).needed()
 
 
 def why_history_is_kept(spec: ir.Spec, constraints: tuple[ir.Expr, ...]) -> str | None:
@@ -117,9 +124,16 @@ class _History:
     are `checked`, these parts include all that can fail.
     """
 
-    def __init__(self, spec: ir.Spec, constraints: Iterable[ir.Expr], errors: HistoryErrors, fair_runs: bool) -> None:
+    def __init__(
+        self,
+        spec: ir.Spec,
+        names: frozenset[str],
+        constraints: Iterable[ir.Expr],
+        errors: HistoryErrors,
+        fair_runs: bool,
+    ) -> None:
         self.errors = errors
-        self.names = frozenset(v.name for v in spec.variables if _is_history(spec, v))
+        self.names = names
         self.sources: dict[str, set[str]] = {name: set() for name in self.names}
         self.locals: dict[int, frozenset[str]] = {}
         self.read: set[str] = set()

@@ -209,7 +209,7 @@ def _clauses(spec: ir.Spec) -> Iterator[ir.Expr]:
         yield from property_.clauses
     yield from formulas(spec)
     yield from spec.initially
-    yield from (constraint for instance in spec.instances for constraint in instance.constraints)
+    yield from (formula for instance in spec.instances for formula in instance.formulas)
 
 
 def _all_expressions(spec: ir.Spec) -> Iterator[ir.Expr]:

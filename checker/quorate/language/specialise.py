@@ -36,7 +36,7 @@ def for_instance(
         spec = without_liveness(spec)
     if dict(instance.limits).get("crashes") in (0, 1):
         spec = for_one_crash(spec)
-    return with_bounds(without_history(spec, instance.constraints, errors, fair_runs=fair_runs), instance)
+    return with_bounds(without_history(spec, instance.formulas, errors, fair_runs=fair_runs), instance)
 
 
 # --- limits -----------------------------------------------------------------------------------------

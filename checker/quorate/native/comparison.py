@@ -1,6 +1,8 @@
 """Compares a plain search with the interpreter, in states of all levels and on random runs from these.
 
 Each such state must be stored, and must have the same successors in compiled code.
+With a view, some state with the same view must be stored. If the view may hide behaviour, that is true only of initial
+states and of the successors of stored states, so a run ends there.
 """
 
 from __future__ import annotations
@@ -73,10 +75,14 @@ class _Comparison:
         """Compare the states of a random run from a stored or an initial state. Pauses after each."""
         sample = self._sample
         state, depth = (sample.initial(), 0) if start is None else (self._packing.unpacked(start.packed), start.depth)
-        while sample.reach(state):
-            sample.meter.spend(_LOOKUP)
-            if not self._stored.has(self._packing.canonical(self._packing.packed(state))):
-                raise EnginesDiffer(sample.problem, f"it has missed a state that {depth} steps lead to")
+        may_hide = sample.problem.view is not None and sample.problem.view.doubt is not None
+        while True:
+            if may_hide and (start is None or depth > start.depth):
+                self._look_up(state, depth)
+                return
+            if not sample.reach(state):
+                return
+            self._look_up(state, depth)
             if depth == self._last:
                 return
             self._compare_steps(state, depth, expansion := sample.expand(state))
@@ -85,12 +91,20 @@ class _Comparison:
             state, depth = after, depth + 1
             yield True
 
+    def _look_up(self, state: State, depth: int) -> None:
+        self._sample.meter.spend(_LOOKUP)
+        if not self._stored.has(self._packing.stored(state, self._packing.packed(state))):
+            raise EnginesDiffer(self._sample.problem, f"it has missed a state that {depth} steps lead to")
+
     def _compare_steps(self, state: State, depth: int, expansion: Expansion) -> None:
         """Compiled code does not report the steps to the same state."""
         packed, problem = self._packing.packed(state), self._sample.problem
         actions = {after: action for action, after in expansion.steps if after != state}
-        wanted = {self._packing.canonical(self._packing.packed(after)): action for after, action in actions.items()}
-        found, same = self._stepper.successors(packed, len(expansion.steps)), {packed, self._packing.canonical(packed)}
+        wanted = {self._packing.stored(after, self._packing.packed(after)): action for after, action in actions.items()}
+        found, same = (
+            self._stepper.successors(packed, len(expansion.steps)),
+            {packed, self._packing.stored(state, packed)},
+        )
         if found is None or not found <= wanted.keys() | same:
             raise EnginesDiffer(problem, f"a state at depth {depth} has a successor too many")
         for missing in wanted.keys() - found - same:
@@ -107,6 +121,16 @@ class Packing:
 
     def canonical(self, packed: bytes) -> bytes:
         return self._library.canonical(packed) if self._program.sorts else packed
+
+    def stored(self, state: State, packed: bytes) -> bytes:
+        """A state as the search stores it: canonical, or else unchanged and with its canonical view."""
+        if (layout := self._program.view) is None:
+            return self.canonical(packed)
+        if (view := self._sample.problem.view_of(state)) is None:
+            raise EnginesDiffer(self._sample.problem, "the view is undefined")
+        encoded = int.from_bytes(self.canonical(layout.encode(view[: len(layout.fields)])))
+        self._sample.meter.spend(_CALL * len(view) + 6 * encoded.bit_count())
+        return (int.from_bytes(packed) | encoded).to_bytes(len(packed))
 
     def packed(self, state: State) -> bytes:
         """Like `Layout.encode`. A step changes few variables, so their codes are remembered."""

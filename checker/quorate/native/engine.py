@@ -84,6 +84,9 @@ def explore(
     require(ALLOWED, problem)
     clock = clock or Stopwatch()
     symmetry = options.symmetry is not False and not problem.exact
+    unused = ("hash compaction is not used: the instance has a view",) if problem.view and options.hash_compact else ()
+    if problem.view is not None:  # with more threads, chance would decide which state of a view comes first
+        options = replace(options, threads=1, hash_compact=False)
     for room in rooms():
         try:
             with compiling():
@@ -96,7 +99,7 @@ def explore(
         answer = (searcher or _search)(problem, options, program, library, watch)
         if answer is not None:
             unreduced = program.unreduced if options.symmetry else ()
-            notes = (*answer.notes, *unreduced, *program.unoptimised, *compiler_notes())
+            notes = (*answer.notes, *unreduced, *unused, *program.unoptimised, *compiler_notes())
             return replace(answer, seconds=clock.seconds, notes=notes, up_to_symmetry=symmetry)
     raise TooManyItems
 
@@ -227,6 +230,7 @@ def answer_of(problem: Problem, program: Program, library: Library, search: Sear
         found=_found(problem, program, library, search),
         notes=(_loss(counts.states),) if library.shape.hash_compact and counts.states > 1 else (),
         symmetry=tuple(sort.name for sort in program.sorts),
+        view=problem.view,
     )
     if end in (End.COMPLETE, End.DEPTH) and all(each.subject != FAULT for each in answer.found):
         compare(problem, program, library, search, answer)
@@ -258,7 +262,7 @@ def _found(problem: Problem, program: Program, library: Library, search: SearchR
         else:
             runs = [search.run_to(number, room)]
         for packed in runs:
-            if program.sorts:
+            if program.sorts and program.view is None:
                 # If a step violates a step property, the state after it is not canonical yet.
                 forms = [library.canonical(state) for state in packed]
                 run = unfold(problem, subject, is_step, forms, canonical)

@@ -97,4 +97,4 @@ def needs_plain_search(decl: ir.InstanceDecl, options: Options) -> bool:
     )
     bounded = options.depth is not None or options.states is not None
     excused = "Deadlock" in decl.expected_violations or bool(options.known & {"Deadlock", *ERROR_NAMES.values()})
-    return counts or bounded or excused or options.symmetry is False or options.hash_compact
+    return counts or bounded or excused or options.symmetry is False or options.hash_compact or decl.view is not None

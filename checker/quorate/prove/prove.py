@@ -357,7 +357,7 @@ def violated(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tuple[str, 
         if options.budget.is_late:
             break
         try:
-            answer = check(spec, replace(decl, engine=None), options, engine=engine)
+            answer = check(spec, replace(decl, engine=None, view=None), options, engine=engine)
         except SpecError:
             continue  # `check` reports errors of instances; proofs do not depend on them
         if answer.cut == "interrupted":

@@ -85,12 +85,12 @@ def _cases(result: Result) -> Iterator[Case]:
 def _case(result: Result, verdict: Verdict, p: PropertyResult) -> Case:
     match p.status:
         case Status.HOLDS | Status.REACHED:
-            return Case(p.name, message=p.message if p in verdict.qualified else "")
+            return Case(p.name, message=p.message if p in verdict.qualified or verdict.assumes_view else "")
         case Status.UNKNOWN if p in verdict.doubts:
             return Case(p.name, *_open(result), headline(p, verdict), render_result(p, verdict, PLAIN))
         case Status.VIOLATED | Status.UNREACHED:
             if p not in verdict.failures:
-                return Case(p.name)
+                return Case(p.name, message=verdict.assumption if p.status is Status.UNREACHED else "")
             text, title = render_result(p, verdict, PLAIN), headline(p, verdict)
             if not result.is_new(p):
                 return Case(p.name, "skipped", Outcome.KNOWN.value, f"known violation: {title}", text)
@@ -126,6 +126,8 @@ def numbers(result: Result) -> Iterator[tuple[str, str]]:
     if verdict is None:
         return
     yield "assurance", verdict.assurance.value
+    if verdict.assumes_view:
+        yield "assumption", verdict.assumption
     yield "engine", verdict.engine
     if verdict.obligations:
         yield "obligations", str(len(verdict.obligations))

@@ -55,6 +55,7 @@ RULES = {
         Rule("vacuous-liveness", "A liveness property is vacuous."),
         Rule("vacuous-refinement", "No step changes the image of a refinement."),
         Rule("only-within-bounds", "A liveness property is checked only on the runs within the bounds of an instance."),
+        Rule("assumed-view", "A result assumes that the view of an instance hides no behaviour."),
         Rule("unused-lemma", "No proof depends on a lemma."),
         Rule("stale-setting", "The configuration names a file, instance or property that does not exist."),
     )
@@ -256,6 +257,12 @@ def _inherited_premises(verdict: Verdict) -> Iterator[Place]:
 
 def _remarks(file: str, verdicts: list[Verdict], needed: set[Place]) -> Iterator[Finding]:
     whole = [v for v in verdicts if v.assurance is Assurance.EXHAUSTIVE]
+    for verdict in (v for v in verdicts if v.assumes_view):
+        if held := [p for p in verdict.properties if p.status is Status.HOLDS]:
+            title = f"instance {verdict.instance} is checked {verdict.assumption}"
+            yield Finding("assumed-view", "note", file, title, title, verdict.instance, held[0].place)
+    if all(v.assumes_view for v in whole):  # a view can hide the steps of an action
+        whole = []
     idle = _in_all([{a.name for a in v.census.actions if a.taken == 0} for v in whole])
     for action in whole[0].census.actions if whole else ():
         if action.name in idle:

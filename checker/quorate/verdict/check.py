@@ -115,6 +115,9 @@ class Verdict:
     `size_limit` says how the assumptions of a proof keep a sort or an order tiny, if they do.
     A proof that calls a property proved has a `validation`.
 
+    `view` is the line of the instance by which the search has merged states. With `assumes_view`, it may hide
+    behaviour: each claim about all states rests on this `assumption`, and runs may not be shortest.
+
     If several engines took turns, there are `contributions`. Then `engine`, `census` and `seed` are those of the search
     that covered all states, or else of one that found a violation, or else of the plain search.
     """
@@ -139,6 +142,13 @@ class Verdict:
     size_limit: str = ""
     validation: Validation | None = None
     contributions: tuple[Contribution, ...] = ()
+    view: str = ""
+    assumes_view: bool = False
+
+    @property
+    def assumption(self) -> str:
+        """The words that limit each claim about all states, or an empty text."""
+        return f"assuming that `{self.view}` hides nothing" if self.assumes_view else ""
 
     def source(self, result: PropertyResult) -> Contribution:
         """The search that decided a property. For an open one, it is the search that the verdict describes."""

@@ -71,7 +71,9 @@ class Graphs:
 
 
 def _counted(verdict: Verdict) -> int | None:
-    """The number of states, if the verdict is exhaustive and without symmetry reduction."""
-    if verdict.assurance is Assurance.EXHAUSTIVE and not (verdict.census.symmetry or verdict.census.reduced):
+    """The number of states, if the verdict is exhaustive and has merged none."""
+    if verdict.assurance is Assurance.EXHAUSTIVE and not (
+        verdict.census.symmetry or verdict.census.reduced or verdict.view
+    ):
         return verdict.census.states
     return None

@@ -15,6 +15,7 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.name_resolution import fields_of
 from quorate.language.elaborate.properties import DEADLOCK
 from quorate.language.elaborate.type_trees import constant_integer
+from quorate.language.elaborate.views import view
 from quorate.language.element_names import position, prefixes
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
@@ -54,6 +55,7 @@ class _Lines:
     allow_deadlock: bool = False
     engine: ir.EngineName | None = None
     constraints: list[ir.Expr] = field(default_factory=list)
+    view: ir.View | None = None
     places: dict[str, Span] = field(default_factory=dict)
 
 
@@ -84,6 +86,7 @@ class _Instance:
             lines.engine,
             tuple(lines.constraints),
             (lines.only or []).count(DEADLOCK) == lines.unnamed > 0,
+            lines.view,
         )
 
     def _line(self, line: s.InstanceLine) -> None:
@@ -130,6 +133,9 @@ class _Instance:
                 lines.engine = self._engine(name)
             case s.ConstraintLine(_, condition):
                 lines.constraints.append(self._constraint(condition))
+            case s.ViewLine() | s.ViewWithoutLine():
+                self._once(s.Word(line.span, "view"), "is written")
+                lines.view = view(line, self.expressions)
             case _:
                 assert_never(line)
 

@@ -495,6 +495,15 @@ EngineChoice: TypeAlias = Literal[EngineName, "bmc"]
 
 
 @frozen
+class View:
+    """A search may count two states as one if they differ only in `hidden` variables, and have the same `values`."""
+
+    hidden: tuple[str, ...]
+    values: tuple[Expr, ...]
+    span: Span = field(compare=False, repr=False)
+
+
+@frozen
 class InstanceDecl(Declared):
     """Sizes of sorts and orders, quorum families, values of constants, limits and expectations.
 
@@ -514,6 +523,12 @@ class InstanceDecl(Declared):
     engine: EngineName | None = field(repr=False, default=None)  # not part of the identity of a search on disk
     constraints: tuple[Expr, ...] = ()
     implied_deadlock: bool = field(repr=False, default=False)  # `only` has it because of `check without lemmas` alone
+    view: View | None = field(repr=False, default=None)  # it changes no run; only `explore.check` applies it
+
+    @property
+    def formulas(self) -> tuple[Expr, ...]:
+        """The expressions of the instance that read the state."""
+        return (*self.constraints, *(self.view.values if self.view else ()))
 
     @property
     def names_deadlock(self) -> bool:

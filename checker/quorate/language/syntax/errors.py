@@ -35,7 +35,7 @@ _KEYWORDS = {
     ),
     "member": words("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
     "statement": words("fair strongly require let pick send sync if elif else skip assert"),
-    "instance_line": words("check allow expect constraint engine"),
+    "instance_line": words("check allow expect constraint view engine"),
     "premise_line": words("from unfolding induction decreases while least by"),
 }
 _PLACES = {
@@ -358,6 +358,7 @@ _SHAPES = {
     "initially": "`initially x <= y` or `initially send Token to first`; in `liveness`, `initially P: eventually Q`",
     "refinement": "`refinement Implements of abstract_file`, with lines such as `x = value` below",
     "constraint": "`constraint length(queue) <= 2`",
+    "view": "`view produced - consumed` or `view without count, Server.history`",
     "engine": "`engine native`",
     "check": "`check Agreement, Validity`",
     "allow": "`allow deadlock`",

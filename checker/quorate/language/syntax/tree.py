@@ -944,7 +944,7 @@ class ViewLine(Tree):
 class ViewWithoutLine(Tree):
     """`view without x, Server.log`: states that differ only in these variables count as one."""
 
-    variables: tuple[Word, ...]
+    variables: tuple[ExprTree, ...]
 
 
 @frozen

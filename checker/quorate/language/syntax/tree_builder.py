@@ -353,7 +353,9 @@ class Builder(Transformer[Any, Any]):
     allow_deadlock = s.AllowDeadlock
     constraint = s.ConstraintLine
     engine = s.EngineLine
-    view_without = s.ViewWithoutLine
+
+    def view_without(self, span: Span, *variables: s.ExprTree) -> s.ViewWithoutLine:
+        return s.ViewWithoutLine(span, variables)
 
     def view(self, span: Span, *values: s.ExprTree) -> s.ViewLine:
         return s.ViewLine(span, values)

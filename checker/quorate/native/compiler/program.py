@@ -26,6 +26,7 @@ from quorate.native.compiler.lower.functions.properties import (
     goal_function,
     terminal_function,
 )
+from quorate.native.compiler.lower.functions.views import compiled_view
 from quorate.native.compiler.lower.values import THE_WORKER
 from quorate.native.compiler.nodes import Nodes, nodes_of
 from quorate.native.compiler.optimise.folding import fold
@@ -48,7 +49,8 @@ TOUCHED = c.Name("touched", c.WORD)
 class Program:
     """C source text, with the layout of its states, its bounds, the sorts that it permutes, and the
     capacity of its lists. `unreduced` explains why other sorts are not permuted, if symmetry was asked for.
-    Only a program for walks has `nodes`. `unoptimised` has a sentence for each analysis that stepped aside."""
+    Only a program for walks has `nodes`. `unoptimised` has a sentence for each analysis that stepped aside.
+    `view` is the layout of the view in a stored state. If there is one, only the view is permuted."""
 
     text: str
     layout: Layout
@@ -58,6 +60,7 @@ class Program:
     unreduced: tuple[str, ...]
     nodes: Nodes | None = None
     unoptimised: tuple[str, ...] = ()
+    view: Layout | None = None
 
     @property
     def has_world(self) -> bool:
@@ -81,13 +84,19 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     """
     spec, decl = problem.interpreter.spec, problem.interpreter.instance.decl
     encoding = encoding_of(problem.interpreter.instance, room)
-    sorts = permuted_sorts(encoding, problem.goals) if symmetric else ()
+    compared, view = encoding, None if problem.view is None else compiled_view(encoding, problem.view)
+    if view is not None:
+        compared = replace(encoding, layout=view.layout)
+        encoding = replace(encoding, layout=replace(encoding.layout, least_bytes=view.layout.state_bytes))
+    sorts = permuted_sorts(compared, problem.evaluated) if symmetric else ()
     if fairness:
         sorts = tuple(for_liveness(sorts, spec))
     # A canonical state has other names for the nodes, so each step affects all of them.
     touch = Touch(encoding.analysis, problem.goals, whole=bool(sorts), past_faults=FAULT not in problem.stop_on)
     nodes = nodes_of(encoding) if walks else None
-    functions = [optimised(function) for function in _functions(encoding, problem, touch, sorts, fairness, nodes)]
+    functions = [*map(optimised, _functions(encoding, problem, touch, fairness, nodes))]
+    functions += map(optimised, _renamings(compared, sorts, fairness))
+    functions += [optimised(view.function)] if view else []
     fields = (f"  bits {f.at}..{f.at + bits(f.shape) - 1}: {f.name}" for f in encoding.layout.fields)
     macros = {
         "STATE_BYTES": encoding.layout.state_bytes,
@@ -96,27 +105,30 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
         "STILL": touch.still,
         **({"FAIRNESS": 1} if fairness else {}),
         **({"WALKS": 1} if walks else {}),
+        **({"VIEW_AT": view.first_word} if view else {}),
     }
     title = f"{spec.name}, instance {decl.name}: generated, do not edit."
     lasting = [i for i, goal in enumerate(problem.goals) if goal.kind in ("invariant", "lemma")]
     unknown = footprints.ALLOWED.obstacle(spec, *problem.goals)
     prints, parts = (
         footprints.footprints(encoding, touch, () if unknown else lasting),
-        symmetry.memoised_parts(encoding, sorts),
+        symmetry.memoised_parts(compared, sorts),
     )
     last_nodes = [*map(EndOf, node_orders(spec))]
     text, bounds = program_text([title, *fields], macros, functions, sorts, prints, parts, last_nodes)
     if len(bounds) > MOST_BOUNDS:
         raise Unsupported(f"there are more than {MOST_BOUNDS} bounds")
-    unreduced = tuple(why_unreduced(encoding, problem.goals, sorts)) if symmetric and not fairness else ()
+    unreduced = tuple(why_unreduced(compared, problem.evaluated, sorts)) if symmetric and not fairness else ()
     unoptimised = tuple(f"the search is slower: {each}" for each in (*touch.obstacles, unknown) if each)
-    return Program(text, encoding.layout, bounds, sorts, room, unreduced, nodes, unoptimised)
+    return Program(
+        text, encoding.layout, bounds, sorts, room, unreduced, nodes, unoptimised, view.layout if view else None
+    )
 
 
 def _functions(
-    encoding: Encoding, problem: Problem, touch: Touch, sorts: tuple[Permuted, ...], fairness: bool, nodes: Nodes | None
+    encoding: Encoding, problem: Problem, touch: Touch, fairness: bool, nodes: Nodes | None
 ) -> Iterator[c.Function]:
-    """All functions that model.h requires. Each comes after the functions that it calls."""
+    """The functions that model.h always requires. Each comes after the functions that it calls."""
     spec = problem.interpreter.spec
     yield initial_function(encoding, problem.interpreter)
     steps = [
@@ -143,6 +155,10 @@ def _functions(
     yield _checks("check_step", goals, touch, (STATE_BEFORE, ACTION, STATE_AFTER))
     terminals = [p for p in spec.properties if p.kind == "terminal"]
     yield terminal_function(encoding, terminals, problem.deadlock)
+
+
+def _renamings(encoding: Encoding, sorts: tuple[Permuted, ...], fairness: bool) -> Iterator[c.Function]:
+    """The functions for symmetry reduction."""
     if sorts:
         yield from symmetry.functions(encoding, sorts)
     if sorts and fairness:

@@ -47,9 +47,10 @@ class Field:
 
 @frozen
 class Layout:
-    """The fields of a state in order of declaration."""
+    """The fields of a state in order of declaration. `least_bytes` can leave room for a view."""
 
     fields: tuple[Field, ...]
+    least_bytes: int = 1
 
     @cached_property
     def by_name(self) -> Dictionary[str, Field]:
@@ -59,7 +60,7 @@ class Layout:
     def state_bytes(self) -> int:
         """The size of a packed state, at least 1."""
         end = max((field.at + sh.bits(field.shape) for field in self.fields), default=0)
-        return max(1, (end + 7) // 8)
+        return max(self.least_bytes, (end + 7) // 8)
 
     @property
     def state_words(self) -> int:

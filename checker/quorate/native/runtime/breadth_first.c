@@ -77,8 +77,13 @@ static __attribute__((noinline)) void flush(Worker *w)
         while (w->pending) pursue(w->pursuit, &local->batch[--w->pending]);
         return;
     }
-    for (const Candidate *c = local->batch, *end = c + take_batch(w); c < end; c++)
-        if (settle(w, c)) check_new_state(w, &local->memo, c->touched & w->search->sought, &c->state);
+    for (const Candidate *c = local->batch, *end = c + take_batch(w); c < end; c++) {
+        if (!settle(w, c)) continue;
+        check_new_state(w, &local->memo, c->touched & w->search->sought, &c->state);
+#ifdef VIEW_AT
+        if (c->state.w[STATE_WORDS - 1] & UNDEFINED_VIEW) found(w, FAULT, &c->state);
+#endif
+    }
 }
 
 HOT void emit_still(Worker *w, uint32_t action)

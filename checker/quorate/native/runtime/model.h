@@ -16,6 +16,7 @@
  *     #define LAST_NODES 2     // only if some are ends of orders of nodes: their bits. These do not prevent a deadlock
  *     #define STILL 0          // bits of the step properties that a step without any change can violate
  *     #define SORTS 2          // only with symmetry: number of permuted sorts, at most MAX_SORTS
+ *     #define VIEW_AT 3        // only with a view: its first word in a state
  *     #define FAIRNESS 1       // only if it calls `fair`
  *     #define WALKS 1          // only if it has `expand_action`, and calls `admits`, `offer`, `accepts` and `begin_step`
  *
@@ -183,6 +184,19 @@ static inline int compare_states(const State *a, const State *b)
 {
     return compare_words(a->w, b->w, STATE_WORDS);
 }
+
+/* --- Views -----------------------------------------------------------------------------------------------------
+ *
+ * If VIEW_AT is defined, the words of a state from this one on have room for its view, which steps and properties do not
+ * read. The visited set compares only these words, and keeps the first state with each view. The functions for symmetry
+ * then work on the view, so a stored state is never renamed.
+ */
+#ifdef VIEW_AT
+#define UNDEFINED_VIEW (UINT64_C(1) << 63) /* in the last word; no view uses this bit */
+
+/* Write the view into a state that is zero. Returns false if it is undefined. */
+static inline bool view_of(Worker *w, const State *s, State *out);
+#endif
 
 /* --- Symmetry --------------------------------------------------------------------------------------------------
  *

@@ -372,7 +372,8 @@ const uint64_t *search_samples(const Search *search)
 
 bool search_has(const Search *search, const uint64_t *state)
 {
-    return find_entry(search, search->kernel.hash_state(state), search->kernel.shape.hash_compact ? NULL : state) != NO_INDEX;
+    bool by_hash = search->kernel.shape.hash_compact || search->kernel.has_view;
+    return find_entry(search, search->kernel.hash_state(state), by_hash ? NULL : state) != NO_INDEX;
 }
 
 uint64_t search_successors(Search *search, const uint64_t *state, uint64_t *out, uint64_t room)

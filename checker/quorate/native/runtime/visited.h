@@ -21,6 +21,12 @@ typedef uint32_t Link;
 #define STORED_BYTES (SEGMENTS ? 4 * SEGMENTS : (STATE_BYTES + 3) / 4 * 4)
 #endif
 
+#ifdef VIEW_AT
+#define HAS_VIEW true
+#else
+#define HAS_VIEW false
+#endif
+
 #define ENTRY_BYTES (sizeof(Link) + STORED_BYTES)
 #define INITIAL ACTIONS /* the action in the link of an initial state */
 
@@ -65,9 +71,13 @@ HOT Link *link_at(const Search *search, uint64_t index)
 HOT uint64_t hash_of(const State *s)
 {
     uint64_t h = UINT64_C(0x2d358dccaa6c78a5);
+#ifdef VIEW_AT
+    for (int i = VIEW_AT; i < STATE_WORDS; i++) h = mix(h, s->w[i]);
+#else
     FOR_EACH_WORD(i, if (i % 2) h = folded(s->w[i - i % 2] ^ UINT64_C(0x8bb84b93962eacc9) ^ h,
                                            s->w[i] ^ UINT64_C(0x4b33a62ed433d4a3) ^ (h << 32 | h >> 32)));
     if (STATE_WORDS % 2) h ^= s->w[STATE_WORDS - 1];
+#endif
     return folded(h ^ UINT64_C(0x4d5a2da51de1aa47), UINT64_C(0x9e3779b97f4a7c15));
 }
 
@@ -146,6 +156,10 @@ HOT bool same_state(const Search *search, const char *entry, const Candidate *c)
     (void)search; /* only compressed states need it */
 #ifdef HASH_COMPACT
     return memcmp(entry + sizeof(Link), &c->hash, 8) == 0;
+#elif defined VIEW_AT
+    State stored;
+    load_state(search, entry, &stored);
+    return compare_words(stored.w + VIEW_AT, c->state.w + VIEW_AT, STATE_WORDS - VIEW_AT) == 0;
 #elif SEGMENTS
     for (unsigned i = 0; i < SEGMENTS; i++)
         if (memcmp(segment_at(search, entry, i), (const char *)&c->state + i * sizeof(Segment), segment_bytes(i)) != 0)
@@ -227,7 +241,8 @@ HOT bool settle(Worker *w, const Candidate *c)
                 *link_at(search, mine) = 0;
                 w->spare = mine;
             }
-            if (index_in(slot) >= search->level_end) lower_link(w, index_in(slot), c->link);
+            /* With a view, the new link may lead to another state than the stored one. */
+            if (!HAS_VIEW && index_in(slot) >= search->level_end) lower_link(w, index_in(slot), c->link);
             return false;
         }
     }
@@ -289,11 +304,31 @@ HOT void locate(const Search *search, Candidate *c)
     __builtin_prefetch(slot + 3); /* a lookup often continues in the next cache line */
 }
 
+#ifdef VIEW_AT
+/* A copy of a state, with its canonical view. */
+HOT void with_view(Worker *w, PartMemo *memo UNUSED, const State *s, State *out)
+{
+    State view = {{0}};
+    if (view_of(w, s, &view)) {
+#ifdef SORTS
+        canonical(memo, &view, out);
+#else
+        *out = view;
+#endif
+    } else {
+        *out = (State){.w[STATE_WORDS - 1] = UNDEFINED_VIEW};
+    }
+    FOR_EACH(i, VIEW_AT, out->w[i] = s->w[i]);
+}
+#endif
+
 /* Add a successor of `w->state`, or an initial state, to the batch. Returns true if the batch is full. */
 HOT bool push_with(Worker *w, PartMemo *memo UNUSED, uint64_t touched, const State *next, Link link)
 {
     Candidate *c = (Candidate *)w->batch + w->pending;
-#ifdef SORTS
+#ifdef VIEW_AT
+    with_view(w, memo, next, &c->state);
+#elif defined SORTS
     canonical(memo, next, &c->state);
     if (w->state && compare_states(w->state, &c->state) == 0) return false;
 #else
@@ -366,6 +401,6 @@ static void load_words(const Search *search, const char *entry, uint64_t *state)
 #define VISITED_MEMBERS \
     .shape = {STATE_BYTES, ACTIONS, FINDINGS, BOUNDS, .hash_compact = sizeof(Link) == 8}, .state_words = STATE_WORDS, \
     .link_bytes = sizeof(Link), .entry_bytes = ENTRY_BYTES, .segments = SEGMENTS, .hash_entry = hash_of_entry, \
-    .hash_state = hash_words, .load_entry = load_words, .parent_bits = parent_bits_of
+    .hash_state = hash_words, .load_entry = load_words, .parent_bits = parent_bits_of, .has_view = HAS_VIEW
 
 #endif

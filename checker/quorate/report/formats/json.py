@@ -77,7 +77,8 @@ def _result_to_json(result: Result, number: int | None) -> JsonObject:
 
 def verdict_to_json(verdict: Verdict) -> JsonObject:
     """One complete verdict; `verdict_from_json` is the inverse."""
-    return {name: value for name, value in encode(verdict).items() if value or name != "contributions"}
+    optional = ("contributions", "view", "assumes_view")
+    return {name: value for name, value in encode(verdict).items() if value or name not in optional}
 
 
 def trace_to_json(trace: Trace) -> JsonObject:

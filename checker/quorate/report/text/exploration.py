@@ -58,6 +58,19 @@ def instance(verdict: Verdict) -> str:
 
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
+    text, tone = _answer(verdict)
+    if not verdict.assumes_view or all(p.status not in (Status.HOLDS, Status.UNREACHED) for p in verdict.properties):
+        return text, tone
+    if verdict.assurance is not Assurance.EXHAUSTIVE or verdict.violations or tone == "bad":
+        text += _assuming(verdict)  # a "holds" has it at the front
+    return text, "bad" if tone == "bad" else "warn"
+
+
+def _assuming(verdict: Verdict) -> str:
+    return printable(f", {verdict.assumption}") if verdict.assumes_view else ""
+
+
+def _answer(verdict: Verdict) -> Cell:
     runs = (p for p in verdict.failures or verdict.violations if p.status is Status.VIOLATED)
     how = " or ".join(dict.fromkeys(filter(None, (_manner(p, verdict) for p in runs))))
     longer = f"; the search is {how}, so a shorter run may exist" if how else ""
@@ -84,7 +97,7 @@ def answer(verdict: Verdict) -> Cell:
         case Assurance.BOUNDED:
             return f"{expected}{no_other} to depth {verdict.depth_bound}: {_to_bound(verdict)}", "warn"
         case Assurance.EXHAUSTIVE:
-            return qualified(f"{expected or 'holds: '}{_whole(verdict)}", verdict)
+            return qualified((expected or f"holds{_assuming(verdict)}: ") + _whole(verdict), verdict)
         case Assurance.INDUCTIVE:
             return "holds: inductive for this instance", "good"
         case Assurance.PROVED:
@@ -98,6 +111,8 @@ def _manner(result: PropertyResult, verdict: Verdict) -> str:
     source = verdict.source(result)
     if source.census.reduced:
         return "reduced"
+    if verdict.assumes_view:
+        return "under a view"
     return "steered" if verdict.steered else "random" if source.seed is not None else ""
 
 
@@ -158,7 +173,8 @@ def _states(verdict: Verdict, noun: str = "reachable state") -> str:
     *others, last = [printable(sort) for sort in verdict.census.symmetry] or [""]
     sorts = f"{', '.join(others)} and {last}" if others else last
     noun = "reduced state" if verdict.census.reduced else noun
-    return count(verdict.census.states, noun) + (f" up to symmetry of {sorts}" if sorts else "")
+    merged = " and ".join(filter(None, (verdict.view and "the view", sorts and f"symmetry of {sorts}")))
+    return count(verdict.census.states, noun) + (f" up to {merged}" if merged else "")
 
 
 def _so_far(verdict: Verdict) -> str:
@@ -231,7 +247,7 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
         case Status.UNREACHED, _ if verdict.source(result).census.reduced:
             return f"{result.name} is unreachable: no reachable state is a witness"
         case Status.UNREACHED, _:
-            return f"{result.name} is unreachable: none of the {_states(verdict)} is a witness"
+            return f"{result.name} is unreachable: none of the {_states(verdict)} is a witness{_assuming(verdict)}"
         case Status.UNKNOWN, _:
             return f"{result.name} may be violated: {forever(result.trace)}" if result.trace else result.name
         case _, "deadlock":
@@ -325,6 +341,7 @@ def _properties(verdict: Verdict, look: Look) -> str:
 def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
     expected = result in verdict.violations and result not in verdict.failures
     tail = ", as expected" if expected else ""
+    assuming = ", unless the view hides one" if verdict.assumes_view else ""
     bad: Tone = "good" if expected else "bad"
     match result.status:
         case Status.VIOLATED:
@@ -332,7 +349,7 @@ def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
         case Status.UNREACHED if verdict.source(result).census.reduced:
             return f"no witness in any reachable state{tail}", bad
         case Status.UNREACHED:
-            return f"no witness in all {count(verdict.census.states, 'state')}{tail}", bad
+            return f"no witness in all {count(verdict.census.states, 'state')}{assuming}{tail}", bad
         case Status.REACHED:
             return f"reached {_when(result)}".rstrip(), "good"
         case Status.UNKNOWN if result.trace is not None:
@@ -341,6 +358,8 @@ def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
             return result.message or "not decided", "warn"
         case Status.HOLDS if result.kind == "liveness" and result.message:
             return result.message, "warn"
+        case Status.HOLDS if verdict.assumes_view:
+            return f"{_extent(result, verdict)}, if the view hides nothing", "warn"
         case Status.HOLDS:
             return _extent(result, verdict), "plain"
 
@@ -376,7 +395,7 @@ def _extent(result: PropertyResult, verdict: Verdict) -> str:
 def _actions(verdict: Verdict, look: Look) -> str:
     rows: list[list[Cell]] = [[("action", "soft"), ("taken", "soft"), ("new states", "soft"), ("", "plain")]]
     for a in verdict.census.actions:
-        never = "never taken" if verdict.assurance is Assurance.EXHAUSTIVE else "not taken"
+        never = "never taken" if verdict.assurance is Assurance.EXHAUSTIVE and not verdict.assumes_view else "not taken"
         dead: Cell = (never, "warn") if a.taken == 0 else ("", "plain")
         rows.append([(printable(a.name), "plain"), (f"{a.taken:,}", "plain"), (f"{a.discovered:,}", "plain"), dead])
     return table(rows, look, right=frozenset({1, 2}))
