@@ -11,7 +11,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.constructs import groups
-from quorate.language.traverse import bottom_up, children, free, freshened, substitute, subterms
+from quorate.language.traverse import bottom_up, children, free, freshened, reached, substitute, subterms
 
 _ALWAYS_DEFINED = groups.TOTAL | groups.CONTROL | groups.SENT | groups.IN_TRANSIT
 
@@ -174,6 +174,11 @@ class Analysis:
         if isinstance(left, ir.Lift) and isinstance(right, ir.Lift):
             return self.simplified(replace(expr, left=left.operand, right=right.operand))
         return expr
+
+
+def has_assertions(spec: ir.Spec) -> bool:
+    """Whether a step has an `assert` that is not a lemma."""
+    return any(isinstance(part, ir.Let) and ir.is_assertion(part.value) for part in reached(spec, spec.actions))
 
 
 def conjuncts(expr: ir.Expr) -> Iterator[ir.Expr]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analysis import Analysis
+from quorate.language.analysis import Analysis, has_assertions
 from quorate.language.liveness import bound_names, formulas
 from quorate.language.traverse import binders, everything, expressions, statements, subterms
 from quorate.source import Diagnostic, Severity, Span
@@ -27,7 +27,7 @@ def _nothing_to_check(spec: ir.Spec) -> Iterator[Diagnostic]:
     kinds = {p.kind for p in spec.claims}
     if not spec.actions:
         yield _warning("Q0801", f"`{spec.name}` has no actions", spec.span, "add an `action`")
-    if not kinds & {"invariant", "lemma", "step", "liveness"}:
+    if not kinds & {"invariant", "lemma", "step", "liveness"} and not has_assertions(spec):
         yield _warning("Q0802", f"`{spec.name}` has no properties to check", spec.span, "add an `invariant`")
     elif "reachable" not in kinds and not _shows_a_violation(spec):
         hint = "add a `reachable` property: a spec whose actions are never enabled violates no invariant"

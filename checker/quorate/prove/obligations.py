@@ -13,6 +13,7 @@ from typing import Literal
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analysis import has_assertions
 from quorate.language.control_paths import Path, paths
 from quorate.language.ghost_start import ghost_start
 from quorate.language.refinement.names import start_of, within_refinement
@@ -146,7 +147,7 @@ def plan(
     `wanted` properties need their obligations. Raises SpecError with Q0901 (no property to prove) or Q0902 (an
     unsupported construct in another part).
     """
-    if not stated(spec) and not any(p.kind in ("step", "liveness") for p in spec.claims):
+    if not stated(spec) and not any(p.kind in ("step", "liveness") for p in spec.claims) and not has_assertions(spec):
         hint = "add an `invariant`, a `lemma`, a `step` property or a `liveness` property"
         raise SpecError([Diagnostic("Q0901", "the spec has no property to prove", spec.span, hint)])
     return _Planner(spec, inherited, refusals, wanted).plan()

@@ -49,7 +49,7 @@ class Refinements:
     def _mappings(self) -> None:
         """If a refinement has an error, the names of its properties are broken: their uses are not reported."""
         named = [item.name for item in self.items if isinstance(item, s.PropertyItem | s.LivenessItem)]
-        named += [tree.name for item in self.items for tree in assertions.within(item)]
+        named += [name for item in self.items for name, _ in assertions.within(item)]
         taken = {name: symbol.span for name, symbol in self.symbols.names.items()}
         taken |= {word.text: word.span for word in named if word is not None}
         for item in self.items:
