@@ -117,6 +117,8 @@ def everything() -> Verdict:
         "S", "i", "native", Assurance.INCONCLUSIVE, (result,), (("n", "3"),), census, (expectation,), "time", 9, 0.5,
         77,         (obligation,), ProofGraph((("P", ("Q",)),), ("R",)), ("a note",), "time", steered=True,
         size_limit="one node",
+        view="view x",
+        assumes_view=True,
         validation=Validation(9, 8, 2, ("on M",), 4, 3, 1),
         contributions=(Contribution("hunt", ("P",), census, 5),),
     )  # fmt: skip
