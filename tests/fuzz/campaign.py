@@ -51,6 +51,7 @@ from tests.fuzz.mutated_specs import mutated_text
 from tests.fuzz.partial_specs import arguments_text, extremes_text
 from tests.fuzz.protocol_specs import bounded_text, protocol_text
 from tests.fuzz.refusals import tables
+from tests.fuzz.step_specs import rearranged
 from tests.fuzz.temporal_specs import temporal_text
 from tests.fuzz.value_specs import values_text
 
@@ -194,6 +195,9 @@ KINDS = {
     "combined": (combined_text, COMBINED),
     "turns": (portfolio.turns_text, {portfolio.turns_agree: 1}),
     "bounded": (bounded_text, {centre.smaller_centres_agree: 1}),
+    "steps": (rearranged(spec_text), SAFETY),
+    "late-guards": (rearranged(guards_text), {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
+    "late-liveness": (rearranged(liveness_text), LIVENESS),
     "mutated": (mutated_text, MUTATED),
     "hunted": (hunted_liveness.hunted_text, {hunted_liveness.hunted_runs_are_fair: 1}),
 }

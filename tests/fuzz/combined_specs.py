@@ -59,6 +59,9 @@ class _Writer:
         lines += self.given(
             F.GHOST, "ghost began: Set[Node] = {}", "after Node.start(n)", "    began := began union {n}"
         )
+        above = "{a in Node | a.level != 0}"
+        lines += self.given(F.AFTER_ANY, "ghost raised: Set[Node] = {}", "after any", f"    raised := {above}")
+        lines += self.given(F.AFTER_ANY, "step Follows", f"    raised == {above}")
         lines += [*self.properties(), *self.liveness(), "instance small", *indented(self.instance())]
         return "\n".join(lines) + "\n"
 
@@ -104,6 +107,8 @@ class _Writer:
     def steps(self) -> list[str]:
         send = "send Ping to each o in Node where o != self" + " after sync" * (F.AFTER_SYNC in self.features)
         write, sync = ["level := 1", *["mark := true"] * self.has_mark], self.given(F.SYNC, "sync")
+        write += self.given(F.LATE_GUARD, "pick k in 0..2 where k <= level", "require k == level", "level := k")
+        write += self.given(F.ASSERT, "assert level == 1 or peer == self", "assert Begun: peer != self or level > 0")
         start = self.random.choice([[*write, *sync, send], [*write, send, *sync]])
         hear = ["peer := m.from", *self.random.choice([[], sync, sync]), self.one("level := 2", "level := 2", "skip")]
         ranked = F.LIVENESS in self.features and self.random.random() < 0.8  # only `start` leaves the level 0

@@ -36,6 +36,9 @@ class Feature(StrEnum):
     FLYING = "flying"
     PARTIAL = "partial operation"
     GHOST = "ghost state"
+    AFTER_ANY = "after any"
+    LATE_GUARD = "late guard"
+    ASSERT = "assert"
     CONSTRAINT = "constraint"
     LIMIT = "limit"
     DEADLOCK = "deadlock"
@@ -67,6 +70,8 @@ def of_model(spec: ir.Spec, decl: ir.InstanceDecl, census: Census) -> set[Featur
         Feature.BUFFERED: any(v.kind == "synced" for v in spec.variables),
         Feature.INITIALLY: any(analysis.reads(each).isdisjoint(v.name for v in messages) for each in starts),
         Feature.INITIAL_MESSAGES: any(v.initial is None or _has_message(v.initial) for v in messages),
+        Feature.AFTER_ANY: len(spec.actions) > 1 and all(action.history for action in spec.actions),
+        Feature.LATE_GUARD: any(map(_has_late_guard, written)),
         Feature.CONSTRAINT: decl.constraints,
         Feature.LIMIT: any(isinstance(part, Limit) for part in everything(spec.actions)),
     }
@@ -90,6 +95,12 @@ def of_claims(spec: ir.Spec, claims: Collection[Claim]) -> set[Feature]:
     }
     found = _operations(spec, tuple(p for p in spec.claims if p.name in names))
     return found | {feature for feature, has in present.items() if has}
+
+
+def _has_late_guard(body: tuple[ir.Statement, ...]) -> bool:
+    """Whether a guard or a choice follows an assignment that the spec has written."""
+    first = next((i for i, line in enumerate(body) if isinstance(line, ir.Assign) and ":=" in line.span.text), None)
+    return first is not None and any(isinstance(line, ir.Require | ir.Pick) for line in body[first:])
 
 
 def _has_message(value: ir.Expr) -> bool:
@@ -128,5 +139,5 @@ def _operations(spec: ir.Spec, parts: tuple[object, ...]) -> set[Feature]:
         elif isinstance(part, ir.InTransit):
             found.add(Feature.FLYING)
         elif isinstance(part, ir.Node) and groups.PARTIAL.has_root(part) and not analysis.total(part):
-            found.add(Feature.PARTIAL)
+            found.add(Feature.ASSERT if ir.is_assertion(part) else Feature.PARTIAL)
     return found
