@@ -14,13 +14,14 @@ from quorate.conform.match.trace_instance import without_properties
 from quorate.conform.pieces.doubts import CUT_OFF
 from quorate.conform.pieces.piece_check import MOST_UNNAMED, Findings, PieceJob, TooLarge, check_piece
 from quorate.conform.pieces.splitting import Pieces
-from quorate.conform.read.events import Event, open_trace
+from quorate.conform.read.events import Event, Header, open_trace
 from quorate.conform.read.formats import adapter_for
 from quorate.conform.resolve.events import crashes_at_restart
 from quorate.conform.resolve.map_file import Renaming
 from quorate.conform.stepping.foldable import Foldable
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
+from quorate.language.first_elements import ordered_sorts
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen
@@ -71,6 +72,7 @@ def conform(
         hint = f"pass the file of the spec `{trace.header.spec}`"
         raise SpecError([Diagnostic("Q1005", message, hint=hint)])
     spec = without_properties(spec)
+    _check_ordered(spec, trace.header)
     job = PieceJob(
         spec,
         trace,
@@ -86,6 +88,15 @@ def conform(
     answer = _as_a_whole(job) or _in_pieces(job, announce)
     notes = (*answer.notes, *(note for each in trace.translations.values() for note in each.notes()))
     return replace(answer, notes=notes, seconds=budget.clock.seconds)
+
+
+def _check_ordered(spec: ir.Spec, header: Header) -> None:
+    """Raise SpecError (Q0616) if `choose` needs the order of a sort, and the header does not give it."""
+    for name, span in ordered_sorts(spec).items():
+        if name not in header.nodes:
+            message = f"`choose` needs the order of the elements of `{name}`, but the trace does not list them"
+            hint = f'list them in the header, the preferred one first: `"nodes": {{"{name}": […]}}`; or write `pick`'
+            raise SpecError([Diagnostic("Q0616", message, span, hint)])
 
 
 def _as_a_whole(job: PieceJob) -> Conformance | None:
@@ -223,6 +234,8 @@ def _notes(job: PieceJob, found: Findings) -> Iterator[str]:
     if not found.deviates:
         return
     yield from sorted(found.remarks)
+    for name in ordered_sorts(job.spec):
+        yield f"`choose` took the elements of {name} in the order of the header; the trace may fit another order"
     if job.renaming.hidden:
         names, most = ", ".join(job.renaming.hidden), job.renaming.most_hidden
         yield f"the search tried at most {most} hidden step{'s' * (most != 1)} ({names}) before each event"

@@ -5,6 +5,7 @@ The interpreter replays each run that an engine reports. A verdict never claims 
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
@@ -26,6 +27,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
+from quorate.language.first_elements import ordered_sorts
 from quorate.language.liveness import checked_liveness, without_liveness
 from quorate.language.senders import never_lost
 from quorate.language.views import applied_view, hidden_variables
@@ -69,7 +71,20 @@ def check(
     if wanted.deadlock and not question.deadlock and decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
     remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"
+    remarks = (*remarks, *_without_symmetry(spec, question))
     return replace(verdict, notes=(*notes(spec, decl), *never_lost(spec), *answer.notes, *remarks, *found.notes))
+
+
+def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:
+    """A note for each sort whose elements `choose` distinguishes."""
+    instance = question.interpreter.instance
+    in_search = ordered_sorts(instance.spec, instance.decl)
+    in_liveness = ordered_sorts(spec) if checked_liveness(spec, instance.decl) else {}
+    for name, span in (in_liveness | in_search).items():
+        if instance.worlds[0].domains.sizes[name] > 1:
+            where = "" if name in in_search else " in the check of liveness"
+            why = f"`choose` ({span.source.name}:{span.line}) depends on the order of its elements"
+            yield f"symmetry reduction is not used for `{name}`{where}: {why}"
 
 
 # --- liveness ---------------------------------------------------------------------------------------

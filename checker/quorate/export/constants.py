@@ -55,6 +55,7 @@ class ConstantValues:
         for quorum in spec.quorums:
             members = (simple.of(ty.Set(quorum.of), each, quorum.span) for each in world.domains.families[quorum.name])
             yield f"{names['type', quorum.name]} = {{{', '.join(members)}}}"
+        yield from self._listings(instance)
         for constant in (each for each in spec.constants if each.name not in instance.open):
             name, value = names["value", constant.name], world.constants[constant.name]
             text = simple.of(constant.type, value, constant.span)
@@ -64,6 +65,17 @@ class ConstantValues:
             defined = self._unused(f"{name}_of_{instance.decl.name}")
             self.definitions[defined] = _Literals(world.domains, names, self).of(constant.type, value, constant.span)
             yield f"{name} <- {defined}"
+
+    def _listings(self, instance: Instance) -> Iterator[str]:
+        """The assignments of the sequences that give `choose` the order of sorts and quorums."""
+        domains, span = instance.worlds[0].domains, instance.spec.span
+        literals = _Literals(domains, self.names, self)
+        for (kind, of), name in self.names.given.items():
+            if kind == "listing":
+                type_ = ty.Quorum(of) if of in domains.families else ty.Sort(of)
+                defined = self._unused(f"{name}_of_{instance.decl.name}")
+                self.definitions[defined] = literals.of(ty.Seq(ty.Int(), type_), domains.values(type_, span), span)
+                yield f"{name} <- {defined}"
 
     def declared(self, model_value: str) -> str:
         """The name of a model value in the module."""

@@ -20,6 +20,7 @@ from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
+from quorate.language.first_elements import ValueOrder
 from quorate.language.ir import build
 from quorate.language.order_bounds import LAST, OrderBounds
 from quorate.language.traverse import free, subterms
@@ -192,6 +193,8 @@ class TlaExpressions:
                 return terms.set_of([self.term(item, scope) for item in items])
             case ir.Extreme():
                 return self._extreme(expr, scope)
+            case ir.First():
+                return self._first(expr, scope)
             case ir.Size(operand=operand):
                 return call("Cardinality", self.term(operand, scope))
             case ir.SizeOf(of=of):
@@ -326,6 +329,23 @@ class TlaExpressions:
         key = Tla(f"LAMBDA {name} : {self.term(expr.key, inner).text}")
         return call("Greatest" if expr.kind == "max" else "Least", candidates, key)
 
+    def _first(self, expr: ir.First, scope: TlaScope) -> Tla:
+        """`choose`, with its order written out. That of TLC depends on where names first occur in its input."""
+        one, other = (ir.Binder(name, next(self.uids), expr.type, None, expr.span) for name in "ab")
+        a, inner = self.bind(one, scope)
+        b, inner = self.bind(other, inner)
+        before = ValueOrder(self.spec, self.uids, expr.span).before(build.use(one), build.use(other))
+        return call(
+            "FirstBy", self.term(expr.operand, scope), Tla(f"LAMBDA {a}, {b} : {self.term(before, inner).text}")
+        )
+
+    def _listing(self, type_: ty.Sort | ty.Quorum | ty.Enum) -> Tla:
+        """The sequence of all values of a type."""
+        if not isinstance(type_, ty.Enum):
+            return Tla(self.names["listing", type_.name])
+        values = next(e.values for e in self.spec.enums if e.name == type_.name)
+        return Tla("<<{}>>".format(", ".join(f'"{value}"' for value in values)))
+
     def _named(self, name: str, scope: TlaScope) -> tuple[str, TlaScope]:
         """A name that the spec does not have, and the scope in which it is visible."""
         name = self.names.local(name, scope.names.values())
@@ -364,6 +384,9 @@ class TlaExpressions:
         return infix(left.atom, {"/": "\\div", "%": "%"}[expr.operator], divisor.atom).atom
 
     def _compared(self, operator: str, type_: ty.Type, left: Tla, right: Tla) -> Tla:
+        if isinstance(type_, ty.Sort | ty.Quorum | ty.Enum):
+            assert operator == "<"
+            return call("ListedBefore", self._listing(type_), left, right)
         if not isinstance(type_, ty.Option) or isinstance(type_.item, ty.Order):
             return infix(left, operator, right)
         less = call("Less", *((left, right) if operator in ("<", ">=") else (right, left)))

@@ -22,6 +22,14 @@ HELPERS = {
         "Least(S, Key(_)) == CHOOSE x \\in S : \\A y \\in S \\ {x} : Key(x) < Key(y)",
         "The element with the least key. No other one may have the same key.",
     ),
+    "FirstBy": (
+        "FirstBy(S, Before(_, _)) == CHOOSE x \\in S : \\A y \\in S \\ {x} : Before(x, y)",
+        "The first element in a total order.",
+    ),
+    "ListedBefore": (
+        "ListedBefore(list, x, y) == \\E i, j \\in DOMAIN list : i < j /\\ list[i] = x /\\ list[j] = y",
+        "The order of the items of a sequence.",
+    ),
     "Following": ("Following(x, last) == CASE x < last -> x + 1", "The next element of an order."),
     "Preceding": ("Preceding(x) == CASE x > 0 -> x - 1", "The previous element of an order."),
     "Replaced": (

@@ -99,6 +99,9 @@ class Module:
         found += [(names["last", o.name], f"the greatest element of {o.name}", of(o)) for o in spec.orders]
         found += [(names["type", q.name], f"sets of {ty.show(q.of)}", of(q)) for q in spec.quorums]
         found += [(names["value", c.name], ty.show(c.type), of(c)) for c in spec.constants]
+        found += [
+            (name, "a sequence, for `choose`", []) for (kind, _), name in names.given.items() if kind == "listing"
+        ]
         limits = [name for (kind, _), name in names.given.items() if kind == "limit" and name in self.words]
         found += [(name, "a limit of the instance", []) for name in limits]
         found += [("Unreached", "no variable has this value", [])] if "Unreached" in self.words else []

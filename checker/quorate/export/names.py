@@ -8,7 +8,9 @@ from functools import cached_property
 
 from quorate.export.helpers import HELPERS
 from quorate.language import ir
+from quorate.language import types as ty
 from quorate.language.syntax.keywords import words
+from quorate.language.traverse import everything
 from quorate.support.frozen import frozen
 
 KEYWORDS = words(
@@ -50,7 +52,7 @@ class Names:
 
     The kinds are `type`, `last` (the greatest element of an order), `limit`, `value` (variables and constants),
     `definition`, `action`, `bound` (whether a bound disables the action), `property`, `never` (that a `reachable`
-    property is false), and `field R` for the fields of `R`.
+    property is false), `listing` (the values of a type in order), and `field R` for the fields of `R`.
     """
 
     module: str
@@ -128,6 +130,10 @@ def names_of(spec: ir.Spec, module: str) -> Names:
     for action in spec.actions:
         add("action", action.qualified, *_short(action.label, action.qualified, [a.label for a in spec.actions]))
         add("bound", action.qualified, f"{given['action', action.qualified]}_at_bound")
+    chosen = (part.type for part in everything(spec) if isinstance(part, ir.First))
+    for type_ in dict.fromkeys(part for each in chosen for part in ty.types_in(each, spec)):
+        if isinstance(type_, ty.Sort | ty.Quorum):
+            add("listing", type_.name, f"{type_.name}InOrder")
     return Names(module, given)
 
 

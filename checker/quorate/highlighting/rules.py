@@ -40,7 +40,7 @@ def rules() -> tuple[TokenRule, ...]:
     )
     declarations = (starts["item"] | starts["member"]) - unnamed
     lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
-    inside = all_keywords() - operators - VALUES - TYPES - words("extend sum fold reach")
+    inside = all_keywords() - operators - VALUES - TYPES - words("extend sum fold reach choose")
     last = words("any deadlock fair hunt lemmas proof step steps symmetry sync")
     return (
         TokenRule(r"(#.*)", ("comment",)),
@@ -57,7 +57,7 @@ def rules() -> tuple[TokenRule, ...]:
         TokenRule(rf"(?<=\w )({_any(last)})(?= *(?:#|$))", ("keyword",)),
         TokenRule(r"(?<= without )(proof)(?=,)", ("keyword",)),
         TokenRule(r"(?<=\S after )(sync)(?!\w)", ("keyword",)),
-        TokenRule(r"(?<![\w.])(sum|fold|reach)(?= +\w+(?: +in\b|,))", ("keyword",)),
+        TokenRule(r"(?<![\w.])(sum|fold|reach|choose)(?= +\w+(?: +in\b|,))", ("keyword",)),
         TokenRule(r"(?<=\.)(on)(?= +[A-Z])", ("keyword",)),
         TokenRule(r"(?<!\w)([0-9][0-9_]*)", ("number",)),
         TokenRule(r"(?<!\w)([a-z_]\w*)", ("name",)),

@@ -14,7 +14,7 @@ from typing import Any, Final, TypeAlias, assert_never
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import MOST_VALUES, Domains, Value, shown_size, too_many
 from quorate.interpret.evaluation_errors import CutOff, try_the_rest
-from quorate.interpret.operations import bags_and_queues, iteration, partial_operations
+from quorate.interpret.operations import bags_and_queues, first_element, iteration, partial_operations
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
@@ -97,6 +97,8 @@ class Evaluator:
                 return partial_operations.sequence([go(each) for each in items], self._longest(expr.type), expr)
             case ir.Extreme():
                 return self._extreme(expr)
+            case ir.First(operand=operand):
+                return first_element.first(expr, go(operand), self.domains)
             case ir.Next(operand=operand):
                 return partial_operations.following(go(operand), self.domains.size(operand.type), expr)
             case ir.Previous(operand=operand):

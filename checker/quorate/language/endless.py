@@ -24,6 +24,7 @@ def endless_orders(spec: ir.Spec) -> frozenset[str]:
     stepped = stepped_orders(spec) - node_orders(spec)
     compared = {part.left.type for part in steps if isinstance(part, ir.Binary) and part.operator in _COMPARISONS}
     compared |= {part.key.type for part in steps if isinstance(part, ir.Extreme)}
+    compared |= {part.type for part in steps if isinstance(part, ir.First)}
     moving = {part for type_ in compared for part in ty.types_in(type_, spec)} & _chosen(spec, steps)
     protocol = tuple(replace(action, history=()) for action in spec.actions)  # ghost code must not make an order end
     moving -= node_types(spec) | counted_types(spec, protocol)
@@ -114,7 +115,8 @@ def _chosen(spec: ir.Spec, steps: list[object]) -> set[ty.Type]:
     """The types in the values that steps choose. A message that a step receives is not chosen."""
     binders = [part.binder for part in steps if isinstance(part, ir.Pick | ir.Extreme)]
     binders += [b for a in spec.actions for b in a.parameters[: -1 if a.receives or a.releases else None]]
-    return {part for binder in binders for part in ty.types_in(binder.type, spec)}
+    types = [binder.type for binder in binders] + [part.type for part in steps if isinstance(part, ir.First)]
+    return {part for type_ in types for part in ty.types_in(type_, spec)}
 
 
 def _acts(spec: ir.Spec, order: ir.OrderDecl) -> bool:

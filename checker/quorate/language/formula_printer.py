@@ -137,6 +137,8 @@ class FormulaPrinter:
                 return f"{kind} {self.bindings(binders, where)}: {self.text(body)}", _P.BINDER
             case ir.Extreme(kind, binder, where, key):
                 return f"{kind} {self.bindings([binder], where)} by {self.text(key)}", _P.BINDER
+            case ir.First(ir.SetOf((binder,), where, ir.Local(uid=uid))) if uid == binder.uid:
+                return f"choose {self.bindings([binder], where)}", _P.BINDER
             case ir.Fold("sum", binders, _, where, ir.Binary(right=term)):
                 return f"sum {self.bindings(binders[:1], where)}: {self.text(term)}", _P.BINDER
             case ir.Fold(_, (element, total), initial, where, body):
@@ -178,6 +180,7 @@ class FormulaPrinter:
             case (
                 ir.WithField() | ir.WithAt() | ir.Interval() | ir.Recursive() | ir.Recur() | ir.BagWith()
                 | ir.BagWithAll() | ir.BagWithout() | ir.Heads() | ir.Enqueue() | ir.Dequeue() | ir.Empty()
+                | ir.First()
             ):  # fmt: skip
                 _no_syntax(expr)
             case _:

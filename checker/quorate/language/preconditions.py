@@ -16,7 +16,7 @@ from quorate.language.constructs import groups
 from quorate.language.ir import build
 from quorate.language.traverse import children, free, freshened, substitute, subterms
 
-_STRICT = groups.TOTAL | groups.PARTIAL | groups.SENT | groups.IN_TRANSIT
+_STRICT = groups.TOTAL | groups.PARTIAL | groups.CHOOSE | groups.SENT | groups.IN_TRANSIT
 """The operations that evaluate all their operands."""
 
 

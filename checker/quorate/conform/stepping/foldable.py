@@ -114,6 +114,8 @@ class Foldable:
             case ir.Fold() | ir.Closure() | ir.Recursive() | ir.Subsets():
                 for type_ in (expr.type, *(binder.type for binder in binders(expr))):
                     yield self._names(type_), f"{line} repeats an operation for each of them"
+            case ir.First():
+                yield self._names(expr.type), f"{line} chooses among them"
             case ir.Node(type=ty.Seq(index, _)):
                 yield self._names(index), f"they are positions of a sequence at {line}"
         used = {ranging[uid] for uid in free(expr) if uid in ranging} if binders(expr) else set()

@@ -137,7 +137,7 @@ class Wiring:
                 ir.SeqLiteral() | ir.Suffix() | ir.Concat() | ir.Divide() | ir.Interval() | ir.Fold()
                 | ir.Closure() | ir.Recursive() | ir.Recur() | ir.BagWith() | ir.BagWithAll() | ir.BagWithout()
                 | ir.BagItems() | ir.InTransit() | ir.Heads() | ir.Enqueue() | ir.Dequeue() | ir.QueueLength()
-                | ir.Empty()
+                | ir.Empty() | ir.First()
             ):  # fmt: skip
                 raise Untabulated
             case _:

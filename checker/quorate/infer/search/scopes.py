@@ -9,7 +9,9 @@ from quorate.infer.search.goals import Goals, InductionGoal, Premise, SymbolicSt
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
+from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.traverse import everything
 from quorate.prove.logic.symbols import Sort, Uninterpreted
 from quorate.prove.logic.terms import subterms
 from quorate.prove.logic.values import NotInLogic
@@ -92,6 +94,8 @@ class ScopeSolver:
 
     def _symmetry_breaking(self, goal: InductionGoal) -> Iterator[int]:
         """Elements of a sort are interchangeable, so its n-th constant in the goal can be one of the first n."""
+        if any(isinstance(part, ir.First) for part in everything(self.goals.plan.spec)):
+            return  # `choose` can distinguish elements and quorums
         earlier: Counter[Sort] = Counter()
         for term in dict.fromkeys(subterms(goal.formula)):
             if isinstance(term.name, Uninterpreted) and not term.args and isinstance(term.sort, ty.Sort | ty.Quorum):

@@ -70,7 +70,10 @@ CONTROL = (
 )
 """Expressions that bind or read names, or decide which of their operands are evaluated."""
 
-EXPRESSIONS = TYPES | TOTAL | PARTIAL | CONTROL
+CHOOSE = named(ir.First, "operand")
+"""Like `PARTIAL`, but it uses the order of elements, also of those of a sort (`first_elements.ordered_sorts`)."""
+
+EXPRESSIONS = TYPES | TOTAL | PARTIAL | CHOOSE | CONTROL
 
 STATEMENTS = (
     named(ir.Require, "condition")

@@ -350,6 +350,13 @@ class Extreme(Node):
 
 
 @frozen
+class First(Node):
+    """The first element of a set in the order of `first_elements`: `choose`. Partial: the set is not empty."""
+
+    operand: Expr
+
+
+@frozen
 class Next(Node):
     """The next element of an order. After the last element, the step is disabled, and counted in an instance.
 
@@ -419,7 +426,10 @@ class Suffix(Node):
 
 @frozen
 class Concat(Node):
-    """The items of one sequence, then those of another. After the last position, it behaves like `Append`."""
+    """The items of one sequence, then those of another. After the last position, it behaves like `Append`.
+
+    The positions of `right` can be another range, so `[] + s` converts a sequence.
+    """
 
     left: Expr
     right: Expr
@@ -601,6 +611,6 @@ Expr: TypeAlias = (
     Const | NoneValue | Local | Read | Old | Lift | Unwrap | FieldOf | Construct | WithField | At | WithAt | Call
     | Not | And | Or | Binary | If | Quantified | SetOf | MapOf | SetLiteral | SeqLiteral | Extreme | Next | Previous
     | Size | SizeOf | Length | Append | Prefix | Suffix | Concat | SentMatch
-    | Divide | Interval | Subsets | Fold | Closure | Recursive | Recur
+    | Divide | Interval | Subsets | Fold | Closure | Recursive | Recur | First
     | BagWith | BagWithAll | BagWithout | BagItems | InTransit | Heads | Enqueue | Dequeue | QueueLength | Empty
 )  # fmt: skip

@@ -296,7 +296,7 @@ def _reserved(failure: Failure) -> Diagnostic | None:
 
 # Tokens that may follow an expression, the most informative first.
 _CLOSING = (":", "then", "else", "|", "->", ")", "]", "}", "=", ":=", "_NL")
-_BINDERS = words("sum fold reach")  # names, unless a binding follows
+_BINDERS = words("sum fold reach choose")  # names, unless a binding follows
 _FIRST_WORDS = words("explicit folded private assert unfolding induction")  # names, unless they start the line
 # The syntax of each construct, by its first word.
 _SHAPES = {
@@ -369,6 +369,7 @@ _SHAPES = {
     "min": "`min x in S by x.key`",
     "sum": "`sum x in S: value`",
     "fold": "`fold x in sequence from total = 0: total + x`",
+    "choose": "`choose x in S where condition`",
     "reach": "`reach x in {first} by neighbours[x]`",
     "sent": "`sent Promise(b, _) from a`",
     "{": "`{a, b}`, `{x in S | condition}` or `{value for x in S where condition}`",

@@ -19,6 +19,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
+from quorate.language.first_elements import ordered_sorts
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.shapes import Finite, Shape, parts
 from quorate.support.frozen import frozen
@@ -26,7 +27,7 @@ from quorate.support.frozen import frozen
 ALLOWED = Allowlist(
     "it", groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | GOALS
 )
-"""The constructs that treat all elements of a sort alike."""
+"""The constructs that treat all elements of a sort alike, and `choose`, whose sorts are not permuted."""
 
 MOST_SORTS, MOST_ELEMENTS, MOST_LISTED = 8, 16, 7
 """Two limits of model.h, and the maximum size of a sort whose permutations are listed because only some are
@@ -50,8 +51,10 @@ def permuted_sorts(encoding: Encoding, goals: Sequence[Goal] = ()) -> tuple[Perm
     """The sorts that symmetry reduction permutes, in order of declaration."""
     if _obstacle(encoding, goals):
         return ()
-    found = []
+    found, ordered = [], ordered_sorts(encoding.instance.spec, encoding.instance.decl, *goals)
     for name, size in _in_states(encoding):
+        if name in ordered:
+            continue
         if not _distinguishing(encoding, name) and size <= MOST_ELEMENTS:
             found.append(Permuted(name, size, None))
         elif size <= MOST_LISTED:
@@ -69,8 +72,9 @@ def why_unreduced(encoding: Encoding, goals: Sequence[Goal], sorts: Iterable[Per
     permuted, relevant = [sort.name for sort in sorts], [*_in_states(encoding)]
     if not relevant:
         yield "symmetry reduction is not used: no sort with several elements is part of the state"
+    ordered = ordered_sorts(encoding.instance.spec, encoding.instance.decl, *goals)  # each verdict names these
     for name, size in relevant:
-        if name in permuted:
+        if name in permuted or name in ordered:
             continue
         lists = ", ".join(f"`{each}`" for each in _distinguishing(encoding, name))
         most = MOST_LISTED if lists else MOST_ELEMENTS

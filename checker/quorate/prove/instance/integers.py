@@ -144,7 +144,7 @@ class _Names:
                 | ir.SetLiteral() | ir.SeqLiteral() | ir.Extreme() | ir.Next() | ir.Previous() | ir.Append()
                 | ir.Prefix() | ir.Suffix() | ir.Concat() | ir.Subsets() | ir.BagWith() | ir.BagWithAll()
                 | ir.BagWithout() | ir.BagItems() | ir.InTransit() | ir.Heads() | ir.Enqueue() | ir.Dequeue()
-                | ir.Empty()
+                | ir.Empty() | ir.First()
             ):  # fmt: skip
                 return self.passed_on(expr, env)
             case _:

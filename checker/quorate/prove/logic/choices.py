@@ -1,4 +1,4 @@
-"""Choice functions: `max`, `min`, and the element that represents a set, map or sequence.
+"""Choice functions: `max`, `min`, `choose`, and the element that represents a set, map or sequence.
 
 Each is a total function of the terms in its definition, so mentions that differ only in these terms share a symbol.
 The symbol carries the definition (`terms.Selection`). Its axiom is a conservative extension: whatever the state is,
@@ -11,12 +11,16 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from functools import lru_cache, partial
+from itertools import combinations_with_replacement
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import BuiltIn, Element, Folded, LogicVariable, Objects, Stored, Uninterpreted
 from quorate.prove.logic.terms import Choice, Name, Rank, Selection, Term
 from quorate.support.frozen import frozen
+
+FIRST = Rank("choose", t.FALSE, t.integer(0))
+"""The rank of a `choose`."""
 
 
 @frozen
@@ -72,7 +76,7 @@ def is_representative(x: Term) -> bool:
 def may_be_unbounded(s: Selection) -> bool:
     """Whether there can be members, but none with an extreme key. Sorts and orders are finite in every instance."""
     is_infinite = any(isinstance(v.sort, ty.Int | Objects) for v in s.variables)
-    return s.rank is not None and s.rank.key.sort == t.INT and is_infinite
+    return s.rank is not None and s.rank != FIRST and s.rank.key.sort == t.INT and is_infinite
 
 
 # --- lambda lifting ---------------------------------------------------------------------------------
@@ -199,6 +203,7 @@ class Axiom:
     variables: tuple[Term, ...]
     triggers: tuple[Term, ...]
     body: Term
+    of: Chosen
 
     @property
     def formula(self) -> Term:
@@ -226,6 +231,28 @@ def with_axioms(formula: Term) -> Term:
     return t.and_(formula, *(axiom.formula for axiom in own)) if own else formula
 
 
+def firsts(found: Iterable[Axiom]) -> tuple[Chosen, ...]:
+    """The `choose`s that these axioms are about."""
+    return tuple(axiom.of for axiom in found if axiom.of.selection.rank == FIRST)
+
+
+def congruences(mentions: Iterable[Chosen]) -> Iterator[Term]:
+    """For each two `choose`s of one type, the formula stating that equal sets give the same element."""
+    for one, other in combinations_with_replacement(dict.fromkeys(mentions), 2):
+        a, b = _with_own_variables(one, 0), _with_own_variables(other, len(one.arguments))
+        if a != b and [x.sort for x in a.values] == [x.sort for x in b.values]:
+            start = len(a.arguments) + len(b.arguments)
+            element = tuple(t.var(LogicVariable("a", start + i), x.sort) for i, x in enumerate(a.values))
+            same = t.forall(element, t.iff(_at(_applied(a), element).member, _at(_applied(b), element).member))
+            variables = tuple(x for x in (*a.arguments, *b.arguments) if x.free)
+            yield t.forall(variables, t.implies(same, t.and_(*map(t.eq, a.values, b.values))))
+
+
+def _with_own_variables(chosen: Chosen, start: int) -> Chosen:
+    numbered = enumerate(chosen.arguments, start)
+    return Chosen(chosen.selection, tuple(t.var(LogicVariable("a", i), x.sort) if x.free else x for i, x in numbered))
+
+
 def _mentions(formula: Term) -> Iterator[Chosen]:
     for x in t.subterms(formula):
         if isinstance(x.name, Choice):
@@ -245,7 +272,7 @@ def _axiom(chosen: Chosen) -> Axiom:
         any_member = t.forall(s.variables, t.implies(s.member, exists))
         body = t.and_(any_member, t.implies(exists, t.and_(body, extreme)))
     variables = tuple(a for a in chosen.arguments if a.free)
-    return Axiom(variables, values if exists.op == "true" else (*values, exists), body)
+    return Axiom(variables, values if exists.op == "true" else (*values, exists), body, chosen)
 
 
 def _is_bounded(s: Selection, rank: Rank) -> Term:

@@ -144,6 +144,8 @@ def _operation(expr: Expr, env: Environment, e: SymbolicEvaluator) -> _Course:
     match expr:
         case ir.Extreme():
             return _Course(_extreme_exists(expr, env, e))
+        case ir.First():
+            return _Course(e.signature.some(expr.type, e.contains(expr.operand, env)))
         case ir.Unwrap():
             return _Course(e.option(expr.operand, env).some)
         case ir.At() | ir.WithAt():

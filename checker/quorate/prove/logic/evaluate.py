@@ -19,6 +19,7 @@ from quorate.language.ir import Binder, Expr
 from quorate.language.traverse import everything
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import Chosen, choice
+from quorate.prove.logic.first_element import first as first_element
 from quorate.prove.logic.symbols import Element, Sort, Stored, Vocabulary
 from quorate.prove.logic.terms import Rank, Term
 from quorate.prove.logic.values import (
@@ -194,6 +195,8 @@ class SymbolicEvaluator:
                 raise repetition(expr)
             case ir.Extreme():
                 return self.extreme(expr, env)[0]
+            case ir.First():
+                return first_element(self.signature, expr.type, self.contains(expr.operand, env))
             case ir.Next():
                 operand = self.scalar(expr.operand, env)
                 return t.built_in("next", operand.sort, operand)

@@ -26,9 +26,12 @@ INT = ty.Int()
 
 @frozen
 class Rank:
-    """The key of a `max` or `min`. `present` is false if the key is `none`, which is below every value."""
+    """The key of a `max` or `min`. `present` is false if the key is `none`, which is below every value.
 
-    kind: Literal["max", "min"]
+    For a `choose`, all keys are `none`.
+    """
+
+    kind: Literal["max", "min", "choose"]
     present: Term
     key: Term
 

@@ -87,6 +87,9 @@ class Writer:
     def script(self, facts: Sequence[tuple[str, Term]], goal: Term, splits: bool = False) -> Script:
         """The script for the facts and the negated goal. It only has case splits if `splits` is set."""
         pieces = self.pieces_of(facts, goal)
+        if same := [*choices.congruences(chosen for piece in pieces for chosen in piece.firsts)]:
+            facts = [*facts, *(("choices from equal sets", formula) for formula in same)]
+            pieces = self.pieces_of(facts, goal)
         text = _Text(self.vocabulary, self.style)
         for piece in pieces:
             text.symbols |= piece.symbols
@@ -140,6 +143,7 @@ class _Piece:
     terms: Mapping[Term, str]
     symbols: Mapping[str, _Declaration]
     sorts: Mapping[str, Sort]
+    firsts: tuple[choices.Chosen, ...]
 
 
 @dataclass
@@ -155,12 +159,13 @@ class _Text:
     def piece(self, origin: Origin, formula: Term) -> _Piece:
         t.require_closed(formula)
         axioms = choices.axioms(formula)
+        firsts = choices.firsts(axioms)
         if self.style.skolem:
             whole = t.and_(
                 self.first_order(formula), *(t.forall(a.variables, self.first_order(a.body)) for a in axioms)
             )
             clauses = normal_forms.universal_clauses(whole, origin)
-            return _Piece(tuple(self.term(t.renamed(c)) for c in clauses), {}, self.symbols, self.sorts)
+            return _Piece(tuple(self.term(t.renamed(c)) for c in clauses), {}, self.symbols, self.sorts, firsts)
         closed = [self.first_order(axiom.body) for axiom in axioms if not axiom.variables]
         parts = normal_forms.clauses(t.and_(self.first_order(formula), *closed), origin)
         terms = {x: self.term(x) for x in self.interesting(parts)}
@@ -170,7 +175,7 @@ class _Text:
             parts = tuple(map(self.marked, parts))
         lines = (*(self.term(t.renamed(p)) for p in parts), *(self.everywhere(t.renamed(p)) for p in copies))
         meanings = [self.meaning(axiom) for axiom in axioms if axiom.variables]
-        return _Piece((*lines, *meanings), terms, self.symbols, self.sorts)
+        return _Piece((*lines, *meanings), terms, self.symbols, self.sorts, firsts)
 
     def meaning(self, axiom: Axiom) -> str:
         """The axiom of a choice, which the solver takes up for the terms with which the choice is mentioned."""

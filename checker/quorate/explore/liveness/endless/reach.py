@@ -49,7 +49,7 @@ class Reach:
                 | ir.SizeOf() | ir.Length() | ir.Prefix() | ir.Suffix() | ir.Concat() | ir.SentMatch() | ir.Divide()
                 | ir.Interval() | ir.Subsets() | ir.Fold() | ir.Closure() | ir.Recursive() | ir.Recur() | ir.BagWith()
                 | ir.BagWithAll() | ir.BagWithout() | ir.BagItems() | ir.InTransit() | ir.Heads() | ir.Enqueue()
-                | ir.Dequeue() | ir.QueueLength() | ir.Empty()
+                | ir.Dequeue() | ir.QueueLength() | ir.Empty() | ir.First()
             ):  # fmt: skip
                 return inner
             case _:
@@ -115,6 +115,8 @@ class Reach:
                 return inner + compared + (None in expr.fields and self._arity(expr.messages.type) > 0)
             case ir.Size(counted) | ir.QueueLength(counted):
                 return math.inf if self._arity(counted.type) else inner
+            case ir.First():
+                return math.inf if self._arity(expr.type) else inner
             case ir.SizeOf():
                 return math.inf if self._arity(expr.of) else inner
             case ir.InTransit() | ir.Suffix() | ir.Concat() | ir.Fold() | ir.Closure() | ir.Recursive() | ir.Subsets():

@@ -14,6 +14,7 @@ from quorate.language.elaborate.formulas.binders import bind_all, bind_one, loca
 from quorate.language.elaborate.formulas.coercions import brief, lifted, plain, value_of
 from quorate.language.elaborate.formulas.copies import after
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.sequence_bounds import widened
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -155,6 +156,14 @@ def extremum(ex: Expressions, tree: s.Extremum, scope: Scope) -> ir.Expr:
     return ir.Extreme(type=value_of(binder.type), span=tree.span, kind=tree.kind, binder=binder, where=where, key=key)
 
 
+def choose(ex: Expressions, tree: s.Choose, scope: Scope) -> ir.Expr:
+    """`choose x in D where P`"""
+    binder, inner = bind_one(ex, tree.binding, scope, "`choose` binds one name")
+    where, item = ex.optional(tree.where, inner), local(binder, binder.span)
+    candidates = ir.SetOf((binder,), where, item, type=t.Set(binder.type), span=tree.span)
+    return ir.First(candidates, type=item.type, span=tree.span)
+
+
 # --- built-in functions -----------------------------------------------------------------------------
 
 
@@ -190,7 +199,7 @@ def _length(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> i
 
 
 def _append(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
-    operand = _sequence(ex, use.arguments[0], scope, wanted)
+    operand = widened(_sequence(ex, use.arguments[0], scope, wanted), wanted)
     assert isinstance(operand.type, t.Seq)
     item = ex.check(use.arguments[1], operand.type.item, scope)
     return ir.Append(type=operand.type, span=use.span, operand=operand, item=item)

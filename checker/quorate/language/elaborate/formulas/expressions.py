@@ -25,6 +25,7 @@ from quorate.language.elaborate.context import (
     Symbols,
 )
 from quorate.language.elaborate.formulas.coercions import brief, conversion, lifted, value_of
+from quorate.language.elaborate.formulas.sequence_bounds import resized
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
@@ -46,8 +47,11 @@ class Expressions:
 
     def check(self, tree: s.ExprTree, wanted: t.Type, scope: Scope, *notes: Note) -> ir.Expr:
         """The expression converted to the wanted type. Reports a type error and raises Failed if it does not fit."""
-        expr = self.complete(lambda: self.infer(tree, scope, wanted))
-        result = lifted(expr, wanted)
+        return self.converted(self.complete(lambda: self.infer(tree, scope, wanted)), wanted, *notes)
+
+    def converted(self, expr: ir.Expr, wanted: t.Type, *notes: Note) -> ir.Expr:
+        """Like `check`, for a typed expression."""
+        result = lifted(resized(expr, wanted), wanted)
         if result is None:
             hint = conversion(expr.type, wanted, brief(expr.span))
             self.mismatch(expr, t.show(value_of(wanted)), hint, *notes)

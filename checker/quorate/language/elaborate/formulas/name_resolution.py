@@ -25,6 +25,7 @@ from quorate.language.elaborate.formulas.binders import local, self_binder, valu
 from quorate.language.elaborate.formulas.coercions import brief, conversion, plain, value_of
 from quorate.language.elaborate.formulas.copies import after
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.operators import named_type_of
 from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.connectivity import Links
 from quorate.language.elaborate.system.disks import Disks
@@ -96,11 +97,10 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) 
             return call(ex, span, symbol, (), scope, node=None)
         case Broken():
             raise Failed
-        case TypeName():
-            hint = f"for the set of all its values, write `{{x in {text} | true}}`"
-            if plain(wanted) == value_of(symbol.type):
-                hint = f"name one of its values, with `pick x in {text}` in a step or `exists x in {text}: …`"
-            ex.report.error("Q0209", f"`{text}` is a type, not a value", span, hint)
+        case TypeName(type_):
+            return _all_values(ex, tree, type_, wanted)
+        case None if text == "Bool":
+            return _all_values(ex, tree, t.Bool(), wanted)
         case ir.MessageDecl():
             hint = f"write `sent {text}(…)` for whether it was sent, `sent {text}` for the set of those sent"
             ex.report.error("Q0209", f"`{text}` is a kind of message, not a value", span, hint)
@@ -110,6 +110,19 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) 
             unknown(ex, s.Word(span, text), "name", scope)
         case _:
             assert_never(symbol)
+
+
+def _all_values(ex: Expressions, tree: s.Name, type_: t.Type, wanted: t.Type | None) -> ir.Expr:
+    """The name of a type as the set of its values."""
+    if isinstance(type_, t.Message) or not isinstance(plain(wanted), t.Set | None):
+        _only_a_type(ex, tree)
+    each = ex.symbols.fresh("member", type_, tree.span)
+    return ir.SetOf((each,), None, local(each, tree.span), type=t.Set(type_), span=tree.span)
+
+
+def _only_a_type(ex: Expressions, tree: s.Name) -> NoReturn:
+    hint = f"name one of its values, with `pick x in {tree.text}` in a step or `exists x in {tree.text}: …`"
+    ex.report.error("Q0209", f"`{tree.text}` is a type, not a value", tree.span, hint)
 
 
 def _no_value(ex: Expressions, text: str, span: Span) -> NoReturn:
@@ -174,7 +187,10 @@ def dot(ex: Expressions, tree: s.Dot, scope: Scope, wanted: t.Type | None) -> ir
 def before_dot(ex: Expressions, tree: s.ExprTree, member: s.Word, scope: Scope) -> ir.Expr:
     """The value before a dot. `zero` is the first node of the role that has this member."""
     if not (isinstance(tree, s.Name) and tree.text == "zero"):
-        return ex.value(tree, scope)
+        value = ex.value(tree, scope)
+        if isinstance(tree, s.Name) and isinstance(value.type, t.Set) and named_type_of(ex, tree, scope):
+            _only_a_type(ex, tree)
+        return value
     roles = [role for role in ex.symbols.roles.values() if isinstance(role.type, t.Order)]
     having = [role for role in roles if member.text in role.members] or roles
     if len(having) > 1:

@@ -12,7 +12,8 @@ from quorate.language.elaborate.context import Failed, NeedsType, Scope, TypeNam
 from quorate.language.elaborate.formulas.binders import item_type, local
 from quorate.language.elaborate.formulas.coercions import brief, conversion, fits, lifted, plain, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.formulas.positions import positions
+from quorate.language.elaborate.formulas.positions import items, positions
+from quorate.language.elaborate.formulas.sequence_bounds import alike, resized, widened
 from quorate.language.elaborate.totality import total
 from quorate.language.syntax import tree as s
 from quorate.source import Span
@@ -68,7 +69,7 @@ def _plus(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.Type
     """The sum of two integers, or the concatenation of two sequences."""
     hint = wanted if isinstance(wanted, t.Seq) else t.Int()
     try:
-        left = ex.infer(tree.left, scope, hint)
+        left = widened(ex.infer(tree.left, scope, hint), hint)
     except NeedsType:
         right = ex.infer(tree.right, scope, hint)
         left = ex.check(tree.left, right.type, scope)
@@ -83,6 +84,8 @@ def _plus(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.Type
             _, right = ex.report.both(lambda: _numeric(ex, left, "+"), lambda: _integer(ex, tree.right, scope, "+"))
     if not isinstance(left.type, t.Seq):
         return ir.Binary("+", _numeric(ex, left, "+"), right, type=t.Int(), span=tree.span)
+    left, right = alike(left, right)
+    assert isinstance(left.type, t.Seq)
     if not fits(right.type, left.type):
         item = f"for a sequence with this item, write `[{brief(right.span)}]`"
         ex.mismatch(right, t.show(left.type), item if fits(right.type, left.type.item) else None)
@@ -186,6 +189,7 @@ def _beside(ex: Expressions, other: ir.Expr, missing: NeedsType | None = None) -
 
 
 def _unified(ex: Expressions, first: ir.Expr, second: ir.Expr) -> tuple[ir.Expr, ir.Expr]:
+    first, second = alike(first, second)
     if (same := lifted(second, first.type)) is not None:
         return first, same
     if (same := lifted(first, second.type)) is not None:
@@ -273,7 +277,7 @@ def named_type_of(ex: Expressions, tree: s.ExprTree, scope: Scope) -> t.Type | N
 
 
 def _membership(ex: Expressions, span: Span, left: s.ExprTree, right: s.ExprTree, scope: Scope) -> ir.Expr:
-    if named_type_of(ex, right, scope) is not None:
+    if named_type_of(ex, right, scope) is not None and not isinstance(ex.value(left, scope).type, t.Option):
         hint = "delete this test: every value is in its type"
         message = f"`{brief(right.span)}` is a type, not a set"
         ex.report.error("Q0209", message, right.span, hint)
@@ -287,7 +291,10 @@ def _membership(ex: Expressions, span: Span, left: s.ExprTree, right: s.ExprTree
             ex.infer(left, scope)
         raise
     wanted = item_type(ex, container)
-    item = ex.check(left, wanted, scope)
+    item = widened(ex.complete(lambda: ex.infer(left, scope, wanted)), wanted)
+    if lifted(item, wanted) is None and (converted := _as_set_of(ex, container, item.type)) is not None:
+        return ir.Binary("in", item, converted, type=t.Bool(), span=span)
+    item = ex.converted(item, wanted)
     if isinstance(container, ir.Subsets):
         return ir.Binary("subset", item, container.operand, type=t.Bool(), span=span)
     if isinstance(container.type, t.Seq):
@@ -295,3 +302,15 @@ def _membership(ex: Expressions, span: Span, left: s.ExprTree, right: s.ExprTree
         same = ir.Binary("==", there, item, type=t.Bool(), span=span)
         return ir.Quantified("exists", (position,), None, same, type=t.Bool(), span=span)
     return ir.Binary("in", item, container, type=t.Bool(), span=span)
+
+
+def _as_set_of(ex: Expressions, container: ir.Expr, wanted: t.Type) -> ir.Expr | None:
+    """The set of the elements as options or as longer sequences; None if they cannot be converted."""
+    whole, span = items(ex, container) if isinstance(container.type, t.Seq) else container, container.span
+    each = ex.symbols.fresh("member", item_type(ex, container), span, whole)
+    image = lifted(resized(local(each, span), wanted), wanted)
+    if image is None:
+        return None
+    if isinstance(whole, ir.SetLiteral):
+        return ir.SetLiteral(tuple(ex.converted(one, wanted) for one in whole.items), type=t.Set(wanted), span=span)
+    return ir.SetOf((each,), None, image, type=t.Set(wanted), span=span)

@@ -65,6 +65,8 @@ def typed(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None
             return collections.display(ex, tree, scope, plain(wanted))
         case s.Extremum():
             return collections.extremum(ex, tree, scope)
+        case s.Choose():
+            return collections.choose(ex, tree, scope)
         case s.Sent():
             return messages.sent(ex, tree, scope)
         case s.SentDomain(span, word, flying) if wanted == t.Bool():  # as a condition: was any sent?

@@ -12,6 +12,7 @@ from quorate.language.traverse import children, free, rebuild, subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower import (
+    first_element,
     integers,
     iteration,
     loop_failures,
@@ -135,6 +136,8 @@ class ExpressionLowering(Lowering):
                 return sequences.sequence(self, expr, [*map(self.value, items)])
             case ir.Extreme():
                 return quantifiers.extreme(self, expr)
+            case ir.First():
+                return first_element.first(self, expr)
             case ir.Next(operand=operand):
                 return self.next(self.value(operand))
             case ir.Previous(operand=operand):
@@ -279,6 +282,8 @@ def _name(expr: ir.Expr) -> str | None:
             return name.rsplit(".", 1)[-1]
         case ir.Extreme(kind=kind) | ir.Fold(kind=kind):
             return kind
+        case ir.First():
+            return "chosen"
         case ir.Suffix() | ir.Concat():
             return "sequence"
         case ir.SetOf() | ir.Closure():

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TypeAlias, assert_never
 
 from quorate.bounds import EndOf
@@ -177,30 +178,31 @@ def suffix(lower: Lowering, whole: Lowered, start: Lowered) -> Lowered:
     inside = c.both(c.operation("<=", 0, dropped), c.operation("<=", dropped, length))
 
     def fill(row: c.Name) -> c.Body:
-        return _copied(row, c.ZERO, whole, dropped, length - dropped), put_length(row, shape, length - dropped)
+        return _copied(row, shape, c.ZERO, whole, dropped, length - dropped), put_length(row, shape, length - dropped)
 
     return after(lets, lower.checked(inside, built(shape, "suffix", fill)))
 
 
 def concatenated(lower: Lowering, left: Lowered, right: Lowered) -> Lowered:
     """The items of one sequence, then those of another."""
-    shape = sh.join(left.shape, right.shape)
-    assert isinstance(shape, sh.Sequence)
-    lets, (left, right) = all_named([convert(left, shape), convert(right, shape)], "operand")
+    assert isinstance(left.shape, sh.Sequence) and isinstance(right.shape, sh.Sequence)
+    shape = replace(left.shape, item=sh.join(left.shape.item, right.shape.item))
+    operands = [convert(left, shape), convert(right, replace(right.shape, item=shape.item))]
+    lets, (left, right) = all_named(operands, "operand")
     first, second = left.length.term, right.length.term
 
     def fill(row: c.Name) -> c.Body:
-        return _copied(row, first, right, c.ZERO, second), put_length(row, shape, first + second)
+        return _copied(row, shape, first, right, c.ZERO, second), put_length(row, shape, first + second)
 
     fits_in = _too_long(lower, shape, c.operation("<=", first + second, shape.longest))
     return after([*lets, fits_in], built(shape, "joined", fill, start=left))
 
 
-def _copied(row: c.Name, to: c.Term, whole: Lowered, start: c.Term, count: c.Term) -> c.Loop:
+def _copied(row: c.Name, place: sh.Sequence, to: c.Term, whole: Lowered, start: c.Term, count: c.Term) -> c.Loop:
     """Copy the `count` items after position `start` of a sequence to the blank positions after `to` of a row."""
     shape, index = whole.shape, c.Name("i", c.SIGNED)
     assert isinstance(shape, sh.Sequence)
-    copy = put(row, item_at(shape, index + to), whole.part(item_at(shape, index + start), shape.item))
+    copy = put(row, item_at(place, index + to), whole.part(item_at(shape, index + start), shape.item))
     return c.Loop(index, c.Range(c.Constant(1), count + 1), (copy,))
 
 

@@ -1,0 +1,49 @@
+"""`choose`: the first element of a set, in an order that depends only on the values."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, assert_never
+
+from quorate.interpret.closures import Env, Eval, StateValues
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.evaluation_errors import Fault
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.source import Span
+
+
+def first(expr: ir.First, whole: Eval, domains: Domains) -> Eval:
+    """The first element. The set must not be empty."""
+    rank = _rank(domains, expr.type, expr.span)
+
+    def chosen(s: StateValues, e: Env) -> Value:
+        elements = whole(s, e)
+        if not elements:
+            raise Fault("Q0615", f"`{expr.span.text}` is undefined, since there is no such element", expr.span)
+        return min(elements, key=rank)
+
+    return chosen
+
+
+def _rank(domains: Domains, type_: ty.Type, span: Span) -> Callable[[Value], Any]:
+    """A sort key. Unlike `Domains.key`, it puts smaller sets first, as TLC does."""
+    parts = [_rank(domains, part, span) for part in ty.component_types(type_, domains.spec)]
+    match type_:
+        case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+            return int
+        case ty.Option():
+            return lambda v: [] if v is None else [parts[0](v)]
+        case ty.Record() | ty.Message():
+            return lambda v: [rank(field) for rank, field in zip(parts, v, strict=True)]
+        case ty.Set():
+            return lambda v: (len(v), sorted(map(parts[0], v)))
+        case ty.Seq():
+            return lambda v: (len(v), [*map(parts[1], v)])
+        case ty.Map(key):
+            keys = [*map(parts[0], domains.values(key, span))]
+            return lambda v: sorted(zip(keys, map(parts[1], v), strict=True))
+        case ty.Bag() | ty.Queue():
+            raise TypeError("a set does not contain bags or queues")
+        case _:
+            assert_never(type_)

@@ -1,0 +1,43 @@
+"""Conversions between sequences whose positions are different ranges."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.elaborate.formulas.coercions import fits, plain
+from quorate.language.ir import build
+
+
+def resized(expr: ir.Expr, wanted: t.Type) -> ir.Expr:
+    """A sequence with the positions of the wanted type, undefined if it is too long. Other values stay as they are."""
+    match expr.type, plain(wanted):
+        case t.Seq(t.Range() as own, item), t.Seq(t.Range() as index, other) if own != index and fits(item, other):
+            type_ = t.Seq(index, item)
+            return ir.Concat(ir.SeqLiteral((), type=type_, span=expr.span), expr, type=type_, span=expr.span)
+        case _:
+            return expr
+
+
+def widened(expr: ir.Expr, other: t.Type | None) -> ir.Expr:
+    """A sequence with enough positions for the values of the other type, too. Other values stay as they are."""
+    match expr.type, plain(other):
+        case t.Seq(t.Range() as own), t.Seq(t.Range() as index, item):
+            return resized(expr, t.Seq(replace(own, high=_greater(own.high, index.high)), item))
+        case _:
+            return expr
+
+
+def alike(first: ir.Expr, second: ir.Expr) -> tuple[ir.Expr, ir.Expr]:
+    """Two sequences with the same positions, which are enough for both. Other values stay as they are."""
+    if not isinstance(first.type, t.Seq):
+        return first, widened(second, first.type)
+    first = widened(first, second.type)
+    return first, resized(second, first.type)
+
+
+def _greater(a: ir.Expr, b: ir.Expr) -> ir.Expr:
+    if isinstance(a, ir.Const) and isinstance(b, ir.Const):
+        return a if a.value >= b.value else b
+    return a if a == b else ir.If(build.compare(a, ">=", b), a, b, type=t.Int(), span=a.span)
