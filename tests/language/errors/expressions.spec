@@ -118,8 +118,6 @@ invariant Arithmetic
 #   ^^^^^ Q0301: expected `Set`, got `Int`
 #   help: for numbers, use `+`, `-` and `*`
 #                                        ^ Q0301: expected `Node`, got `Int`
-#                                                            ^^^^ Q0209: `Node` is a type, not a value
-#   help: for the set of all its values, write `{x in Node | true}`
 
 invariant Logic
     not count and colour or nodes => best

@@ -49,7 +49,7 @@ role Client
     durable asked: Bool = false
     fault stop where Node == self
 #                    ^^^^ Q0209: `Node` is a type, not a value
-#   help: for the set of all its values, write `{x in Node | true}`
+#   help: name one of its values, with `pick x in Node` in a step or `exists x in Node: …`
     fault byzantine
 #         ^^^^^^^^^ Q0419: `fault byzantine` needs a condition that selects the nodes
 #   help: write `fault byzantine where self in faulty`, and declare `constant faulty: Set[Client]`

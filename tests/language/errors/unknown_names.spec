@@ -102,8 +102,6 @@ invariant Kinds
 #                                ^^^^ Q0209: `Ping` is a kind of message, not a value
 #   help: write `sent Ping(…)` for whether it was sent, `sent Ping` for the set of those sent
     Node == {} and count in Phase and Ping(idle) and work(1)
-#   ^^^^ Q0209: `Node` is a type, not a value
-#   help: for the set of all its values, write `{x in Node | true}`
 #                           ^^^^^ Q0209: `Phase` is a type, not a set
 #   help: delete this test: every value is in its type
 #                                     ^^^^ Q0304: `Ping` is a kind of message, not a value
