@@ -34,8 +34,9 @@ ROOM = (8, 4, 3, 2, 2, 0, 0, 0, 0)
 def aimed(accounts: Accounts, seed: int) -> Iterator[tuple[str, list[str]]]:
     """Specs and their checks, until each gap is closed or has had all its attempts. The caller keeps the accounts."""
     random = Random(f"aimed {seed}")
-    for engine in CHECKS:
-        for gap in sorted(gaps(accounts, engine), key=lambda pair: bool(pair & LIVE)):
+    for engine, viewed in (*((each, False) for each in CHECKS), (Engine.NATIVE, True)):
+        wanted = (pair for pair in gaps(accounts, engine) if (F.VIEW in pair) is viewed)
+        for gap in sorted(wanted, key=lambda pair: bool(pair & LIVE)):
             for room in (room for room in ROOM if room <= _most(engine, gap)):
                 if accounts.decided[engine][gap]:
                     break
@@ -45,6 +46,8 @@ def aimed(accounts: Accounts, seed: int) -> Iterator[tuple[str, list[str]]]:
 
 
 def check_of(engine: Engine, features: Set[F]) -> str:
+    if engine is Engine.NATIVE and F.VIEW in features:
+        return "hidden_noise_changes_nothing"
     return (FOR_LIVENESS if features & LIVE else CHECKS)[engine]
 
 
@@ -52,7 +55,7 @@ def _most(engine: Engine, features: Set[F]) -> int:
     """The most features that multiply the states. Some comparisons need all states."""
     if features & LIVE and engine is not Engine.PROVER:
         return 2
-    return 3 if engine in (Engine.REDUCED, Engine.HUNT) else len(MANY_STATES)
+    return 3 if engine in (Engine.REDUCED, Engine.HUNT) or F.VIEW in features else len(MANY_STATES)
 
 
 def _around(gap: Pair, engine: Engine, others: Sequence[Pair], room: int, random: Random) -> set[F]:
@@ -62,7 +65,7 @@ def _around(gap: Pair, engine: Engine, others: Sequence[Pair], room: int, random
         barred = (
             chosen | (set() if gap & LIVE else LIVE) | (MANY_STATES if len(chosen & MANY_STATES) >= room else set())
         )
-        free = [f for f in F if f not in barred and _networks({*chosen, f}, engine)]
+        free = [f for f in F if f not in {*barred, F.VIEW} and _networks({*chosen, f}, engine)]
         gains = {f: sum(f in pair and pair <= {*chosen, f} for pair in others) for f in random.sample(free, len(free))}
         if not any(gains.values()):
             break

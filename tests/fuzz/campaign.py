@@ -37,6 +37,7 @@ from tests.fuzz.checks import (
     temporal,
     validation,
     variants,
+    views,
 )
 from tests.fuzz.combined_specs import combined_text
 from tests.fuzz.counting_specs import counting_text
@@ -174,6 +175,11 @@ MUTATED: Mapping[Check, int] = {
     reduction.reductions_agree: 2,
     export.export_agrees: 5,
 }
+VIEWS: Mapping[Check, int] = {
+    views.cleared_views_hide_nothing: 1,
+    views.compiled_views_agree: 1,
+    views.hidden_noise_changes_nothing: 4,
+}
 
 KINDS = {
     "safety": (spec_text, SAFETY),
@@ -193,6 +199,7 @@ KINDS = {
     "arguments": (arguments_text, PARTIAL),
     "mappings": (mappings_text, MAPPINGS),
     "combined": (combined_text, COMBINED),
+    "views": (views.views_text, VIEWS),
     "turns": (portfolio.turns_text, {portfolio.turns_agree: 1}),
     "bounded": (bounded_text, {centre.smaller_centres_agree: 1}),
     "steps": (rearranged(spec_text), SAFETY),

@@ -16,7 +16,7 @@ FAULTS = (F.CRASH, F.STOP, F.PARTITION, F.LINK)
 def combined_text(seed: int, number: int) -> str:
     """The text of a spec with one instance, and with about a third of the features."""
     random, chosen = Random(f"combined {seed} {number}"), set[F]()
-    for feature in random.sample(list(F), random.randint(6, 14)):
+    for feature in random.sample([each for each in F if each is not F.VIEW], random.randint(6, 14)):
         chosen |= {feature} if is_allowed({*chosen, feature}) else set()
     return text_with(chosen, random)
 

@@ -46,6 +46,7 @@ class Feature(StrEnum):
     LIVENESS = "liveness"
     FAIR_LOSSY = "fair lossy"
     SYMMETRY = "symmetry"
+    VIEW = "view"  # no spec is generated with it; its check adds one
 
 
 class Claim(Protocol):

@@ -56,7 +56,7 @@ def test_the_language_refuses_the_listed_pairs(pair: Pair) -> None:
         Case(text(*pair))
 
 
-REFUSED = [(engine, pair) for engine in CHECKS for pair in ENGINES[engine]]
+REFUSED = [(engine, pair) for engine in CHECKS for pair in ENGINES[engine] if F.VIEW not in pair]
 
 
 @pytest.mark.slow
@@ -74,7 +74,7 @@ def test_the_engines_refuse_the_listed_pairs(engine: Engine, pair: Pair) -> None
         assert reason in "\n".join(campaign.accounts.omissions())
 
 
-@pytest.mark.parametrize("feature", sorted({*F} - {F.DEADLOCK, F.SYMMETRY}))
+@pytest.mark.parametrize("feature", sorted({*F} - {F.DEADLOCK, F.SYMMETRY, F.VIEW}))
 @pytest.mark.slow
 def test_a_feature_is_recognised_only_where_it_is(feature: F) -> None:
     def features(case: Case) -> set[F]:
