@@ -85,6 +85,8 @@ class TlaExpressions:
                 return Tla("Int")
             case ty.Range(low, high):
                 return infix(self.term(low, TlaScope()), "..", self.term(high, TlaScope()))
+            case ty.Entry(key=key, value=value):
+                return Tla(f"[key: {self.values(key).text}, value: {self.values(value).text}]")
             case ty.Sort(name) | ty.Order(name) | ty.Quorum(name) | ty.Enum(name) | ty.Record(name) | ty.Message(name):
                 return Tla(self.names["type", name])
             case ty.Option(item):

@@ -110,6 +110,7 @@ def names_of(spec: ir.Spec, module: str) -> Names:
         add("type", declared.name)
     given |= {name: field for record in spec.records for name, field in _fields(record.name, record.fields)}
     given |= {name: field for message in spec.messages for name, field in _fields(message.name, message.layout)}
+    given |= {(f"field {ir.Entry.name}", name): name for name in ("key", "value")}
     for order in spec.orders:
         add("last", order.name, f"Max{order.name}")
     for constant in spec.constants:

@@ -13,7 +13,7 @@ from quorate.infer.text.formulas import INDENT, clause_texts
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.load import expressions_about, reload
+from quorate.language.load import expressions_about, reloaded
 from quorate.language.traverse import freshened
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import SpecError
@@ -71,7 +71,7 @@ def _formulas(spec: ir.Spec, texts: Sequence[str]) -> tuple[ir.Expr, ...]:
             lines.append(f"{INDENT}{line}\n")
     name = "Candidates" + "_" * max(len(p.name) for p in (spec, *spec.claims))
     with suppress(SpecError, StopIteration):
-        whole = reload(spec, "set", f"{spec.source.text}\nlemma {name}\n{''.join(lines)}")
+        whole = reloaded(spec, "set", f"{spec.source.text}\nlemma {name}\n{''.join(lines)}").written
         uids = count(_FIRST_UID)
         return tuple(freshened(c, uids) for c in next(p.clauses for p in whole.properties if p.name == name))
     return ()

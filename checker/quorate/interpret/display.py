@@ -51,6 +51,11 @@ def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
             keys = domains.values(key, domains.spec.span)
             pairs = zip(keys, value, strict=True)
             return MapValue(tuple((to_value(domains, key, k), to_value(domains, item, x)) for k, x in pairs))
+        case ty.Set(ty.Entry(key=key, value=item) as entry):
+            entries = (
+                (to_value(domains, key, k), to_value(domains, item, x)) for k, x in _in_order(domains, entry, value)
+            )
+            return MapValue(tuple(entries), sparse=not entry.complete)
         case ty.Set(item):
             return SetValue(tuple(to_value(domains, item, x) for x in _in_order(domains, item, value)))
         case ty.Seq(_, item):
@@ -119,6 +124,8 @@ def _from_collection(domains: Domains, type_: ty.Type, shown: ShownValue) -> Val
             if set(given) != set(keys) or len(entries) != len(keys):
                 raise ValueError(f"not a value of {ty.show(type_)}: some keys are missing or given twice")
             return tuple(given[k] for k in keys)
+        case ty.Set(ty.Entry(key=key, value=item)), MapValue(entries):
+            return frozenset((from_value(domains, key, k), from_value(domains, item, x)) for k, x in entries)
         case ty.Set(item), SetValue(items):
             return frozenset(from_value(domains, item, x) for x in items)
         case ty.Seq(_, item), SeqValue(items):

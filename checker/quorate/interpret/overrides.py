@@ -13,6 +13,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.elaborate.instances import LIMITS
 from quorate.language.element_names import position, prefixes
+from quorate.language.load import setting
 from quorate.source import Diagnostic, SpecError, did_you_mean
 
 _T = TypeVar("_T")
@@ -52,7 +53,7 @@ class _Reader:
     spec: ir.Spec
     sizes: dict[str, int] = field(default_factory=dict)
     quorums: dict[str, ir.Majorities | ir.OfSize | ir.Listed] = field(default_factory=dict)
-    constants: dict[str, ir.Expr] = field(default_factory=dict)
+    constants: dict[str, ir.Expr | ir.Entries | ir.OfSize] = field(default_factory=dict)
     limits: dict[str, int] = field(default_factory=dict)
     problems: list[Diagnostic] = field(default_factory=list)
 
@@ -93,11 +94,22 @@ class _Reader:
             self.quorums[name] = ir.OfSize(ir.Const(type=ty.Int(), span=self.spec.span, value=size))
 
     def _constant(self, constant: ir.ConstantDecl, text: str) -> None:
+        if any(isinstance(part, ty.Map | ty.Set | ty.Record) for part in ty.types_in(constant.type)):
+            self._compound(constant.name, text)
+            return
         value = self._value(constant, constant.type, text)
         if value is None:
             self._wrong(constant.name, text, self._wanted(constant.type))
         else:
             self.constants[constant.name] = value
+
+    def _compound(self, name: str, text: str) -> None:
+        try:
+            self.constants[name] = setting(self.spec, name, text)
+        except SpecError as error:
+            first = error.diagnostics[0]
+            hint = first.hint or "write it as in an instance, such as `{a0, a1}` or `[a0 -> 1, a1 -> 2]`"
+            self.problems.append(Diagnostic("Q0503", f"`{name}` cannot be set to `{text}`: {first.message}", hint=hint))
 
     def _value(self, constant: ir.ConstantDecl, type_: ty.Type, text: str) -> ir.Expr | None:
         """The text as a constant expression of the type, or None if it is not a value of the type."""

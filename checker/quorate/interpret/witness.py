@@ -60,7 +60,7 @@ def _why_no_abstract_step(reasons: _Reasons, refinement: ir.Refinement) -> tuple
 
 def _changes(name: str, before: ShownValue, after: ShownValue) -> Iterator[Clause]:
     """The change of a variable, or of each entry of a map."""
-    if isinstance(before, MapValue) and isinstance(after, MapValue):
+    if isinstance(before, MapValue) and isinstance(after, MapValue) and not before.sparse:
         for (key, old), (_, new) in zip(before.entries, after.entries, strict=True):
             yield from _changes(f"{name}[{show(key)}]", old, new)
     elif before != after:

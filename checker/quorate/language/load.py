@@ -4,17 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from functools import cached_property
 from pathlib import Path
 from typing import Literal
 
 from quorate.language.elaborate.spec import elaborate, elaborate_expressions
 from quorate.language.expanded_size import too_large
-from quorate.language.ir import Expr, Refinement, Spec
+from quorate.language.ir import Entries, Expr, OfSize, Refinement, Spec
 from quorate.language.lint import warnings
 from quorate.language.name_uses import NameUses
 from quorate.language.refinement.abstract_specs import abstract_specs, not_inherited
+from quorate.language.sparse_maps.selection import about, has_sparse_maps, with_sparse_maps
 from quorate.language.syntax.compose import Reader, compose
-from quorate.language.syntax.parser import parse_expression, read_source
+from quorate.language.syntax.parser import parse, parse_expression, read_source
 from quorate.language.syntax.tree import File
 from quorate.language.syntax.two_readings import two_readings
 from quorate.language.types import Type
@@ -24,10 +26,15 @@ from quorate.support.frozen import frozen
 
 @frozen
 class Loaded:
-    """A spec without errors, and the warnings about it."""
+    """A spec without errors, and the warnings about it. In the spec as it is `written`, every map is total."""
 
-    spec: Spec
+    written: Spec
     warnings: tuple[Diagnostic, ...]
+
+    @cached_property
+    def spec(self) -> Spec:
+        """The spec for exploration, with sparse maps."""
+        return with_sparse_maps(self.written)
 
     @property
     def sources(self) -> tuple[Source, ...]:
@@ -62,7 +69,7 @@ def load_composed(
     """
     path = (*refining, file.source)
     abstracts, unloaded = abstract_specs(
-        file, path, read, lambda source: load_composed(*compose(source, read), "declared", None, read, path).spec
+        file, path, read, lambda source: load_composed(*compose(source, read), "declared", None, read, path).written
     )
     syntax_errors = [each for each in problems if each.severity is Severity.ERROR]
     spec, errors = elaborate(file, network, uses, abstracts)
@@ -77,15 +84,35 @@ def load_composed(
 
 def reload(spec: Spec, network: Literal["declared", "set"], text: str | None = None) -> Spec:
     """Loads a spec again from its sources, with another `network` or another text."""
+    return reloaded(spec, network, text).spec
+
+
+def reloaded(spec: Spec, network: Literal["declared", "set"], text: str | None = None) -> Loaded:
+    """Like `reload`, with the spec as it is written."""
     texts = {source.name: source for source in spec.bases}
     source = spec.source if text is None else Source(spec.source.name, text)
-    return load_source(source, network, texts.__getitem__).spec
+    return load_source(source, network, texts.__getitem__)
+
+
+def as_written(spec: Spec) -> Spec:
+    """A loaded spec with total maps in place of its sparse ones."""
+    return reloaded(spec, "declared").written if has_sparse_maps(spec) else spec
+
+
+def setting(spec: Spec, name: str, text: str) -> Expr | Entries | OfSize:
+    """The value that the line `name = text` of an instance gives to a constant. Raises SpecError."""
+    read = {source.name: source for source in spec.bases}.__getitem__
+    unused = "_".join(["set", *(each.name for each in spec.instances)])
+    own, problems = parse(Source("--set", f"spec Setting\ninstance {unused}\n    {name} = {' '.join(text.split())}\n"))
+    file, _ = compose(spec.source, read)
+    loaded = load_composed(replace(file, items=(*file.items, *own.items)), problems, "declared", read=read)
+    return dict(loaded.written.instances[-1].constants)[name]
 
 
 def abstract_of(spec: Spec, refinement: Refinement) -> Spec:
     """The abstract spec of a refinement, from the sources that the spec was loaded with."""
     texts = {source.name: source for source in spec.bases}
-    return load_source(refinement.abstract, read=texts.__getitem__).spec
+    return load_source(refinement.abstract, read=texts.__getitem__).written
 
 
 def expressions_about(spec: Spec, sizes: Mapping[str, int]) -> Callable[[str | Source, Type | None], Expr]:
@@ -98,7 +125,8 @@ def expressions_about(spec: Spec, sizes: Mapping[str, int]) -> Callable[[str | S
     elaborated = elaborate_expressions(file, sizes)
 
     def read(text: str | Source, wanted: Type | None) -> Expr:
-        return elaborated(parse_expression(Source("expression", text) if isinstance(text, str) else text), wanted)
+        tree = parse_expression(Source("expression", text) if isinstance(text, str) else text)
+        return about(spec, elaborated(tree, wanted))
 
     return read
 

@@ -53,7 +53,7 @@ def _change(name: str, texts: tuple[tuple[str, str], ...]) -> Diagnostic | None:
             notes = tuple((each.message, each.span) for each in error.diagnostics[:1] if each.span is not None)
             message = "the spec is incomplete without its private proof"
             return Diagnostic("Q0221", message, start, "move what it needs above `private proof`", notes)
-    changes = list(differences(_with_own_proof(load_source(source, read=read).spec, start), public))
+    changes = list(differences(_with_own_proof(load_source(source, read=read).written, start), public))
     below = ((what, span) for what, spans in changes for span in spans if _is_below(span, start))
     for what, span in (*below, *((what, start) for what, _ in changes)):
         notes = () if span is start else (("the proof begins here", start),)
@@ -99,4 +99,4 @@ def _bases(file: s.File, read: Reader) -> list[s.File]:
 
 def _loaded(files: list[s.File], read: Reader) -> ir.Spec:
     whole, problems = combine([(file, ()) for file in files])
-    return load_composed(without_proof(whole), problems, "declared", read=read).spec
+    return load_composed(without_proof(whole), problems, "declared", read=read).written

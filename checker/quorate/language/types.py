@@ -6,11 +6,13 @@ The classes are defined in `ir`, because the bounds of a `Range` are expressions
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import assert_never
 
 from quorate.language.ir import (
     Bag,
     Bool,
+    Entry,
     Enum,
     Int,
     Map,
@@ -30,9 +32,9 @@ from quorate.language.ir import (
 )
 
 __all__ = [
-    "CASE", "Bag", "Bool", "Enum", "Int", "Map", "Message", "Option", "Order", "Queue", "Quorum", "Range", "Record",
-    "Seq", "Set", "Sort", "Type", "case_layouts", "component_types", "erased", "fields", "is_ordered", "show",
-    "types_in", "union",
+    "CASE", "Bag", "Bool", "Entry", "Enum", "Int", "Map", "Message", "Option", "Order", "Queue", "Quorum", "Range",
+    "Record", "Seq", "Set", "Sort", "Type", "case_layouts", "component_types", "erased", "fields", "is_flat",
+    "is_ordered", "show", "types_in", "union",
 ]  # fmt: skip
 
 CASE = "case"
@@ -41,6 +43,8 @@ CASE = "case"
 
 def fields(spec: Spec, type_: Record | Message) -> tuple[tuple[str, Type], ...]:
     """The fields of a record, or the layout of a message."""
+    if isinstance(type_, Entry):
+        return type_.fields
     if isinstance(type_, Record):
         return next(r.fields for r in spec.records if r.name == type_.name)
     return next(m.layout for m in spec.messages if m.name == type_.name)
@@ -48,7 +52,7 @@ def fields(spec: Spec, type_: Record | Message) -> tuple[tuple[str, Type], ...]:
 
 def union(spec: Spec, type_: Type) -> UnionDecl | None:
     """The declaration of the type, if it is an enum with fields."""
-    found = next(r for r in spec.records if r.name == type_.name) if isinstance(type_, Record) else None
+    found = next(r for r in spec.records if r.name == type_.name) if type(type_) is Record else None
     return found if isinstance(found, UnionDecl) else None
 
 
@@ -67,7 +71,7 @@ def component_types(type_: Type, spec: Spec | None = None) -> tuple[Type, ...]:
             return ()
         case Option(item) | Set(item) | Bag(item):
             return (item,)
-        case Map(first, second) | Seq(first, second):
+        case Map(first, second) | Seq(first, second) | Entry(key=first, value=second):
             return first, second
         case Record() | Message():
             return () if spec is None else tuple(field for _, field in fields(spec, type_))
@@ -82,6 +86,11 @@ def types_in(type_: Type, spec: Spec | None = None) -> Iterator[Type]:
     yield type_
     for component in component_types(type_, spec):
         yield from types_in(component, spec)
+
+
+def is_flat(type_: Type, spec: Spec) -> bool:
+    """Whether the type contains no collection and no enum with fields."""
+    return not any(isinstance(part, Set | Seq | Map) or union(spec, part) for part in types_in(type_, spec))
 
 
 def is_ordered(type_: Type) -> bool:
@@ -109,6 +118,8 @@ def erased(type_: Type) -> Type:
             return Option(erased(item))
         case Map(key, value):
             return Map(key, erased(value))
+        case Entry():
+            return replace(type_, value=erased(type_.value))
         case Set(item):
             return Set(erased(item))
         case Seq(index, item):
@@ -134,7 +145,7 @@ def show(type_: Type) -> str:
             return name
         case Option(item):
             return f"{show(item)}?"
-        case Map(key, value):
+        case Map(key, value) | Set(Entry(key=key, value=value)):
             return f"Map[{show(key)}, {show(value)}]"
         case Set(item):
             return f"Set[{show(item)}]"

@@ -186,4 +186,4 @@ def index_of(sources: tuple[Source, ...], needed: tuple[Source, ...]) -> Index:
         loaded = load_composed(*combine(results[::-1]), "declared", uses, partial(_among, needed))
     except SpecError as error:
         return Index(files, error.diagnostics, None, uses, needed)
-    return Index(files, loaded.warnings, loaded.spec, uses, needed)
+    return Index(files, loaded.warnings, loaded.written, uses, needed)

@@ -179,7 +179,7 @@ def _closest(
 def _same(value: ShownValue, saved: object) -> bool:
     """Whether a value is the saved one. A map can have other keys, if the instance has another size."""
     match value, saved:
-        case MapValue(entries), {"#map": list(pairs)}:
+        case MapValue(entries, sparse=False), {"#map": list(pairs)}:
             known = {repr(pair[0]): pair[1] for pair in pairs if isinstance(pair, list) and len(pair) == 2}
             return all(_same(item, known[key]) for at, item in entries if (key := repr(value_to_itf(at))) in known)
         case _:

@@ -39,9 +39,10 @@ class SeqValue:
 
 @frozen
 class MapValue:
-    """A total map, its entries in the order of the key type."""
+    """A map, its entries in the order of the key type. If it is `sparse`, those with the default value are left out."""
 
     entries: tuple[tuple[ShownValue, ShownValue], ...]
+    sparse: bool = False
 
 
 # Elements of sorts and enumerators are their names; elements of orders are plain integers; none is None.
@@ -84,8 +85,9 @@ def value_to_json(value: ShownValue) -> Any:
             return {"bag": [[value_to_json(v), n] for v, n in items]}
         case SeqValue(items, first):
             return {"seq": [value_to_json(v) for v in items], "first": first}
-        case MapValue(entries):
-            return {"map": [[value_to_json(k), value_to_json(v)] for k, v in entries]}
+        case MapValue(entries, sparse):
+            pairs = [[value_to_json(k), value_to_json(v)] for k, v in entries]
+            return {"map": pairs, "sparse": True} if sparse else {"map": pairs}
         case _:
             assert_never(value)
 
@@ -104,6 +106,6 @@ def value_from_json(data: Any) -> ShownValue:
         case {"seq": list(items), "first": int(first)}:
             return SeqValue(tuple(map(value_from_json, items)), first)
         case {"map": list(entries)}:
-            return MapValue(tuple((value_from_json(k), value_from_json(v)) for k, v in entries))
+            return MapValue(tuple((value_from_json(k), value_from_json(v)) for k, v in entries), "sparse" in data)
         case _:
             raise ValueError(f"not a value: {data!r}")

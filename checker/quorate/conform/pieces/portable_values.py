@@ -46,6 +46,8 @@ class _Conversion:
                 return self.value(item, value)
             case ty.Sort(name) | ty.Order(name) if name in self._growing:
                 return self._element(type_, value)
+            case ty.Entry(key=key, value=item):
+                return self.record([self.value(key, value[0]), self.value(item, value[1])])
             case ty.Record(name):
                 return self.record([self.value(t, x) for (_, t), x in zip(self._fields[name], value, strict=True)])
             case ty.Message(name):

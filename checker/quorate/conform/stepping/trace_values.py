@@ -142,6 +142,8 @@ class ValueReader:
                 return self._in_range(type_, _integer(raw, type_))
             case ty.Enum(name):
                 return self._enumerator(name, raw)
+            case ty.Set(ty.Entry() as entry):
+                return self._entries(entry, [] if raw == {} else _of(raw, list, type_))
             case ty.Set(item):
                 return frozenset([self.value(item, each) for each in _of(raw, list, type_)])
             case ty.Quorum(name):
@@ -252,6 +254,19 @@ class ValueReader:
             values[self.place_of(key, place)] = value
         return tuple(values)
 
+    def _entries(self, entry: ty.Entry, raw: list[Json]) -> Value:
+        """A sparse map, from objects with a `key` and a `value`."""
+        self._fields.setdefault(entry, entry.fields)
+        given = dict(self._record(entry, each) for each in raw)
+        if self.domains is None:
+            return frozenset()
+        if len(given) < len(raw):
+            raise InvalidValue(f"{_shown(raw)} has two values for one key")
+        if not entry.complete:
+            return frozenset(each for each in given.items() if each[1] != self.blank(entry.value))
+        keys = self.domains.values(entry.key, self.spec.span)
+        return frozenset((key, given[key] if key in given else self.blank(entry.value)) for key in keys)
+
     def blank(self, type_: ty.Type) -> Value:
         """The same as the function `blank`, with the domains of the trace."""
         if type_ not in self._blank:
@@ -277,6 +292,8 @@ def blank(domains: Domains, type_: ty.Type) -> Value:
             return 0
         case ty.Option():
             return None
+        case ty.Set(ty.Entry(key=key, value=item, complete=True)):
+            return frozenset((each, blank(domains, item)) for each in domains.values(key, domains.spec.span))
         case ty.Set():
             return frozenset()
         case ty.Seq():

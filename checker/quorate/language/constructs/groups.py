@@ -17,6 +17,7 @@ TYPES = (
     | named((ir.Sort, ir.Order, ir.Quorum, ir.Enum, ir.Record), "name")
     | named((ir.Option, ir.Set), "item")
     | named(ir.Map, "key value")
+    | named(ir.Entry, "name key value complete")
     | named(ir.Seq, "index item")
 )
 
@@ -51,7 +52,7 @@ PARTIAL = (
 """Like `TOTAL`, but undefined for some operands. Only `Next` and those that make a sequence can disable a step."""
 
 CONTROL = (
-    named(ir.Binder, "name uid type domain")
+    named(ir.Binder, "name uid type domain sparse")
     | named(ir.Local, "name uid")
     | named(ir.Read, "name")
     | named(ir.Old, "operand")

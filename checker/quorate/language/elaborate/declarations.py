@@ -17,7 +17,7 @@ from quorate.language.elaborate.every_step import is_after_any
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
-from quorate.language.elaborate.type_trees import expanded, named_type, storable, type_of, well_formed
+from quorate.language.elaborate.type_trees import expanded, named_type, storable, type_of
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
 from quorate.source import Span
@@ -196,19 +196,6 @@ class Declarations:
             except Failed:
                 self._break(union.name)
         self._recursive_records()
-        for union in unions:
-            for _, type_ in self._known_fields(union.name):
-                with self.symbols.report.recovering():
-                    well_formed(self.symbols, type_, union.span)
-        for item in items:  # after the fields of all records, which can be keys
-            for parameter, (_, type_) in zip(item.fields, self._known_fields(item.name), strict=False):
-                with self.symbols.report.recovering():
-                    well_formed(self.symbols, type_, parameter.type.span)
-        constants = {decl.name: decl for decl in self.constants}
-        for constant in self._of(s.ConstantItem):
-            if constant.name.text in constants:
-                with self.symbols.report.recovering():
-                    well_formed(self.symbols, constants[constant.name.text].type, constant.type.span)
 
     def _union(self, item: s.EnumItem) -> ir.UnionDecl:
         """The record for an enum with fields. Cases share a field if they have the same name for it."""

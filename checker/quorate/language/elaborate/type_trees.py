@@ -19,7 +19,7 @@ BUILTIN_TYPES: dict[str, t.Type] = {"Bool": t.Bool(), "Int": t.Int()}
 def type_of(ex: Expressions, tree: s.TypeTree, scope: Scope | None = None) -> t.Type:
     """The type that a type tree denotes. `scope` has the bound names, which the bounds of ranges cannot use."""
     type_ = _resolve(ex, tree, scope or Scope())
-    well_formed(ex.symbols, type_, tree.span)
+    _check_keys(ex.symbols, type_, tree.span)
     return type_
 
 
@@ -100,29 +100,12 @@ def _numbers(symbols: Symbols, index: t.Type) -> bool:
             return False
 
 
-def well_formed(symbols: Symbols, type_: t.Type, span: Span) -> None:
-    """Report maps whose keys cannot be enumerated. Records are checked as far as their fields are known."""
-    for part in t.types_in(type_):
-        if isinstance(part, t.Map) and not _is_key(symbols, part.key):
-            hint = "use a sort, order, quorum, enum without fields, `Bool` or range, or a record or option of these"
-            symbols.report.error("Q0311", f"`{t.show(part.key)}` cannot be the key type of a map", span, hint)
-
-
-def _is_key(symbols: Symbols, type_: t.Type) -> bool:
-    match type_:
-        case t.Bool() | t.Range() | t.Sort() | t.Order() | t.Quorum() | t.Enum():
-            return True
-        case t.Option(item):
-            return _is_key(symbols, item)
-        case t.Record(name) if isinstance(symbols.records.get(name), ir.UnionDecl):
-            return False
-        case t.Record(name):
-            fields = symbols.records[name].fields if name in symbols.records else ()
-            return all(_is_key(symbols, item) for _, item in fields)
-        case t.Int() | t.Message() | t.Map() | t.Set() | t.Seq() | t.Bag() | t.Queue():
-            return False
-        case _:
-            assert_never(type_)
+def _check_keys(symbols: Symbols, type_: t.Type, span: Span) -> None:
+    """Report maps whose keys contain unbounded integers or messages. The fields of records cannot have these."""
+    for key in (part.key for part in t.types_in(type_) if isinstance(part, t.Map)):
+        if any(isinstance(part, t.Int | t.Message) for part in t.types_in(key)):
+            hint = "use a range instead of `Int`, and a record or an enum instead of a message"
+            symbols.report.error("Q0311", f"`{t.show(key)}` cannot be the key type of a map", span, hint)
 
 
 def storable(report: Diagnostics, type_: t.Type, span: Span, what: str) -> None:

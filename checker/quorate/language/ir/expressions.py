@@ -66,6 +66,23 @@ class Record:
 
 
 @frozen
+class Entry(Record):
+    """A key with its value: a record without a declaration. A set of entries is a map (`language.sparse_maps`).
+
+    The set has no entries with the default value, unless it is `complete`: then it has one for each key.
+    """
+
+    name: str = "map entry"
+    key: Type = field(kw_only=True)
+    value: Type = field(kw_only=True)
+    complete: bool = field(kw_only=True)
+
+    @property
+    def fields(self) -> tuple[tuple[str, Type], ...]:
+        return ("key", self.key), ("value", self.value)
+
+
+@frozen
 class Message:
     """A message of one kind: its declared fields, then `from` and `to` where the kind has them."""
 
@@ -137,6 +154,7 @@ class Binder:
     """A name bound by a parameter, quantifier, comprehension, let or pick; `uid` is unique in the spec.
 
     `domain` is a set, a quorum, or None for all values of `type`. It may use earlier binders.
+    `sparse`: the name is the key of a map that has the default value at most keys. This affects only how it is stored.
     """
 
     name: str
@@ -144,6 +162,7 @@ class Binder:
     type: Type
     domain: Expr | None
     span: Span = field(compare=False, repr=False)
+    sparse: bool = field(default=False, compare=False, repr=False)
 
 
 @frozen

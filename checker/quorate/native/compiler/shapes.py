@@ -296,7 +296,8 @@ class Shapes:
             case ty.Record() | ty.Message():
                 fields, union = self.domains.fields(type_), ty.union(self.domains.spec, type_)
                 cases = ty.case_layouts(union) if union else ()
-                return Tuple(type_, tuple((name, self.of(item)) for name, item in fields), cases)
+                named = ty.Record(type_.name) if isinstance(type_, ty.Entry) else type_  # without its ranges
+                return Tuple(named, tuple((name, self.of(item)) for name, item in fields), cases)
             case ty.Map(key, value):
                 return Mapping(self.of(key), self.of(value))
             case ty.Set(item):

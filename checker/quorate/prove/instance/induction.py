@@ -23,7 +23,7 @@ from quorate.interpret.witness import why_false
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.history import HistoryErrors
-from quorate.language.load import reload
+from quorate.language.load import reloaded
 from quorate.language.specialise import for_instance
 from quorate.language.traverse import subterms
 from quorate.prove.instance.queries import RunQuery, Says, Statement
@@ -109,7 +109,7 @@ def prove_instance(
                         tests.append(validate_run(unrolling))
         if _all_hold(found):
             if spec.network is not None and spec.network.abstract:
-                validate_network(reload(spec, "declared"), spec)
+                validate_network(reloaded(spec, "declared").written, spec)
             accepted = accept_instance(interpreter.spec, worlds, k, unrolling.paths, proved)
     except STOPS as stop:
         cut = cause_of(stop)

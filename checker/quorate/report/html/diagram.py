@@ -183,7 +183,7 @@ def _processes(trace: Trace) -> tuple[str, tuple[str, ...]]:
     best: tuple[int, str, tuple[str, ...]] = (0, "", ())
     for i, variable in enumerate(trace.variables):
         value = trace.states[0][i]
-        if variable.network or variable.ghost or not isinstance(value, MapValue):
+        if variable.network or variable.ghost or not isinstance(value, MapValue) or value.sparse:
             continue
         keys = tuple(show(key) for key, _ in value.entries)
         firsts = [step.arguments[0] for step in trace.steps if step.arguments]

@@ -309,7 +309,7 @@ def _mentioned(trace: Trace, clauses: tuple[Clause, ...]) -> Iterator[RelevantFa
         if variable.network or variable.short_name not in words:
             continue
         last = trace.states[-1][i]
-        if not isinstance(last, MapValue):
+        if not isinstance(last, MapValue) or last.sparse:
             yield RelevantFact(printable(variable.full_name), printable(brief(last)), _since(trace, i, None), i)
             continue
         for key, value in last.entries:

@@ -24,6 +24,8 @@ def changes(before: ShownValue, after: ShownValue, arrow: str = "→") -> list[C
     match before, after:
         case MapValue(old), MapValue(new) if [k for k, _ in old] == [k for k, _ in new]:
             return _entries(old, new, arrow)
+        case MapValue(old, sparse=True), MapValue(new):
+            return _sparse_entries(dict(old), dict(new), arrow)
         case RecordValue(), RecordValue() if _is_long(before, after) and before.name == after.name:
             pairs = zip(before.fields, after.fields, strict=True)
             return [
@@ -54,6 +56,8 @@ def brief(value: ShownValue) -> str:
             return "{" + ", ".join(brief(v) + (f" x{n}" if n > 1 else "") for v, n in items) + "}"
         case SeqValue(items):
             return "[" + ", ".join(map(brief, items)) + "]"
+        case MapValue(entries, sparse=True):
+            return "[" + ", ".join(f"{brief(k)}: {brief(v)}" for k, v in entries) + "]"
         case MapValue(entries):
             return _brief_map(entries)
         case _:
@@ -94,6 +98,16 @@ def _entries(
             alike.setdefault(found, []).append(brief(key))
     return [
         Change(f"[{', '.join(keys)}]{change.path}", change.text) for found, keys in alike.items() for change in found
+    ]
+
+
+def _sparse_entries(old: dict[ShownValue, ShownValue], new: dict[ShownValue, ShownValue], arrow: str) -> list[Change]:
+    """Entries that were added, changed and removed."""
+    both = [key for key in old if key in new]
+    return [
+        *(Change("", f"+ {brief(key)}: {brief(value)}") for key, value in new.items() if key not in old),
+        *_entries(tuple((key, old[key]) for key in both), tuple((key, new[key]) for key in both), arrow),
+        *(Change("", f"- {brief(key)}: {brief(value)}") for key, value in old.items() if key not in new),
     ]
 
 

@@ -71,7 +71,7 @@ def tables(trace: Trace) -> tuple[Table, ...]:
         value = trace.states[0][i]
         if variable.network:
             networks.append(i)
-        elif isinstance(value, MapValue) and value.entries:
+        elif isinstance(value, MapValue) and value.entries and not value.sparse:
             keys = tuple(show(key) for key, _ in value.entries)
             groups.setdefault((variable.role or "", *keys), []).append(i)
             titles[(variable.role or "", *keys)] = variable.role or ""

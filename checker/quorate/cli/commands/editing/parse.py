@@ -32,10 +32,10 @@ def command(files: tuple[str, ...], json_target: str | None, color: Literal["aut
             "format": "quorate.outline",
             "version": 1,
             "exit_code": code,
-            "specs": [{"file": path, **outline_to_json(loaded.spec)} for path, loaded in found.loaded],
+            "specs": [{"file": path, **outline_to_json(loaded.written)} for path, loaded in found.loaded],
             "diagnostics": [diagnostic_to_json(d) for d in found.errors],
         }
         save_document(data, json_target, console)
     if json_target != "-" and found.loaded:
-        console.out("\n\n".join(outline_text(loaded.spec, console.look) for _, loaded in found.loaded))
+        console.out("\n\n".join(outline_text(loaded.written, console.look) for _, loaded in found.loaded))
     return code

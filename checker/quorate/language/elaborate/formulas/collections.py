@@ -9,7 +9,7 @@ from typing import NoReturn, TypeAlias
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import NeedsType, Scope
-from quorate.language.elaborate.formulas import operators
+from quorate.language.elaborate.formulas import maps, operators
 from quorate.language.elaborate.formulas.binders import bind_all, bind_one, local
 from quorate.language.elaborate.formulas.coercions import brief, lifted, plain, value_of
 from quorate.language.elaborate.formulas.copies import after
@@ -102,11 +102,15 @@ def map_image(
 ) -> ir.Expr:
     """`[k in K -> e]`"""
     binder, inner = bind_one(ex, binding, scope, "`[k in K -> …]` binds one name")
-    if binder.domain is not None:
-        hint = "write the type of the keys; for the other keys, give a value with `if … then … else …`"
-        ex.report.error("Q0306", "a map must have a value for every key of the type", binding.domain.span, hint)
     context = plain(wanted)
     body = item_of(ex, value, inner, context.value if isinstance(context, t.Map) else None)
+    match binder, context:
+        case ir.Binder(type=t.Range(low, high), domain=None), t.Map(t.Range() as keys, t.Option()) if (
+            keys != binder.type
+        ):
+            binder = replace(binder, domain=ir.Interval(low, high, type=t.Set(t.Int()), span=binding.domain.span))
+    if binder.domain is not None:
+        return maps.over_set(ex, binder, body, context, span)
     return ir.MapOf(type=t.Map(binder.type, body.type), span=span, binder=binder, body=body)
 
 
@@ -117,6 +121,8 @@ def display(ex: Expressions, tree: s.SetDisplay | s.SeqDisplay, scope: Scope, wa
             return ir.SeqLiteral(type=wanted, span=span, items=ex.checks([(i, item) for i in items], scope))
         case s.SetDisplay(span, items), t.Set(item):
             return ir.SetLiteral(type=wanted, span=span, items=ex.checks([(i, item) for i in items], scope))
+        case s.SeqDisplay(span, ()), t.Map():
+            return maps.empty(ex, wanted, span)
         case s.SeqDisplay(span, items), _:
             raise NeedsType("[…]" if items else "[]", span)
         case s.SetDisplay(span, items), _:
@@ -225,6 +231,23 @@ def _subsets(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> 
     return ir.Subsets(operand, type=t.Set(operand.type), span=use.span)
 
 
+def _keys(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+    return maps.keys(ex, ex.value(use.arguments[0], scope), use.span)
+
+
+def _merge(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+    left, right = use.arguments
+    return maps.merged(ex, *operators.pair(ex, left, right, ex.doubled(scope, use.span), plain(wanted)), use.span)
+
+
+def _updated(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
+    whole = ex.infer(use.arguments[0], scope, plain(wanted))
+    if not isinstance(whole.type, t.Map | t.Seq):
+        not_indexable(ex, whole.type, whole.span)
+    key, value = ex.checks([*zip(use.arguments[1:], t.component_types(whole.type), strict=True)], scope)
+    return ir.WithAt(whole, key, value, type=whole.type, span=use.span)
+
+
 def _old(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     if not scope.old:
         hint = "use `old(…)` only in `step` properties and `after` blocks; for a definition `d`, write `old(d)` there"
@@ -262,5 +285,8 @@ DEFAULT_FUNCTIONS: dict[str, Function] = {
     "head": (_head, ("sequence",)),
     "tail": (_tail, ("sequence",)),
     "subsets": (_subsets, ("set",)),
+    "keys": (_keys, ("map",)),
+    "merge": (_merge, ("map", "other")),
+    "updated": (_updated, ("map", "key", "value")),
 }
 """The built-in functions that a spec can replace with its own."""

@@ -12,6 +12,7 @@ from quorate.interpret.instance import Instance
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.language.protection import Protection
+from quorate.language.traverse import everything
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.values import Lowered, lookup
@@ -57,6 +58,8 @@ class Encoding:
                 return sh.Optional(self.least_shape(item))
             case ty.Map(key, value):
                 return sh.Mapping(self.shapes.of(key), self.least_shape(value))
+            case ty.Entry(name):
+                return sh.Tuple(ty.Record(name), tuple((part, self.least_shape(of)) for part, of in type_.fields))
             case ty.Set(item):
                 return self.shapes.set_of(self.least_shape(item))
             case ty.Seq(index, item):
@@ -130,6 +133,9 @@ def encoding_of(instance: Instance, room: int) -> Encoding:
     domains = instance.worlds[0].domains
     if any(world.domains is not domains for world in instance.worlds):
         raise sh.Unsupported("the ranges of integers depend on a constant that the instance leaves open")
+    for part in everything(instance.spec):
+        if type(part) is ty.Map and not ty.is_flat(part.key, instance.spec):  # not every code is a key
+            raise sh.Unsupported(f"a `{ty.show(part)}` is a constant, or takes every value of its type")
     shapes = sh.Shapes(domains, room)
     placed = [(v.name, shapes.of(v.type)) for v in instance.spec.variables]
     if len(instance.worlds) > 1:

@@ -103,7 +103,7 @@ class ExpressionLowering(Lowering):
             case ir.FieldOf(operand=operand, field=field):
                 return self.value(operand).field(field)
             case ir.Construct(type=type_, fields=fields):
-                shape = self.encoding.shapes.of(type_)
+                shape = self.encoding.least_shape(type_)
                 assert isinstance(shape, sh.Tuple)
                 return _record(shape, [self.value(field) for field in fields])
             case ir.WithField(operand=operand, field=field, value=new):

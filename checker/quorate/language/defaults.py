@@ -1,0 +1,59 @@
+"""The default value of a type, which a map has outside of its `keys`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.source import Span
+
+
+def has_default(type_: t.Type, orders: Iterable[ir.OrderDecl]) -> bool:
+    """Whether the type has a default in every instance. A range must start with a number that is at most 0."""
+    match type_:
+        case t.Bool() | t.Int() | t.Option() | t.Set() | t.Seq():
+            return True
+        case t.Range(low, high):
+            return (is_default(low) or _is_negative(low)) and not _is_negative(high)
+        case t.Order(name):
+            return any(order.name == name and order.from_zero for order in orders)
+        case t.Map(_, value):
+            return has_default(value, orders)
+        case _:
+            return False
+
+
+def _is_negative(bound: ir.Expr) -> bool:
+    match bound:
+        case ir.Binary("-", ir.Const(0), ir.Const()):
+            return True
+        case _:
+            return False
+
+
+def default(type_: t.Type, uids: Iterator[int], span: Span) -> ir.Expr:
+    """`false`, 0, `zero`, `none` or an empty collection, for a type that has a default."""
+    match type_ := t.erased(type_):
+        case t.Option():
+            return ir.NoneValue(type=type_, span=span)
+        case t.Set():
+            return ir.SetLiteral((), type=type_, span=span)
+        case t.Seq():
+            return ir.SeqLiteral((), type=type_, span=span)
+        case t.Map(key, value):
+            binder = ir.Binder("key", next(uids), key, None, span, sparse=True)
+            return ir.MapOf(binder, default(value, uids, span), type=type_, span=span)
+        case _:
+            return ir.Const(False if type_ == t.Bool() else 0, type=type_, span=span)
+
+
+def is_default(expr: ir.Expr) -> bool:
+    """Whether the expression is a literal for the default of its type, which must have one."""
+    match expr:
+        case ir.Const(0) | ir.NoneValue() | ir.SetLiteral(()) | ir.SeqLiteral(()):
+            return True
+        case ir.MapOf(_, body):
+            return is_default(body)
+        case _:
+            return False

@@ -1,0 +1,156 @@
+"""Replaces maps by sets of entries in the types and expressions of a spec.
+
+A comprehension over the key type goes only through *candidates*: a set outside of which it has the default value, or
+its condition is false. Without such a set, it goes through all keys.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import fields, is_dataclass, replace
+from functools import partial, reduce
+from typing import Any, TypeVar, cast
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.defaults import is_default
+from quorate.language.ir import build
+from quorate.language.ranges import within
+from quorate.language.sparse_maps.operations import Operations
+from quorate.language.traverse import free, freshened
+from quorate.source import Source, Span
+
+_T = TypeVar("_T")
+
+
+class Rewriting:
+    """`stored` has the erased types of the maps to replace, each with whether it is `Entry.complete`."""
+
+    def __init__(self, spec: ir.Spec, stored: Mapping[t.Type, bool], uids: Iterator[int]) -> None:
+        self._stored, self._uids = stored, uids
+        self.operations = Operations(uids)
+        self._spec = replace(spec, records=self.of(spec.records))
+
+    def of(self, part: _T) -> _T:
+        """Any part of a spec, rewritten."""
+        return cast(_T, self._of(part))
+
+    def _of(self, part: Any) -> object:
+        if isinstance(part, tuple):
+            return tuple(map(self._of, part))
+        if isinstance(part, t.Map) and self._is_stored(part):
+            entry = t.Entry(key=self.of(part.key), value=self.of(part.value), complete=not self._is_sparse(part))
+            return t.Set(entry)
+        if isinstance(part, Span | Source | type) or not is_dataclass(part):
+            return part
+        special = self._expression(cast(ir.Expr, part)) if isinstance(part, ir.Node) else None
+        return special or replace(part, **{f.name: self._of(getattr(part, f.name)) for f in fields(part)})
+
+    def _is_stored(self, type_: t.Type) -> bool:
+        return t.erased(type_) in self._stored
+
+    def _is_sparse(self, type_: t.Type) -> bool:
+        return self._stored.get(t.erased(type_)) is False
+
+    def _expression(self, expr: ir.Expr) -> ir.Expr | None:
+        """The replacement for an operation on a stored map, or None for other expressions."""
+        of, operations, span = self.of, self.operations, expr.span
+        match expr:
+            case ir.At(whole, key) if self._is_stored(whole.type):
+                return operations.at(of(whole), of(key), span)
+            case ir.WithAt(whole, key, value) if self._is_stored(whole.type):
+                return operations.with_at(of(whole), of(key), of(value), span)
+            case ir.MapOf() if self._is_stored(expr.type):
+                return self._map(expr)
+            case ir.SetOf() if source := self._keys_of(expr):
+                return operations.keys(of(source), span)
+            case ir.Binary("in", key, keys) if source := self._keys_of(keys):
+                return operations.has(of(source), of(key), span)
+            case ir.Binary("==", ir.At(whole, key) as left, ir.At() as right) if (
+                left.span == right.span and key == right.key and self._is_sparse(whole.type)
+            ):
+                return self._checked(left)
+            case _:
+                return None
+
+    def _checked(self, lookup: ir.At) -> ir.Expr:
+        """For the generated test `m[k] == m[k]`: true, or undefined if `k` is outside of the key type."""
+        type_, span = self.of(lookup.operand.type), lookup.span
+        assert isinstance(type_, t.Set) and isinstance(type_.item, t.Entry)
+        found, missing = self.of(lookup), build.unwrapped(ir.NoneValue(type=t.Option(type_.item), span=span))
+        inside = [build.compare(found, "==", found), *self._within(self.of(lookup.key), type_.item.key)]
+        return freshened(build.any_of([build.all_of(inside), build.compare(missing, "==", missing)]), self._uids)
+
+    def _within(self, key: ir.Expr, type_: t.Type) -> tuple[ir.Expr, ...]:
+        return within(key, type_, self._spec, self._uids)
+
+    def _map(self, expr: ir.MapOf) -> ir.Expr:
+        type_, key = self.of(expr.type), self.of(expr.binder)
+        assert isinstance(type_, t.Set)
+        candidates = self._not_default(expr.body, expr.binder) if self._is_sparse(expr.type) else None
+        if candidates is not None:
+            if not candidates:
+                return build.set_of(type_, (), expr.span)
+            key = replace(key, domain=freshened(_union(candidates), self._uids))
+        return self.operations.map_of(type_, key, self.of(expr.body), expr.span)
+
+    # --- candidates
+
+    def _not_default(self, value: ir.Expr, key: ir.Binder) -> list[ir.Expr] | None:
+        """Sets of keys, outside of which the value is defined and is the default."""
+        match value:
+            case ir.If(condition, _, otherwise):
+                return _both(self._not_false(condition, key), self._not_default(otherwise, key))
+            case ir.Binary("+" | "-" | "union" | "minus" | "intersect", left, right):
+                return _both(self._not_default(left, key), self._not_default(right, key))
+            case ir.At(whole) if self._is_lookup(value, key):
+                return [self.operations.keys(self.of(whole), value.span)]
+            case _:
+                return [] if is_default(value) else None
+
+    def _not_false(self, condition: ir.Expr, key: ir.Binder) -> list[ir.Expr] | None:
+        """Sets of keys, outside of which the condition is defined and false."""
+        type_, span = t.Set(self.of(key.type)), condition.span
+        match condition:
+            case ir.Binary("in", ir.Local(uid=key.uid), items) if key.uid not in free(items):
+                return [self.of(items) if self._keys_of(items) else self._of_type(self.of(items), type_.item)]
+            case ir.Binary("==", ir.Local(uid=key.uid), item) if key.uid not in free(item):
+                return [self._of_type(build.set_of(type_, [self.of(item)], span), type_.item)]
+            case ir.Binary("!=" | ">", value, absent) if self._is_lookup(value, key) and is_default(absent):
+                return self._not_default(value, key)
+            case ir.And((first, *rest)) if rest and key.uid not in free(first):
+                found, nothing = self._not_false(build.all_of(rest), key), build.set_of(type_, (), span)
+                return found and [ir.If(self.of(first), _union(found), nothing, type=type_, span=span)]
+            case ir.And((first, *_)):
+                return self._not_false(first, key)
+            case _:
+                return None
+
+    def _of_type(self, items: ir.Expr, type_: t.Type) -> ir.Expr:
+        """The items whose integers are in the ranges of the type."""
+        each = ir.Binder("key", next(self._uids), t.erased(type_), items, items.span)
+        tests = self._within(build.use(each), type_)
+        return build.where(each, build.all_of(tests)) if tests else items
+
+    def _is_lookup(self, expr: ir.Expr, key: ir.Binder) -> bool:
+        match expr:
+            case ir.At(ir.Node(type=t.Map(key.type)) as whole, ir.Local(uid=key.uid)):
+                return self._is_sparse(whole.type) and key.uid not in free(whole)
+            case _:
+                return False
+
+    def _keys_of(self, expr: ir.Expr) -> ir.Expr | None:
+        """The sparse map `m`, if the expression is `keys(m)`."""
+        match expr:
+            case ir.SetOf((ir.Binder(domain=None) as key,), ir.Binary("!=", ir.At() as at, absent), ir.Local(uid=uid)):
+                return at.operand if uid == key.uid and self._is_lookup(at, key) and is_default(absent) else None
+            case _:
+                return None
+
+
+def _both(first: list[ir.Expr] | None, second: list[ir.Expr] | None) -> list[ir.Expr] | None:
+    return None if first is None or second is None else first + second
+
+
+def _union(sets: Sequence[ir.Expr]) -> ir.Expr:
+    return reduce(partial(build.set_operation, "union"), sets)

@@ -1,0 +1,100 @@
+"""Chooses the maps of a spec that are stored as sets of entries. The choice does not depend on the instance."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analysis import Analysis
+from quorate.language.defaults import has_default
+from quorate.language.sparse_maps.rewriting import Rewriting
+from quorate.language.traverse import bottom_up, everything, freshened, unused_uids
+
+
+def with_sparse_maps(spec: ir.Spec) -> ir.Spec:
+    """The spec with sets of entries for its maps with large keys.
+
+    Most sets of entries are not maps. So a type stays as it is if all its values are tried somewhere.
+    """
+    stored = _wanted(spec)
+    while stored:
+        rewriting = Rewriting(spec, stored, unused_uids(spec))
+        new = rewriting.of(spec)
+        new = replace(new, definitions=(*rewriting.operations.definitions.values(), *new.definitions))
+        listed = {t.erased(_as_written(part)) for type_ in set(_enumerated(new)) for part in t.types_in(type_, new)}
+        if listed.isdisjoint(stored):
+            return new
+        stored = {type_: complete for type_, complete in stored.items() if type_ not in listed}
+    return spec
+
+
+def has_sparse_maps(spec: ir.Spec) -> bool:
+    return t.Entry in map(type, everything(spec))
+
+
+def about(spec: ir.Spec, expr: ir.Expr) -> ir.Expr:
+    """An expression that is not part of the spec, for the maps as the spec stores them."""
+    entries = {part for part in everything(spec) if isinstance(part, t.Entry)}
+    if not entries:
+        return expr
+    uids = unused_uids((spec, expr))
+    rewriting = Rewriting(spec, {t.erased(_as_written(t.Set(each))): each.complete for each in entries}, uids)
+    expr = rewriting.of(freshened(expr, uids))
+    own = Analysis(replace(spec, definitions=tuple(rewriting.operations.definitions.values())))
+
+    def unfolded(part: ir.Expr) -> ir.Expr:
+        return own.unfolded(part, uids) if isinstance(part, ir.Call) and part.name in own.definitions else part
+
+    return freshened(bottom_up(expr, unfolded), uids)
+
+
+def _wanted(spec: ir.Spec) -> dict[t.Type, bool]:
+    """The erased types of the maps with large keys, each with whether it needs an entry for every key.
+
+    Plain records count as large if the spec has a map with only some of them as keys.
+    """
+    maps = {part for part in everything(spec) if type(part) is t.Map and isinstance(part.key, _COMPOUND)}
+    if not maps:
+        return {}
+    partial = {part.type for part in everything(spec) if isinstance(part, ir.Binder) and part.sparse}
+    without_default = {t.erased(each) for each in maps if not has_default(each.value, spec.orders)}
+
+    def is_complete(type_: t.Type) -> bool:
+        return type_ in without_default or (isinstance(type_, t.Map) and is_complete(type_.value))
+
+    def is_large(type_: t.Map) -> bool:
+        has_record = any(isinstance(part, t.Record) for part in t.types_in(type_.key))
+        is_partial = has_record and type_.key in partial and not is_complete(t.erased(type_))
+        return is_partial or not t.is_flat(type_.key, spec)
+
+    return {t.erased(each): is_complete(t.erased(each)) for each in maps if is_large(each)}
+
+
+_COMPOUND = (t.Record, t.Option, t.Set, t.Seq, t.Map)
+
+
+def _enumerated(spec: ir.Spec) -> Iterator[t.Type]:
+    """The types of the constants, and those of the variables and bound names that take every value."""
+    given: set[int] = set()
+    for part in everything(spec):
+        match part:
+            case ir.Let(binder) | ir.Fold(binders=(_, binder)):
+                given.add(binder.uid)
+            case ir.DefinitionDecl(parameters=names) | ir.ProcedureDecl(parameters=names) | ir.Recursive(binders=names):
+                given.update(binder.uid for binder in names)
+            case ir.Binder(domain=None) if part.uid not in given:
+                yield part.type
+            case ir.ConstantDecl() | ir.VariableDecl(initial=None):
+                yield part.type
+
+
+def _as_written(type_: t.Type) -> t.Type:
+    match type_:
+        case t.Set(t.Entry(key=key, value=value)) | t.Map(key, value):
+            return t.Map(_as_written(key), _as_written(value))
+        case t.Option(item) | t.Set(item) | t.Seq(_, item):
+            return replace(type_, item=_as_written(item))
+        case _:
+            return type_
