@@ -105,7 +105,7 @@ FAULTS = {
     ),
     "an outbox has no second copy": (
         "step of `Node.send M` is missing",
-        fault(ping("fifo", sync=" after sync"), Outbox._taken_out, "if not self.network.abstract:", "if True:"),
+        fault(ping("fifo", sync=" after sync"), Outbox._taken_out, "if not self.of(decl).abstract:", "if True:"),
     ),
     "a loss is no step": (
         "step of `lose M` is missing",

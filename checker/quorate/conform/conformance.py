@@ -22,6 +22,7 @@ from quorate.conform.stepping.foldable import Foldable
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
 from quorate.language.first_elements import ordered_sorts
+from quorate.language.peeks import peeked
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen
@@ -120,6 +121,10 @@ def _as_a_whole(job: PieceJob) -> Conformance | None:
 
 def _indivisible(job: PieceJob) -> str:
     """The reason why the trace cannot be checked in pieces; empty if it can."""
+    if job.spec.other_networks:
+        return "some messages have a network of their own"
+    if any(peeked(job.spec, action) for action in job.spec.actions):
+        return "a step reads the messages in transit"
     if job.spec.network is not None and job.spec.network.breaking:
         return "in a `breaking` network, the position of a restart depends on all later events"
     if crashes_at_restart(job.spec):

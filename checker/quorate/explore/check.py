@@ -29,7 +29,7 @@ from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
 from quorate.language.first_elements import ordered_sorts
 from quorate.language.liveness import checked_liveness, without_liveness
-from quorate.language.senders import never_lost
+from quorate.language.senders import delivery_notes
 from quorate.language.views import applied_view, hidden_variables
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict
@@ -72,7 +72,7 @@ def check(
         verdict = with_unchecked_deadlock(verdict)
     remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"
     remarks = (*remarks, *_without_symmetry(spec, question))
-    return replace(verdict, notes=(*notes(spec, decl), *never_lost(spec), *answer.notes, *remarks, *found.notes))
+    return replace(verdict, notes=(*notes(spec, decl), *delivery_notes(spec), *answer.notes, *remarks, *found.notes))
 
 
 def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:

@@ -32,7 +32,7 @@ class Comments:
         """The comments of the spec, and of its parts that the module does not declare."""
         spec = self._spec
         parts = [(role.span, _as_tla(_head(role.span))) for role in spec.roles]
-        network = [] if spec.network is None or spec.network.span is None else [spec.network.span]
+        network = [each.span for each in spec.networks if each.span is not None]
         parts += [(span, commented(span)) for span in (*network, *(each.span for each in spec.procedures))]
         if about := _as_tla(_head(spec.span)):
             yield from ("\\*", *about)

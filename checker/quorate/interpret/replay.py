@@ -182,22 +182,20 @@ class TraceWriter:
         action = self.spec.actions[taken.action]
         keeps = any(binder.name == KEEPS_CONNECTIONS and value for binder, value in taken.choices)
         breaks = (action.kind == "crash" and not keeps) or action.name == BREAK_CONNECTIONS
-        if breaks and self.spec.network is not None and self.spec.network.breaking:
-            # The queues of the node were emptied, so they contain only what it has sent on restart.
-            binder, node = taken.choices[0]
-            for variable, queues in zip(self.spec.variables, taken.state, strict=False):
-                if (
-                    variable.kind == "channels"
-                    and isinstance(variable.type, ty.Map)
-                    and variable.type.key == binder.type
-                ):
-                    yield from chain.from_iterable(queues[node])
-        else:
-            yield from self.sent(before, taken.state, consumed(action, taken))
+        received = consumed(action, taken)
+        if breaks and received is not None and self.spec.network_of(received[0]).breaking:
+            received = None
+        for i, variable in enumerate(self.spec.variables if breaks else ()):
+            match variable.type if variable.kind == "channels" else None:
+                case ty.Map(sender, ty.Map(_, ty.Queue(kinds))) if self.spec.network_of(kinds[0]).breaking:
+                    # The queues of the node were emptied, so they contain only what it has sent on restart.
+                    binder, node = taken.choices[0]
+                    yield from chain.from_iterable(taken.state[i][node] if sender == binder.type else ())
+                    before = (*before[:i], taken.state[i], *before[i + 1 :])
+        yield from self.sent(before, taken.state, received)
 
     def sent(self, before: State, after: State, consumed: tuple[str, Value] | None) -> Iterator[tuple[str, Value]]:
         """The messages that a step sent, with their kinds. `consumed` is the message that it received or lost."""
-        growing = self.spec.network is not None and self.spec.network.kind == "set"
         flying = {variable.message for variable in self.spec.variables if variable.kind == "flying"}
         to_any: set[tuple[str, Value]] = set()
         for i, variable in enumerate(self.spec.variables):
@@ -207,7 +205,9 @@ class TraceWriter:
                     first = [(item.name, m) for m in sorted(copies, key=self.domains.key(item))]
                     yield from (each for each in first if each not in to_any)
                     to_any.update(first)
-                case ty.Set(ty.Message() as item) if variable.kind == "flying" or (growing and item.name not in flying):
+                case ty.Set(ty.Message() as item) if variable.kind == "flying" or (
+                    item.name not in flying and self.spec.network_of(item.name).kind == "set"
+                ):
                     new = sorted(after[i] - before[i], key=self.domains.key(item))
                     yield from ((item.name, m) for m in new)
                 case ty.Bag(ty.Message() as item):

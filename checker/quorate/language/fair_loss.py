@@ -28,9 +28,10 @@ from quorate.source import Span
 from quorate.support.frozen import frozen
 
 ALLOWED = Allowlist(
-    "the model of fair-lossy links", groups.CORE | groups.SENT | groups.FAULTS | groups.DISKS | groups.LIVENESS
+    "the model of fair-lossy links",
+    groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.FAULTS | groups.DISKS | groups.LIVENESS,
 )
-"""Only the actions that `handle` a message receive one, and only a union sends one."""
+"""Only the actions that `handle` a message receive one, and only a union sends one. Bags and queues are unchanged."""
 
 DUPLICATED = "is duplicated"
 """The name of the choice whether a received message stays in transit. Traces do not show it."""
@@ -46,7 +47,12 @@ def has_more_steps(spec: ir.Spec) -> bool:
 
 def needs_losses(spec: ir.Spec) -> bool:
     """Whether only the fair runs of the spec have steps that lose messages."""
-    return spec.network is not None and spec.network.fair and spec.network.kind == "set" and bool(spec.liveness)
+    return bool(spec.liveness) and any(map(is_fair_set, spec.networks))
+
+
+def is_fair_set(network: ir.Network) -> bool:
+    """Whether the network is fair-lossy and duplicates."""
+    return network.fair and network.kind == "set"
 
 
 def flying_name(kind: str, role: str | None = None) -> str:
@@ -81,10 +87,10 @@ def for_fair_runs(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
 
 def _may_be_idle(spec: ir.Spec, action: ir.ActionDecl) -> bool:
     """Whether the action is a handler of fair-lossy links that can leave its message in transit, or send it again."""
-    if spec.network is None or not spec.network.fair or not spec.liveness or action.kind != "on":
+    if not spec.liveness or action.kind != "on" or not (network := spec.network_of(action.message)).fair:
         return False
     built = (part.type for part in reached(spec, action.body) if isinstance(part, ir.Construct))
-    return spec.network.kind == "set" or t.Message(str(action.message)) in built
+    return network.kind == "set" or t.Message(str(action.message)) in built
 
 
 def _with_arrivals(spec: ir.Spec) -> ir.Spec:
@@ -104,7 +110,8 @@ def _with_arrivals(spec: ir.Spec) -> ir.Spec:
 def _with_losses(spec: ir.Spec, *, counted: bool) -> ir.Spec:
     """The spec with sets of the messages in transit. All sent ones are kept only if they are read or `counted`."""
     uids = unused_uids(spec)
-    sets = {v.name: tuple(_links(spec, v, uids)) for v in spec.variables if v.kind == "sent"}
+    fair = (v for v in spec.variables if v.kind == "sent" and is_fair_set(spec.network_of(v.message)))
+    sets = {v.name: tuple(_links(spec, v, uids)) for v in fair}
     links = {name: found for name, found in sets.items() if found}
     bare = _InTransit(links, (), uids).spec(spec)
     read = {part.name for part in everything(bare) if isinstance(part, ir.Read)}
@@ -220,7 +227,7 @@ class _InTransit:
         if action.kind == "lie":  # one that is lost can be sent again
             return replace(action, body=self._body(tuple(itertools.filterfalse(self._asks_if_new, action.body))))
         body = self._body(action.body)
-        if not action.handles:
+        if not action.handles or all(found[0].variable.message != action.message for found in self.links.values()):
             return replace(action, body=body)
         node, message = action.parameters
         assert isinstance(message.domain, ir.Read)

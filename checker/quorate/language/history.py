@@ -313,5 +313,5 @@ def _copies(spec: ir.Spec) -> frozenset[str]:
 
 
 def _is_history(spec: ir.Spec, variable: ir.VariableDecl) -> bool:
-    remembered = spec.network is not None and spec.network.kind != "set" and variable.kind == "sent"
+    remembered = variable.kind == "sent" and spec.network_of(variable.message).kind != "set"
     return variable.kind in ("ghost", "queued") or remembered

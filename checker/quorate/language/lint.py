@@ -53,11 +53,10 @@ def _hidden_members(spec: ir.Spec) -> Iterator[Diagnostic]:
 
 
 def _merged_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
-    if spec.network is None or spec.network.kind == "set":
-        return
     handled = {action.message for action in spec.actions if action.kind == "on"}
     for action in spec.actions:
-        if action.releases and action.history and action.message not in handled:
+        counts_copies = action.releases and spec.network_of(action.message).kind != "set"
+        if counts_copies and action.history and action.message not in handled:
             message = f"no role handles `{action.message}`, so equal ones that wait for a sync leave in one step"
             hint = f"for a ghost update after each copy, give the receiver a handler `on {action.message}` with `skip`"
             yield _warning("Q0818", message, action.span, hint)

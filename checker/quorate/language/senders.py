@@ -1,4 +1,4 @@
-"""A verdict's assumptions about the messages of a node that stops."""
+"""A verdict's assumptions about the delivery of messages."""
 
 from __future__ import annotations
 
@@ -9,7 +9,21 @@ from quorate.language import types as t
 from quorate.language.traverse import reached
 
 
-def never_lost(spec: ir.Spec) -> Iterator[str]:
+def delivery_notes(spec: ir.Spec) -> Iterator[str]:
+    """The network of each kind of messages, if they differ, and the kinds that a stop does not lose."""
+    if spec.other_networks:
+        yield f"the networks are assumed to be {'; '.join(_networks(spec))}"
+    yield from _never_lost(spec)
+
+
+def _networks(spec: ir.Spec) -> Iterator[str]:
+    for network in spec.networks:
+        kinds = [decl.name for decl in spec.messages if spec.network_of(decl.name) is network]
+        if kinds and network.span is not None:
+            yield f"`{network.span.text}` for {', '.join(kinds)}"
+
+
+def _never_lost(spec: ir.Spec) -> Iterator[str]:
     """A note for each kind of messages that arrives in its round although the node that sends it can stop."""
     if spec.network is None or not spec.network.synchronous:
         return

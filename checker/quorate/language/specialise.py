@@ -151,11 +151,19 @@ def _few_messages(spec: ir.Spec, most: int, changes_only: bool) -> ir.Spec:
 
 
 def _counted_messages(spec: ir.Spec) -> list[ir.VariableDecl]:
-    growing = spec.network is not None and spec.network.kind == "set"
-    network = [v for v in spec.variables if v.holds_messages and (v.kind == "sent") is growing]
-    store = t.Queue if spec.network is not None and spec.network.kind == "fifo" else t.Bag
-    queued = (v for v in spec.variables if v.kind == "queued")
-    return network + [v for v in queued if any(isinstance(part, store) for part in t.types_in(v.type))]
+    def is_counted(variable: ir.VariableDecl) -> bool:
+        if variable.message is None:
+            return variable.holds_messages
+        return (variable.kind == "sent") is (spec.network_of(variable.message).kind == "set")
+
+    def is_store(type_: t.Type) -> bool:
+        """A message that waits for a `fifo` network is in a bag and in a queue."""
+        if isinstance(type_, t.Bag):
+            return spec.network_of(t.show(type_.item)).kind != "fifo"
+        return isinstance(type_, t.Queue)
+
+    queued = (v for v in spec.variables if v.kind == "queued" and any(map(is_store, t.types_in(v.type))))
+    return [*filter(is_counted, spec.variables), *queued]
 
 
 def message_count(spec: ir.Spec, span: Span) -> ir.Expr | None:

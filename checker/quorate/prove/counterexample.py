@@ -323,12 +323,8 @@ def _violation(
         raise KeyboardInterrupt
     for hit in answer.found:
         if hit.subject == 0:  # with an abstract network, the run may not exist in the declared one
-            return (None, None) if _is_abstract(plan) else (True, trace_from_states(interpreter, hit.run))
+            return (None, None) if plan.spec.has_abstract_network else (True, trace_from_states(interpreter, hit.run))
     return (False if answer.end is End.COMPLETE and not answer.found else None), None  # an undefined state ends a run
-
-
-def _is_abstract(plan: ProofPlan) -> bool:
-    return plan.spec.network is not None and plan.spec.network.abstract
 
 
 def _objects(plan: ProofPlan, model: FiniteModel, check: FiniteCheck) -> dict[tuple[Sort, int], str]:

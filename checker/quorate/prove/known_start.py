@@ -25,5 +25,4 @@ def with_known_start(spec: ir.Spec) -> ir.Spec:
 
 
 def counts_copies(spec: ir.Spec, root: object) -> bool:
-    abstract = spec.network is not None and spec.network.abstract
-    return abstract and any(isinstance(part, ir.InTransit) for part in reached(spec, root))
+    return spec.has_abstract_network and any(isinstance(part, ir.InTransit) for part in reached(spec, root))

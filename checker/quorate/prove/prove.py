@@ -17,7 +17,7 @@ from quorate.language import ir
 from quorate.language.endless import endless_orders
 from quorate.language.load import reload
 from quorate.language.private_proofs import check_private_proofs
-from quorate.language.senders import never_lost
+from quorate.language.senders import delivery_notes
 from quorate.prove.counting.plan import counting_notes, with_counting
 from quorate.prove.cross_check import cross_check
 from quorate.prove.failures.from_lists import reconsidered
@@ -124,7 +124,7 @@ def _proof(
             found = with_vacuity(spec, found)
     advice = _ranking_notes(spec, found, options, obligations.refused.keys())
     return replace(
-        found, notes=(*found.notes, *remarks, *known.notes, *_network_notes(spec), *never_lost(spec), *advice)
+        found, notes=(*found.notes, *remarks, *known.notes, *_network_notes(spec), *delivery_notes(spec), *advice)
     ), accepted
 
 
@@ -344,7 +344,7 @@ def growing(spec: ir.Spec) -> ir.Spec:
 
 def _exact(spec: ir.Spec) -> bool:
     """Whether proofs use the network as it is declared."""
-    return spec.network is None or spec.network.kind == "set"
+    return not spec.has_transit
 
 
 def violated(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tuple[str, PropertyResult], ...]:

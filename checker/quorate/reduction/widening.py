@@ -21,6 +21,7 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.history import HistoryErrors
 from quorate.language.liveness import without_liveness
 from quorate.language.load import reload
+from quorate.language.peeks import peeked
 from quorate.language.specialise import for_instance
 from quorate.language.traverse import reached
 from quorate.reduction.ghost_fields import without_unread_fields
@@ -65,6 +66,9 @@ def widened(problem: Problem) -> Problem:
         spec = _with_ghosts_of(spec, without_liveness(reload(spec, "set")), decl)
     except SpecError as error:
         raise Unavailable(f"it needs the set of all sent messages: {error.diagnostics[0].message}") from None
+    for action in spec.actions:
+        if peeked(spec, action):
+            raise Unavailable(f"the step `{action.qualified}` needs to know exactly which messages are in transit")
     if any(isinstance(part, ir.InTransit) for part in reached(spec, (spec.variables, spec.initially, spec.actions))):
         raise Unavailable("an initial state or a step depends on the messages in transit")
     wider = problem_of(Interpreter(instantiate(spec, decl)), Options())
@@ -112,7 +116,7 @@ def _with_ghosts_of(declared: ir.Spec, wider: ir.Spec, decl: ir.InstanceDecl) ->
 
 
 def _has_set(spec: ir.Spec) -> bool:
-    return spec.network is None or spec.network.kind == "set"
+    return not spec.has_transit
 
 
 def _unlimited(action: ir.ActionDecl) -> ir.ActionDecl:

@@ -101,13 +101,11 @@ class _Writer:
 
     def _sent(self, before: State, done: Done) -> Iterator[tuple[str, Value]]:
         """The messages that a step sends, in the order of its statements."""
-        network = self.spec.network
-        # With other networks, variables of the kind "sent" only support the `sent` operator.
-        kind = "sent" if network is not None and network.kind == "set" else "flying"
         for i, message in done.sent:
-            variable = self.spec.variables[i]
-            if variable.kind == kind and variable.message is not None:
-                yield variable.message, message
+            kind = self.spec.variables[i].message
+            # With other networks, variables of the kind "sent" only support the `sent` operator.
+            if kind is not None and self.spec.network_of(kind).kind == "set":
+                yield kind, message
         writer = TraceWriter(self.driver, before)
         for i, old, new in done.transit_changes:
             yield from writer.sent((*before[:i], old, *before[i + 1 :]), (*before[:i], new, *before[i + 1 :]), None)

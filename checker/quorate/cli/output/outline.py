@@ -28,7 +28,7 @@ def entries(spec: ir.Spec) -> tuple[Entry, ...]:
 
 
 def _types(spec: ir.Spec) -> list[Entry]:
-    found = [Entry("sort", d.name, "", d.span.line) for d in spec.sorts]
+    found = [Entry("sort", d.name, "(single)" if d.single else "", d.span.line) for d in spec.sorts]
     found += [Entry("order", d.name, "from zero" if d.from_zero else "", d.span.line) for d in spec.orders]
     for q in spec.quorums:
         meets = "" if q.meets == (q.name,) else f" meets {', '.join(q.meets)}" if q.meets else ""
@@ -45,8 +45,10 @@ def _types(spec: ir.Spec) -> list[Entry]:
     for m in spec.messages:
         ends = (f" from {show(m.sender)}" if m.sender else "") + (f" to {show(m.receiver)}" if m.receiver else "")
         found.append(Entry("message", m.name, _fields(m.fields) + ends, m.span.line))
-    if spec.network and spec.network.span:
-        found.append(Entry("network", "", spec.network.span.text.removeprefix("network "), spec.network.span.line))
+    for network in spec.networks:
+        if network.span is not None:
+            kinds = f" for {', '.join(network.messages)}" if network.messages else ""
+            found.append(Entry("network", "", network.span.text + kinds, network.span.line))
     return found
 
 

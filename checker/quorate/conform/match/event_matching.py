@@ -75,17 +75,28 @@ class EventMatcher:
 
     def sent(self, before: State, done: Done) -> SentMessages:
         """The messages that the step sent, with their kinds. They are in order if the network has queues."""
-        network = self.driver.spec.network
-        if network is None:
-            return ()
-        if network.kind == "set":
-            return tuple((self.kind(i), message) for i, message in done.sent)
-        # Messages without a handler are never in transit. They are only in the record of sent messages.
-        recorded = ((self.kind(i), message) for i, message in done.sent)
+        recorded = tuple((self.kind(i), message) for i, message in done.sent)
+        if not (carried := self.carried):
+            return recorded
         return (
-            *self._writer.sent_by(before, done.taken),
-            *((kind, message) for kind, message in recorded if kind not in self.handled),
+            *(each for each in self._writer.sent_by(before, done.taken) if each[0] in carried),
+            *(each for each in recorded if each[0] not in carried),
         )
+
+    @cached_property
+    def carried(self) -> frozenset[str]:
+        """The kinds of messages that can be in transit. The others are only in the record of sent messages."""
+        return frozenset(kind for kind in self.handled if self.driver.spec.network_of(kind).kind != "set")
+
+    def route(self, kind: str, message: Value) -> tuple[int, Value]:
+        """A value that is equal for messages with the same sender, receiver and network."""
+        return self._routes[kind], message[-2:]
+
+    @cached_property
+    def _routes(self) -> dict[str, int]:
+        spec = self.driver.spec
+        routes = [(m.sender, m.receiver, spec.network_of(m.name), m.name in self.handled) for m in spec.messages]
+        return {m.name: routes.index(route) for m, route in zip(spec.messages, routes, strict=True)}
 
     @cached_property
     def _writer(self) -> TraceWriter:
@@ -122,12 +133,12 @@ class EventMatcher:
         if pattern.kind not in self.stored:
             yield from (((), *others) for others in self._assignments(rest, left))
             return
-        network = self.driver.spec.network
+        in_order = self.driver.spec.network_of(pattern.kind).kind == "fifo"
         tried: set[tuple[str, Value]] = set()
         for i, (kind, message) in enumerate(left):
             if kind != pattern.kind or (kind, message) in tried or not pattern.fits(message):
                 continue
-            if network is not None and network.kind == "fifo" and any(m[-2:] == message[-2:] for _, m in left[:i]):
+            if in_order and any(self.route(*each) == self.route(kind, message) for each in left[:i]):
                 continue  # an earlier message in the same queue is not assigned yet
             tried.add((kind, message))
             copies = self._to_all(left, i) if pattern.to_all else (left[i],)

@@ -96,8 +96,9 @@ class MessageMatcher:
         self.matcher, self.survey, self.all_sent = matcher, survey, all_sent
         self.driver, self.resolver = matcher.driver, matcher.resolver
         self.transit = Transit(matcher)
-        self.consumes = self.transit.kind != "set"
-        self.forgetful = {} if self.consumes else {k: i for k, i in self._unread().items() if k not in unseen}
+        self.consumes = self.driver.spec.has_transit
+        kinds = self.transit.kinds
+        self.forgetful = {k: i for k, i in self._unread().items() if kinds[k] == "set" and k not in unseen}
         self.cut = False
         self.open_ids: set[str] = set()
         self._contents: dict[str, tuple[Copy, ...]] = {}
@@ -165,7 +166,8 @@ class MessageMatcher:
 
     def _takes(self, action: int) -> bool:
         """Whether the action removes the message that it receives from the network."""
-        return self.transit.kind != "set" and self.driver.spec.actions[action].handles
+        step = self.driver.spec.actions[action]
+        return step.message in self.matcher.carried and step.handles
 
     def _any_to(self, resolved: ResolvedEvent, candidate: Candidate, kind: str) -> Pattern:
         """The pattern of all messages that the node can receive with this action."""
@@ -251,7 +253,7 @@ class MessageMatcher:
         done: Done,
     ) -> AwaitedMessages:
         """The messages of the event that later events receive, for one assignment to those that the step sent."""
-        places = self.transit.positions(assigned, sent, done) if self.transit.kind == "fifo" else {}
+        places = self.transit.positions(assigned, sent, done) if self.transit.in_queues else {}
         found = AwaitedMessages()
         for i in awaited:
             name = (resolved.sent or ())[i][0]
@@ -266,7 +268,7 @@ class MessageMatcher:
         """The run with these copies of a message. An id without copies belongs to a message of unknown content."""
         state, copies = run.state, []
         for kind, message in sent:
-            queued = self.transit.kind == "fifo" and self.transit.places[kind] >= 0
+            queued = kind in self.transit.in_queues
             copies.append((kind, message, len(self.transit.queue(state, kind, message)) if queued else 0))
             state = self.transit.with_message(state, kind, message)
         named = AwaitedMessages({} if name is None else {name: (self.receipts(name), tuple(copies) or UNKNOWN_CONTENT)})
@@ -279,11 +281,11 @@ class MessageMatcher:
         name = resolved.received if isinstance(resolved.received, str) else ""
         if name not in run.known:
             taken = done and consumed(self.driver.spec.actions[done.taken.action], done.taken)
-            return self._without_copy(run, (*taken, 0)) if taken and self.consumes else run
+            return self._without_copy(run, (*taken, 0)) if taken and taken[0] in self.matcher.carried else run
         known, (left, copies) = AwaitedMessages(run.known), run.known[name]
         own = None
         if resolved.node is not None and any(self._takes(c.action) for c in resolved.candidates):
-            there = (c for c in copies if c[2] != GONE and c[0] in self.matcher.handled)
+            there = (c for c in copies if c[2] != GONE and c[0] in self.matcher.carried)
             own = next(
                 (c for c in there if self.resolver.patterns.addressed(Pattern(c[0], ()), resolved.node).fits(c[1])),
                 None,

@@ -16,6 +16,7 @@ from quorate.conform.stepping.action_bodies import statements
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.peeks import peeked
 from quorate.language.traverse import expressions
 from quorate.support.frozen import frozen
 
@@ -120,7 +121,7 @@ def looked_up(spec: ir.Spec, analysis: Analysis, action: ir.ActionDecl, receives
                 found |= analysis.reads(value) - ({name} & messages(spec))
             case _:
                 found |= {name for expr in expressions(statement) for name in analysis.reads(expr)}
-    return frozenset(found)
+    return peeked(spec, action) | found
 
 
 def messages(spec: ir.Spec) -> VariableNames:

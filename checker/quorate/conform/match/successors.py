@@ -23,6 +23,7 @@ from quorate.interpret.replay import consumed
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.elaborate.system.rounds import NEXT_ROUND
+from quorate.language.peeks import peeked, with_sent_for_flying
 from quorate.support.budget import Budget
 
 MOST_TRIED = 1000
@@ -58,8 +59,11 @@ class Successors:
         self.reported = Reported(messages)
         self._lost = LostSteps(messages, self._exact_attempt, self._after_losses)
         self._choices = [list(self._chosen(action, growing)) for action in self.driver.spec.actions]
-        network = self.driver.spec.network
-        self._loses_heads = network is not None and network.kind == "fifo" and network.lossy
+        spec, transit = self.driver.spec, messages.transit
+        lost = {str(action.message) for action in spec.actions if action.kind == "lose"}
+        self._lost_heads = {kind for kind in lost if transit.kinds[kind] == "fifo"}
+        exact = (peeked(spec, action) for action in with_sent_for_flying(spec).actions)
+        self._seen_losses = [{k for k in lost if spec.variables[transit.places[k]].name in read} for read in exact]
 
     def _chosen(self, action: ir.ActionDecl, growing: Set[str]) -> Iterator[tuple[int | str, frozenset[str]]]:
         """The choices among all elements of a sort or order that can grow: parameters by uid, picks by name."""
@@ -185,23 +189,37 @@ class Successors:
         """The run, and the runs after losses at the head of one queue to the node (None: to any node).
 
         Only receipts depend on losses, so it is enough to try them before a receipt. The end of a round depends on them
-        too, and follows all that are possible.
+        too, and follows all that are possible. An action that can see the absence of a message follows any of them.
         """
         ends_round = [self.driver.spec.actions[number].qualified for number in actions] == [NEXT_ROUND]
         yield self._after_all_losses(run) if ends_round else run
-        if not self._loses_heads or not any(self.driver.spec.actions[number].handles for number in actions):
+        if seen := {kind for number in actions for kind in self._seen_losses[number]}:
+            yield from self._after_any_losses(run, seen)
+        if not self._lost_heads or not any(self.driver.spec.actions[number].handles for number in actions):
             return
         receiver = None if node is None else (self.matcher.resolver.roles[node[0]], node[1])
-        edge = [(lost, ends) for lost, ends in self._losses(run) if receiver in (ends[-1], None)]
+        edge = [(lost, ends) for lost, ends in self._losses(run, self._lost_heads) if receiver in (ends[-1], None)]
         while edge:
             lost, queue = edge.pop()
             yield lost
-            edge += [(more, ends) for more, ends in self._losses(lost) if ends == queue]
+            edge += [(more, ends) for more, ends in self._losses(lost, self._lost_heads) if ends == queue]
 
-    def _losses(self, run: Hypothesis) -> Iterator[tuple[Hypothesis, _Ends]]:
-        """The runs after the loss of one message, with its sender and receiver."""
+    def _after_any_losses(self, run: Hypothesis, kinds: Set[str]) -> Iterator[Hypothesis]:
+        """The runs after one or more losses of these kinds of messages."""
+        known, edge = {run}, [run]
+        while edge:
+            for lost, _ in self._losses(edge.pop(), kinds):
+                if lost not in known:
+                    known.add(lost)
+                    edge.append(lost)
+                    yield lost
+            if len(known) > self.most_states:
+                raise self.too_many()
+
+    def _losses(self, run: Hypothesis, kinds: Set[str] | None = None) -> Iterator[tuple[Hypothesis, _Ends]]:
+        """The runs after the loss of one message of these kinds (None: of any), with its sender and receiver."""
         for number, action in enumerate(self.driver.spec.actions):
-            if action.kind == "lose":
+            if action.kind == "lose" and (kinds is None or action.message in kinds):
                 for step in self._attempt(run.state, Candidate(number, {}), {}):
                     if isinstance(step, Done) and (lost := consumed(action, step.taken)) is not None:
                         layout = self.matcher.resolver.reader.fields(ty.Message(lost[0]))

@@ -151,7 +151,7 @@ class Surveyor:
         found.started = found.earlier.started or bool(trace.header.start)
         self._resolver = EventResolver(spec, trace, ValueReader(spec, names), found.earlier.down, found.earlier.running)
         found.down, found.running = self._resolver.down, self._resolver.running
-        breaking = spec.network is not None and spec.network.breaking
+        breaking = {network.breaking for network in spec.networks} == {True}  # any other message can outlive a crash
         self._breaks = Breaks() if breaking and not found.ordered else None
         self._receives = [received_by([action]) for action in spec.actions]
         self._unsent: dict[str, set[str]] = {}  # by the id of a needed message that was not sent before: its kinds

@@ -32,51 +32,52 @@ class AwaitedMessages(dict[str, tuple[int, tuple[Copy, ...]]]):
 
 
 class Transit:
-    """The network of one instance. `places` has the variable that holds each kind of message."""
+    """The networks of one instance. For each kind of message, `kinds` has its network, and `places` its variable."""
 
     def __init__(self, matcher: EventMatcher) -> None:
         self.matcher, self.spec = matcher, matcher.driver.spec
-        self.kind = "set" if self.spec.network is None else self.spec.network.kind
+        self.kinds = {m.name: self.spec.network_of(m.name).kind for m in self.spec.messages}
         self.places = {m.name: self._place(m) for m in self.spec.messages}
+        self.in_queues = {kind for kind in matcher.carried if self.kinds[kind] == "fifo"}
+        self._in_bags = matcher.carried - self.in_queues
 
     def positions(self, assigned: Sequence[SentMessages], sent: SentMessages, done: Done) -> dict[tuple[int, int], int]:
         """The positions of the new messages in their queues, which are in the order of sending."""
-        behind = Counter(message[-2:] for _, message in sent)
+        behind = Counter(self.matcher.route(*each) for each in sent)
         found = {}
         for i, copies in enumerate(assigned):
             for j, (kind, message) in enumerate(copies):
-                found[i, j] = len(self.queue(done.taken.state, kind, message)) - behind[message[-2:]]
-                behind[message[-2:]] -= 1
+                if kind in self.in_queues:
+                    route = self.matcher.route(kind, message)
+                    found[i, j] = len(self.queue(done.taken.state, kind, message)) - behind[route]
+                    behind[route] -= 1
         return found
 
     def left(self, known: AwaitedMessages, before: State, done: Done, sent: SentMessages) -> Iterator[AwaitedMessages]:
         """The known messages, without the copies that the step removed from the network."""
-        if self.kind == "set" or not known:
-            yield known
-        elif self.kind == "fifo":
-            yield self._left_in_queues(known, before, done, sent)
-        else:
-            yield from self._left_in_bag(known, done.taken.state)
+        if known and self.in_queues:
+            known = self._left_in_queues(known, before, done, sent)
+        yield from self._left_in_bag(known, done.taken.state) if known and self._in_bags else (known,)
 
     def _left_in_queues(self, known: AwaitedMessages, before: State, done: Done, sent: SentMessages) -> AwaitedMessages:
         off = consumed(self.spec.actions[done.taken.action], done.taken)
-        new = Counter(message[-2:] for _, message in sent)
+        new = Counter(self.matcher.route(*each) for each in sent)
 
         def moved(copy: Copy) -> Copy:
             kind, message, place = copy
-            if place == GONE:
+            if place == GONE or kind not in self.in_queues:
                 return copy
             old, now = (self.queue(state, kind, message) for state in (before, done.taken.state))
             if old is not now:
                 place -= off is not None and off[1][-2:] == message[-2:] and old[:1] == (off,)
-            return kind, message, place if 0 <= place < len(now) - new[message[-2:]] else GONE
+            return kind, message, place if 0 <= place < len(now) - new[self.matcher.route(kind, message)] else GONE
 
         return _moved(known, moved)
 
     def _left_in_bag(self, known: AwaitedMessages, after: State) -> Iterator[AwaitedMessages]:
         """Try each of several equal messages as the one that was removed."""
         named = [(name, copy) for name, (_, copies) in known.items() for copy in copies if copy[2] != GONE]
-        for copy, count in Counter(copy for _, copy in named).items():
+        for copy, count in Counter(copy for _, copy in named if copy[0] in self._in_bags).items():
             there = dict(after[self.places[copy[0]]]).get(copy[1], 0)
             if count > there:
                 owners = [name for name, each in named if each == copy]
@@ -91,10 +92,10 @@ class Transit:
         for i, variable in enumerate(self.spec.variables):
             if variable.message == kind and isinstance(variable.type, ty.Set):
                 work[i] = work[i] | {message}
-            elif i == self.places[kind] and self.kind == "bag":
+            elif i == self.places[kind] and kind in self._in_bags:
                 counts = Counter(dict(work[i])) + Counter([message])
                 work[i] = tuple((m, counts[m]) for m in sorted(counts, key=self.matcher.domains.key(ty.Message(kind))))
-            elif i == self.places[kind] and kind in self.matcher.handled:
+            elif i == self.places[kind] and kind in self.in_queues:
                 work[i] = _with_queue(work[i], message, (*self.queue(state, kind, message), (kind, message)))
         return tuple(work)
 
@@ -102,7 +103,7 @@ class Transit:
         """The state and the known messages after a copy has left the network."""
         kind, message, place = copy
         work, i = list(state), self.places[kind]
-        if self.kind == "bag":
+        if kind in self._in_bags:
             work[i] = without(work[i], message)
             return tuple(work), next(self._left_in_bag(known, tuple(work)))
         queue = self.queue(state, kind, message)
@@ -124,10 +125,7 @@ class Transit:
             match variable.type if variable.of_network else None:
                 case ty.Bag(ty.Message(name)) if name == message.name:
                     return i
-                case ty.Map(sender, ty.Map(receiver, ty.Queue())) if (sender, receiver) == (
-                    message.sender,
-                    message.receiver,
-                ):
+                case ty.Map(_, ty.Map(_, ty.Queue(kinds))) if message.name in kinds:
                     return i
         return -1
 

@@ -251,5 +251,5 @@ def crashes_at_restart(spec: ir.Spec) -> bool:
     This is the case if crashes break channels, because messages sent to a node while it is down are also lost, and if
     nodes send messages `on restart`.
     """
-    breaking = spec.network is not None and spec.network.breaking
+    breaking = any(network.breaking for network in spec.networks)
     return breaking or any(sends(spec, a) for a in spec.actions if a.kind == "crash" and not a.interrupts)

@@ -37,7 +37,7 @@ def advice(interpreter: Interpreter, loop: Loop) -> str:
         fix = _fix(interpreter.spec.actions[useful[0].action], alone=it == "it")
         return f"{names} {verb} enabled {where}, but not fair; if {it} must happen, {fix}"
     idle = stops and any(after == loop.states[0] for _, after in interpreter.expand(loop.states[0]).steps)
-    if idle and unfair and interpreter.spec.network is not None and interpreter.spec.network.fair:
+    if idle and unfair and any(network.fair for network in interpreter.spec.networks):
         return "only faults change the last state; messages that are sent or received again have no effect"
     if not stops and _only_repeats_messages(interpreter.spec, loop):
         return "messages that are sent or received again have no effect"
@@ -50,19 +50,18 @@ def advice(interpreter: Interpreter, loop: Loop) -> str:
 
 def _never_first(spec: ir.Spec, loop: Loop) -> str:
     """The kind of a message that the loop sends over fair-lossy links and drops with its queue, or an empty text."""
-    if spec.network is None or not spec.network.fair:
-        return ""
     channels = [number for number, variable in enumerate(spec.variables) if variable.kind == "channels"]
     queues = [[queue for number in channels for row in state[number] for queue in row] for state in loop.states]
     waiting = [{message for queue in each for message in queue} for each in queues]
     first = {queue[0] for each in queues for queue in each if queue}
-    return min((kind for kind, _ in set.union(*waiting) - set.intersection(*waiting) - first), default="")
+    dropped = set.union(*waiting) - set.intersection(*waiting) - first
+    return min((kind for kind, _ in dropped if spec.network_of(kind).fair), default="")
 
 
 def _only_repeats_messages(spec: ir.Spec, loop: Loop) -> bool:
     """Whether a loop over fair-lossy links changes only the messages in transit."""
     others = [number for number, variable in enumerate(spec.variables) if not _is_of_links(variable)]
-    is_fair = spec.network is not None and spec.network.fair
+    is_fair = any(network.fair for network in spec.networks)
     return is_fair and all(state[number] == loop.states[0][number] for state in loop.states for number in others)
 
 

@@ -28,14 +28,9 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
             verb = "relies" if len(names) == 1 else "rely"
             yield f"{listed(names)} {verb} on fairness, for each choice of the parameters: {fair}"
     handlers = [action for _, actions in holding for action in actions if action.kind == "on" and action.is_fair_alone]
-    kinds = listed(dict.fromkeys(str(action.message) for action in handlers), "or") if handlers else ""
-    if handlers and spec.network is not None and spec.network.fair:
-        yield from _of_fair_links(spec.network, handlers, kinds)
-    elif handlers and spec.network is not None and spec.network.kind == "set":
-        yield (
-            f"fair handlers assume more than the network promises: no {kinds} is lost, and each arrives again and "
-            "again, even if it is sent only once"
-        )
+    for network in spec.networks:
+        if own := [action for action in handlers if spec.network_of(action.message) is network]:
+            yield from _of_handlers(network, own)
     if any(action.qualified == NEXT_ROUND for _, actions in holding for action in actions):
         yield "a round that can end again and again does end"
     if any(action.qualified == FAULTS_END for _, actions in holding for action in actions):
@@ -45,6 +40,18 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
         parts = [f"`{' '.join(text(formula.span).split())}`" for formula in property_.assumed]
         if parts := [*parts, *(f"no {name}" for name in property_.excluded if name not in for_one_node)]:
             yield f"{property_.name} assumes, from some point on: {listed(parts)}"
+
+
+def _of_handlers(network: ir.Network, handlers: Sequence[ir.ActionDecl]) -> Iterator[str]:
+    """What these fair handlers assume about their network."""
+    kinds = listed(dict.fromkeys(str(action.message) for action in handlers), "or")
+    if network.fair:
+        yield from _of_fair_links(network, handlers, kinds)
+    elif network.kind == "set":
+        yield (
+            f"fair handlers assume more than the network promises: no {kinds} is lost, and each arrives again and "
+            "again, even if it is sent only once"
+        )
 
 
 def _of_fair_links(network: ir.Network, handlers: Sequence[ir.ActionDecl], kinds: str) -> Iterator[str]:

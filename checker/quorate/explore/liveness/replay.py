@@ -15,7 +15,7 @@ from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun, consumed
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.language.fair_loss import flying_name, is_fair_at_times, needs_losses
+from quorate.language.fair_loss import flying_name, is_fair_at_times, is_fair_set, needs_losses
 from quorate.support.frozen import frozen
 
 
@@ -78,6 +78,8 @@ def _takes_lost_message(spec: ir.Spec, before: State, step: Taken) -> bool:
     if (taken := consumed(action, step)) is None or not needs_losses(spec) or is_fair_at_times(spec, action):
         return False
     kind, message = taken
+    if not is_fair_set(spec.network_of(kind)):
+        return False
     values = {v.name: value for v, value in zip(spec.variables, before, strict=False)}
     if flying_name(kind) in values:
         return message not in values[flying_name(kind)]

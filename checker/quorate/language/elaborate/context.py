@@ -208,8 +208,11 @@ class EnumValue:
 
 @frozen
 class TypeName:
+    """The name of a type. That of a `single` role is also its node."""
+
     type: t.Type
     span: Span
+    single: bool = False
 
 
 @frozen
@@ -244,6 +247,7 @@ class Symbols:
     messages: dict[str, ir.MessageDecl] = field(default_factory=dict)
     roles: dict[str, Role] = field(default_factory=dict)
     network: ir.Network | None = None
+    other_networks: tuple[ir.Network, ...] = ()
     # the variables for the state of links, by sender and receiver, created on demand
     links: dict[tuple[NodeType, NodeType], tuple[ir.VariableDecl, ...]] = field(default_factory=dict)
     # kinds of messages that some formula mentions with `sent`
@@ -302,6 +306,11 @@ class Symbols:
     def _qualified(self, qualified: str) -> Symbol:
         role, _, name = qualified.rpartition(".")
         return self.roles[role].members[name] if role else self.names[name]
+
+    def network_of(self, kind: str | None) -> ir.Network:
+        """The network that carries a kind of messages."""
+        assert self.network is not None and kind is not None
+        return next((each for each in self.other_networks if kind in each.messages), self.network)
 
     def role_of(self, node: t.Type | None) -> Role | None:
         """The role of this type of nodes, or None if the type has no role."""

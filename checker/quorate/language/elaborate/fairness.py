@@ -40,8 +40,7 @@ class StepFairness:
 
     def in_network(self, action: ir.ActionDecl) -> ir.ActionDecl:
         """The step with the fairness that the network gives it: with fair-lossy links, a handler is strongly fair."""
-        network = self.symbols.network
-        if action.kind != "on" or network is None or not network.fair:
+        if action.kind != "on" or not (network := self.symbols.network_of(action.message)).fair:
             return action
         declared = action.fairness or ir.Fairness("weak", None, network.span or action.span)
         return replace(action, fairness=replace(declared, strength="strong"))

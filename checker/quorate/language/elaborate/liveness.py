@@ -256,9 +256,8 @@ class LivenessProperties:
     def resolve(self, actions: Sequence[ir.ActionDecl]) -> tuple[ir.ActionDecl, ...]:
         """The actions with the fairness that `fair` declarations give them. Reports unknown steps."""
         found = {action.qualified: action for action in actions}
-        network = self.symbols.network
-        lost = {f"lose {name}" for name in self.symbols.messages} if network is not None and network.abstract else set()
-        lost |= {f"lose {name}" for name in self.symbols.handled if network is not None and network.fair}
+        networks = ((name, self.symbols.network_of(name)) for name in self.symbols.messages)
+        lost = {f"lose {name}" for name, its in networks if its.abstract or (its.fair and name in self.symbols.handled)}
         patterns = StepPatterns(self.expressions, self.steps, found)
         for item in self.items:
             with self.symbols.report.recovering():

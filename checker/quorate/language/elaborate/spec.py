@@ -41,7 +41,7 @@ from quorate.language.elaborate.statements import Bodies, BodyKind
 from quorate.language.elaborate.steps import Steps
 from quorate.language.elaborate.system.disks import Disks
 from quorate.language.elaborate.system.initial_states import InitialStates, has_any, matches
-from quorate.language.elaborate.system.messages import only_in_properties
+from quorate.language.elaborate.system.messages import report_misplaced_peeks
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.node_faults import is_sound
 from quorate.language.elaborate.system.old_connections import OldConnections
@@ -51,6 +51,7 @@ from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.type_trees import storable, type_of
 from quorate.language.ir import build
 from quorate.language.name_uses import NameUses
+from quorate.language.peeks import with_sent_for_flying
 from quorate.language.refinement.elaboration import Refinements
 from quorate.language.syntax import tree as s
 from quorate.source import Diagnostic, Fix, SpecError
@@ -163,7 +164,9 @@ class _Elaborator:
         if diagnostics or self.symbols.broken or self.report.abandoned or head is None:
             return None, diagnostics
         spec = self.refinements.completed(self._spec(head.name, instances))
-        only_in_properties(self.symbols, spec)
+        if self.symbols.reads_transit:
+            report_misplaced_peeks(self.symbols, spec)
+            spec = with_sent_for_flying(spec) if spec.has_abstract_network else spec
         assertions.never_disable(self.symbols, spec)
         return None if self.report.diagnostics else spec, tuple(self.report.diagnostics)
 
@@ -183,6 +186,7 @@ class _Elaborator:
             records=tuple(symbols.records.values()),
             messages=tuple(symbols.messages.values()),
             network=symbols.network,
+            other_networks=symbols.other_networks,
             roles=tuple(ir.RoleDecl(r.name, r.item.name.span, r.type) for r in symbols.roles.values()),
             constants=tuple(self.declarations.constants),
             variables=(

@@ -291,7 +291,7 @@ def _addressed(
     decl: ir.MessageDecl, message: ir.Expr, myself: ir.Expr, networking: Networking, span: Span
 ) -> list[ir.Statement]:
     """The guard that a message is addressed to this node, if the network can contain others."""
-    if decl.receiver is None or networking.network.kind == "fifo":
+    if decl.receiver is None or networking.of(decl).kind == "fifo":
         return []
     receiver = ir.FieldOf(type=decl.receiver, span=span, operand=message, field="to")
     mine = ir.Binary(type=t.Bool(), span=span, operator="==", left=receiver, right=myself)

@@ -19,7 +19,9 @@ class Declared:
 
 @frozen
 class SortDecl(Declared):
-    pass
+    """The declaration of a sort. That of a `single` role has one element, which is a `Const`."""
+
+    single: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
 
 
 @frozen
@@ -79,7 +81,7 @@ class MessageDecl(Declared):
 
 @frozen
 class Network:
-    """The properties of the network.
+    """The properties of a network. It carries the kinds in `messages`, or if there are none, all other kinds.
 
     * `kind` is `set`: a message can be received at any time, any number of times, or never. `bag`: each message is
       received at most once, in any order. `fifo`: messages from one node to another are received in order. `round`: the
@@ -98,6 +100,7 @@ class Network:
     synchronous: bool = False
     abstract: bool = field(compare=False, default=False)
     fair: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
+    messages: tuple[str, ...] = field(repr=False, default=())
 
 
 @frozen
@@ -617,6 +620,30 @@ class Spec(Declared):
     refinements: tuple[Refinement, ...] = field(default=(), repr=False)
     initially: tuple[Expr, ...] = field(default=(), repr=False)
     folded: tuple[str, ...] = field(default=(), repr=False)  # definitions whose bodies a `Proof` must ask for
+    other_networks: tuple[Network, ...] = field(default=(), repr=False)  # for some kinds; `network` is the default
+
+    @property
+    def networks(self) -> tuple[Network, ...]:
+        return () if self.network is None else (self.network, *self.other_networks)
+
+    def network_of(self, kind: str | None) -> Network:
+        """The network that carries a kind of messages."""
+        assert self.network is not None and kind is not None
+        return next((each for each in self.other_networks if kind in each.messages), self.network)
+
+    @property
+    def has_transit(self) -> bool:
+        """Whether some network has messages in transit, and not only the set of all sent ones."""
+        return any(network.kind != "set" for network in self.networks)
+
+    @property
+    def has_abstract_network(self) -> bool:
+        return any(network.abstract for network in self.networks)
+
+    @property
+    def fixed_sizes(self) -> dict[str, int]:
+        """The sizes that all instances have: one node for each single role."""
+        return {sort.name: 1 for sort in self.sorts if sort.single}
 
     @property
     def claims(self) -> tuple[Property | Liveness, ...]:

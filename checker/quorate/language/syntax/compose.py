@@ -296,7 +296,7 @@ class _Merging:
         known = self.items[position] if position is not None else None
         base = known if isinstance(known, s.RoleItem) else replace(role, members=())
         members = _merged(base.members, role.members, self.extension, self.problems)
-        whole = replace(base, members=cast(tuple[s.RoleDeclaration, ...], members))
+        whole = replace(base, single=base.single or role.single, members=cast(tuple[s.RoleDeclaration, ...], members))
         if position is None:
             self.items.append(whole)
             return
@@ -465,8 +465,8 @@ def key(item: AnyDeclaration) -> Key:
             return "property", name.text
         case s.PropertyItem(_, kind):
             return (kind,)
-        case s.NetworkItem():
-            return ("network",)
+        case s.NetworkItem(_, _, messages):
+            return ("network line", "network", "for", messages[0].text) if messages else ("network",)
         case s.FoldedItem(_, names):
             return "folded line", names[0].text
         case s.PrivateProofItem():

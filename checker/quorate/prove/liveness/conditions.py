@@ -18,7 +18,7 @@ def obstacle(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]
 
 
 def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]) -> Iterator[str]:
-    claim, network = known.get(property_.name), plan.spec.network
+    claim = known.get(property_.name)
     for clause in property_.clauses:
         if clause.taken:
             yield "proofs do not support `taken`; `quorate check` decides it for an instance"
@@ -27,10 +27,10 @@ def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Clai
     if claim is None:
         yield "it has no `proof` with `decreases`; `--suggest` looks for a ranking"
         return
-    if network is not None and network.fair:
+    if any(network.fair for network in plan.spec.networks):
         # In the monotonic message set, a fair handler would also receive a message that was sent once and lost.
         yield "proofs of liveness do not support a `fair lossy` network; `quorate check` decides it for an instance"
-    if network is not None and (network.kind != "set" or network.abstract):
+    if plan.spec.has_transit or plan.spec.has_abstract_network:
         # A fair run of the declared network need not be a fair run of the monotonic message set.
         yield "proofs of liveness need `network lossy, duplicating, reordering`"
     finiteness = Finiteness(plan.spec, endless_orders(plan.spec))

@@ -44,7 +44,7 @@ class Bounds:
     @property
     def in_transit(self) -> bool:
         """Whether the limit on messages counts those in transit. The others are finitely many for each element."""
-        return self.spec.network is not None and self.spec.network.kind != "set"
+        return self.spec.has_transit
 
     @cached_property
     def _message_count(self) -> ir.Expr | None:

@@ -37,6 +37,8 @@ class Interruptions:
         connections, found, most = OldConnections(self.symbols, self.role), list(actions), Need.NEVER
         for step, start, fault, where, span in self._places(actions):
             need = connections.need(step, self.reached(start), actions)
+            if need:
+                connections.check_restart(self.reached(fault.body))
             found.append(self._interrupted(step, start, connections.kept_in(fault) if need else fault, where, span))
             most = max(most, need)
         return [*map(connections.after_break, found), connections.step(most)] if most else found

@@ -63,8 +63,8 @@ def _read(ex: Expressions, decl: ir.MessageDecl, span: Span, scope: Scope, flyin
     """Record that a formula reads the messages of a kind. Reports if it needs those in transit, which are not known."""
     scope.reads.mark("sent", span)
     scope.reads.mark("state", span)
-    network = ex.symbols.network
-    if flying and network is not None and network.kind == "set" and not network.abstract:
+    network = ex.symbols.network_of(decl.name)
+    if flying and network.kind == "set" and not network.abstract:
         message = "a `duplicating` network does not know which messages are in transit"
         hint = f"write `sent {decl.name}`: each message that was sent can still arrive"
         ex.report.error("Q0422", message, span, hint)
@@ -93,13 +93,13 @@ def copies(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
     return ir.QueueLength(Networking(ex.symbols).in_transit(decl, fields, tree.span), type=t.Int(), span=tree.span)
 
 
-def only_in_properties(symbols: Symbols, spec: ir.Spec) -> None:
-    """Report steps that read a bag or the queues. A proof has neither, and no node can see them."""
-    written = (action for action in spec.actions if symbols.reads_transit)
-    steps = tuple(action.history if action.kind == "lie" else replace(action, fairness=None) for action in written)
-    for span in dict.fromkeys(part.span for part in reached(spec, steps) if isinstance(part, ir.InTransit)):
-        hint = "use it only in properties, constraints and `fair where`; a step receives a message with `on`"
-        symbols.report.add("Q0422", "a step cannot depend on the messages in transit", span, hint)
+def report_misplaced_peeks(symbols: Symbols, spec: ir.Spec) -> None:
+    """Report faults and ghost updates that read a bag or the queues. The guard of a lie is generated."""
+    faults = [action.body for action in spec.actions if action.kind in ("crash", "stop", "partition")]
+    for what, parts in (("a fault", faults), ("a ghost update", [action.history for action in spec.actions])):
+        for span in dict.fromkeys(part.span for part in reached(spec, parts) if isinstance(part, ir.InTransit)):
+            hint = "use it in a property, or in an action outside of roles"
+            symbols.report.add("Q0422", f"{what} cannot depend on the messages in transit", span, hint)
 
 
 def sent(ex: Expressions, tree: s.Sent, scope: Scope) -> ir.Expr:
@@ -251,7 +251,9 @@ def _receiver(
 
 
 def _is_type(ex: Expressions, tree: s.ExprTree, scope: Scope) -> bool:
-    if not isinstance(tree, s.Name) or not isinstance(ex.symbols.names.get(tree.text), TypeName):
+    if not isinstance(tree, s.Name) or not isinstance(named := ex.symbols.names.get(tree.text), TypeName):
+        return False
+    if named.single:
         return False
     return tree.text not in scope.names and (scope.role is None or ex.symbols.member(tree, scope.role) is None)
 

@@ -36,11 +36,13 @@ class Each:
 
 
 class Networking:
-    """Generates the variables and statements of the file's network. A file without a network has no messages."""
+    """Generates the variables and statements of the file's networks. A file without a network has no messages."""
 
     def __init__(self, symbols: Symbols) -> None:
         self.symbols = symbols
-        self.network = symbols.network or ir.Network("set", False)
+
+    def of(self, decl: ir.MessageDecl) -> ir.Network:
+        return self.symbols.network_of(decl.name)
 
     # --- variables ----------------------------------------------------------------------------------
 
@@ -51,7 +53,7 @@ class Networking:
             if self._records(decl):
                 sent = self.sent(decl, decl.span)
                 found[sent.name] = generated.variable(self.symbols, sent, "sent", decl.name)
-            if self._transports(decl) and self.network.kind == "fifo":
+            if self._transports(decl) and self.of(decl).kind == "fifo":
                 channels = self._channels(decl, decl.span)
                 found.setdefault(channels.name, generated.variable(self.symbols, channels, "channels"))
             elif self._transports(decl):
@@ -66,19 +68,19 @@ class Networking:
     def flying(self, decl: ir.MessageDecl, span: Span) -> ir.Read:
         """The messages of a kind in transit: a bag, or a set in proofs. Not for fifo networks."""
         message = t.Message(decl.name)
-        type_ = t.Set(message) if self.network.kind == "round" else t.Bag(message)
+        type_ = t.Set(message) if self.of(decl).kind == "round" else t.Bag(message)
         return ir.Read(type=type_, span=span, name=f"flying {decl.name}")
 
     def under_way(self, decl: ir.MessageDecl, span: Span) -> ir.Expr:
         """The set of messages of a kind in transit."""
         flying = self.flying(decl, span)
-        if self.network.kind == "round":
+        if self.of(decl).kind == "round":
             return flying
         return ir.BagItems(type=t.Set(t.Message(decl.name)), span=span, bag=flying)
 
     def in_transit(self, decl: ir.MessageDecl, fields: tuple[ir.Expr | None, ...], span: Span) -> ir.Expr:
         """The bag of the messages in transit with these fields. In a proof, it reads a variable that does not exist."""
-        store = self._channels(decl, span) if self.network.kind == "fifo" else self.flying(decl, span)
+        store = self._channels(decl, span) if self.of(decl).kind == "fifo" else self.flying(decl, span)
         self.symbols.reads_transit = True
         return ir.InTransit(store, fields, type=t.Bag(t.Message(decl.name)), span=span)
 
@@ -86,14 +88,19 @@ class Networking:
         """The queues between all senders and receivers of messages of this kind."""
         ends = (decl.sender, decl.receiver)
         assert decl.sender is not None and decl.receiver is not None
-        messages = self.symbols.messages.values()
+        messages = (m for m in self.symbols.messages.values() if self.of(m) is self.of(decl))
         kinds = tuple(m.name for m in messages if (m.sender, m.receiver) == ends and self._transports(m))
         type_ = t.Map(decl.sender, t.Map(decl.receiver, t.Queue(kinds)))
-        return ir.Read(type=type_, span=span, name=f"channels {t.show(decl.sender)} {t.show(decl.receiver)}")
+        return ir.Read(type=type_, span=span, name=f"channels {t.show(decl.sender)} {self._route(decl)}")
+
+    def _route(self, decl: ir.MessageDecl) -> str:
+        """The end of the name of queues: the type of the receivers, and the network unless it is the default one."""
+        assert decl.receiver is not None
+        return " for ".join((t.show(decl.receiver), *self.of(decl).messages[:1]))
 
     def remembers(self, decl: ir.MessageDecl) -> bool:
         """Whether the state includes all messages of this kind ever sent."""
-        return self.network.kind == "set" or decl.name in self.symbols.history
+        return self.of(decl).kind == "set" or decl.name in self.symbols.history
 
     def _records(self, decl: ir.MessageDecl) -> bool:
         """Whether a `send` adds to the set of sent messages. It does for a kind that nothing reads, because the message
@@ -102,12 +109,11 @@ class Networking:
 
     def _transports(self, decl: ir.MessageDecl) -> bool:
         """Whether the state includes the messages of this kind in transit."""
-        return self.network.kind != "set" and decl.name in self.symbols.handled
+        return self.of(decl).kind != "set" and decl.name in self.symbols.handled
 
-    @property
-    def _forgets(self) -> bool:
+    def _forgets(self, decl: ir.MessageDecl) -> bool:
         """Whether the set of sent messages abstracts another network, so that messages in transit are not known."""
-        return self.network.kind == "set" and self.network.abstract
+        return self.of(decl).kind == "set" and self.of(decl).abstract
 
     # --- sending ------------------------------------------------------------------------------------
 
@@ -117,7 +123,7 @@ class Networking:
         """
         statements: list[ir.Statement] = []
         if self._transports(decl):
-            deliver = self._enqueue if self.network.kind == "fifo" else self._put
+            deliver = self._enqueue if self.of(decl).kind == "fifo" else self._put
             statements.append(deliver(decl, message, each, span))
             message, each = self.again(message, each)
         if self._records(decl):  # last, because the new message may depend on the messages sent before
@@ -141,7 +147,7 @@ class Networking:
     def _put(self, decl: ir.MessageDecl, message: ir.Construct, each: Each | None, span: Span) -> ir.Assign:
         bag = self.flying(decl, span)
         value: ir.Expr
-        if self.network.kind == "round":
+        if self.of(decl).kind == "round":
             value = build.set_operation("union", bag, messages_of(message, each, span))
         elif each is None:
             value = ir.BagWith(type=bag.type, span=span, bag=bag, message=message)
@@ -197,9 +203,9 @@ class Networking:
         The message must not be in transit. A queue with only kinds in `single_lies` must be empty: a lie can as well be
         sent when it is next to arrive. In proofs that do not know the messages in transit, the condition is true.
         """
-        if self._forgets and decl.name in self.symbols.handled:
+        if self._forgets(decl) and decl.name in self.symbols.handled:
             return build.truth(True, span)
-        if self._transports(decl) and self.network.kind == "fifo":
+        if self._transports(decl) and self.of(decl).kind == "fifo":
             *_, sender, receiver = message.fields
             waiting = self._queue(decl, sender, receiver, span)
             assert isinstance(waiting.type, t.Queue)
@@ -216,7 +222,7 @@ class Networking:
         """The set of messages of this kind that can be received now. For sets and bags, it includes those to other
         nodes.
         """
-        match self.network.kind:
+        match self.of(decl).kind:
             case "set":
                 return self.sent(decl, span)
             case "bag" | "round":
@@ -225,11 +231,11 @@ class Networking:
                 messages, channels = t.Set(t.Message(decl.name)), self._channels(decl, span)
                 return ir.Heads(type=messages, span=span, channels=channels, kind=decl.name, receiver=receiver)
             case _:
-                assert_never(self.network.kind)
+                assert_never(self.of(decl).kind)
 
     def take(self, decl: ir.MessageDecl, message: ir.Expr, receiver: ir.Expr, span: Span) -> list[ir.Statement]:
         """The statements that remove a received or lost message from the network."""
-        match self.network.kind:
+        match self.of(decl).kind:
             case "set":
                 return []
             case "bag":
@@ -243,7 +249,7 @@ class Networking:
                 shorter = ir.Dequeue(type=queue.type, span=span, queue=queue)
                 return [self._set_queue(decl, sender, receiver, shorter, span)]
             case _:
-                assert_never(self.network.kind)
+                assert_never(self.of(decl).kind)
 
     def _take_one(self, decl: ir.MessageDecl, message: ir.Expr, span: Span) -> list[ir.Statement]:
         """Removes one copy of a message from a set that abstracts a bag: another copy may remain."""
@@ -261,28 +267,28 @@ class Networking:
         Proofs with the set of sent messages include these actions. They do not change the state there, so `step`
         properties must allow steps without a change.
         """
-        if self.network.kind == "set" and not self._forgets:
-            return []
         return [self._loss(d) for d in self.symbols.messages.values() if self._is_lost(d)]
 
     def _is_lost(self, decl: ir.MessageDecl) -> bool:
         """Whether messages of this kind can be lost. With rounds, only messages of a node that stops are lost."""
+        if self.of(decl).kind == "set" and not self._forgets(decl):
+            return False
         sender = self.symbols.role_of(decl.sender)
-        stops = self.network.synchronous and sender is not None and "stop" in sender.faults
-        return decl.name in self.symbols.handled and (self.network.lossy or stops)
+        stops = self.of(decl).synchronous and sender is not None and "stop" in sender.faults
+        return decl.name in self.symbols.handled and (self.of(decl).lossy or stops)
 
     def _loss(self, decl: ir.MessageDecl) -> ir.ActionDecl:
         span = decl.span
         assert decl.receiver is not None
         parameters: list[ir.Binder] = []
         receiver: ir.Expr = ir.Const(type=decl.receiver, span=span, value=0)  # not used by bags
-        if self.network.kind == "fifo":
+        if self.of(decl).kind == "fifo":
             parameters.append(self.symbols.fresh("to", decl.receiver, span))
             receiver = build.use(parameters[0])
         lost = self.symbols.fresh("m", t.Message(decl.name), span, self.deliverable(decl, receiver, span))
         message = build.use(lost)
         guards: list[ir.Statement] = []
-        if self.network.synchronous:
+        if self.of(decl).synchronous:
             stopped = self.symbols.has_stopped(build.sender(decl, message))
             assert stopped is not None
             guards.append(ir.Require(stopped, stopped.span))
@@ -315,31 +321,33 @@ class Networking:
             mine = [end for end in (a, b) if end.type == node.type]
             return build.any_of([build.compare(end, "==", self.symbols.another(node)) for end in mine])
 
-        effects = [self.break_channels(*ends, breaks, span) for ends in self._breakable() if node.type in ends]
-        return [statement for statements in effects for statement in statements]
+        own = (decl for decl in self._breakable() if node.type in (decl.sender, decl.receiver))
+        return [self._emptied(decl, breaks, span) for decl in own]
 
     def break_channels(self, sender: t.Type, receiver: t.Type, breaks: LinkCondition, span: Span) -> list[ir.Statement]:
         """The statements that empty the queues between nodes of these types for which `breaks` is true."""
-        decl = self._breakable().get((sender, receiver))
-        if decl is None:
-            return []
+        between = (decl for decl in self._breakable() if (decl.sender, decl.receiver) == (sender, receiver))
+        return [self._emptied(decl, breaks, span) for decl in between]
+
+    def _emptied(self, decl: ir.MessageDecl, breaks: LinkCondition, span: Span) -> ir.Statement:
+        assert decl.sender is not None and decl.receiver is not None
         channels = self._channels(decl, span)
-        ends = self.symbols.fresh("sender", sender, span), self.symbols.fresh("receiver", receiver, span)
+        ends = self.symbols.fresh("sender", decl.sender, span), self.symbols.fresh("receiver", decl.receiver, span)
         row = build.at(channels, build.use(ends[0]))
         queue = build.at(row, build.use(ends[1]))
         empty = ir.Empty(type=queue.type, span=span)
         body = ir.If(type=queue.type, span=span, condition=breaks(*map(build.use, ends)), then=empty, otherwise=queue)
         whole = build.map_of(ends[0], build.map_of(ends[1], body))
-        return [ir.Assign(channels.name, whole, span)]
+        return ir.Assign(channels.name, whole, span)
 
-    def breakable_from(self, sender: t.Type, span: Span) -> dict[t.Type, ir.Read]:
-        """The channels from nodes of this type that can break, by the type of their receivers."""
-        return {to: self._channels(decl, span) for (of, to), decl in self._breakable().items() if of == sender}
+    def breakable_from(self, sender: t.Type, span: Span) -> dict[str, ir.Read]:
+        """The channels from nodes of this type that can break, by the end of their names."""
+        return {self._route(decl): self._channels(decl, span) for decl in self._breakable() if decl.sender == sender}
 
-    def _breakable(self) -> dict[tuple[t.Type, t.Type], ir.MessageDecl]:
-        """The sender and receiver types of all channels that can break, each with one kind of their messages."""
-        kinds = [d for d in self.symbols.messages.values() if self.network.breaking and self._transports(d)]
-        return {(d.sender, d.receiver): d for d in kinds if d.sender is not None and d.receiver is not None}
+    def _breakable(self) -> list[ir.MessageDecl]:
+        """One kind of messages for each variable with channels that can break."""
+        kinds = [d for d in self.symbols.messages.values() if self.of(d).breaking and self._transports(d)]
+        return [*{(d.sender, self._route(d)): d for d in kinds}.values()]
 
 
 def messages_of(message: ir.Expr, each: Each | None, span: Span) -> ir.Expr:

@@ -84,7 +84,8 @@ class Failures:
             self.symbols.report.add("Q0432", message, restarts[0].message.span, hint)
         for again in restarts[1:]:
             self.symbols.duplicate(s.Word(again.message.span, "on restart"), restarts[0].message.span)
-        if crash is not None and not matters and not Networking(self.symbols).network.breaking:
+        networks = filter(None, (self.symbols.network, *self.symbols.other_networks))
+        if crash is not None and not matters and not any(network.breaking for network in networks):
             hint = "declare the fields that are lost as `volatile`, or write `fault stop` if nodes do not restart"
             message = f"a crash of `{role.name}` has no effect, because it has no `volatile` fields"
             self.symbols.report.add("Q0419", message, crash.span, hint)

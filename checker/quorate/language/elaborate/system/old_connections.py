@@ -99,27 +99,44 @@ class OldConnections:
     @property
     def _exist(self) -> bool:
         """Whether a crash of the node breaks queues, from it or to it. The answer is the same in proofs."""
-        handled = (decl for decl in self.symbols.messages.values() if decl.name in self.symbols.handled)
-        return Networking(self.symbols).network.breaking and any(
-            self.role.type in (decl.sender, decl.receiver) for decl in handled
-        )
+        return any(self.role.type in (decl.sender, decl.receiver) for decl in self._handled(breaking=True))
 
     @property
     def _have_state(self) -> bool:
-        return self._exist and not Networking(self.symbols).network.abstract
+        return self._exist and not any(self.symbols.network_of(name).abstract for name in self.symbols.messages)
+
+    def _handled(self, *, breaking: bool) -> list[ir.MessageDecl]:
+        """The kinds of messages with a handler whose network is `breaking`, or is not."""
+        handled = (decl for decl in self.symbols.messages.values() if decl.name in self.symbols.handled)
+        return [decl for decl in handled if self.symbols.network_of(decl.name).breaking is breaking]
+
+    def _bypassing(self, statements: Iterable[ir.Statement]) -> list[ir.Expr]:
+        """The messages that the statements send on networks that do not break."""
+        kinds = [t.Message(decl.name) for decl in self._handled(breaking=False)]
+        parts = (part for each in statements if isinstance(each, ir.Assign) for part in subterms(each.value))
+        return [part for part in parts if isinstance(part, ir.Construct) and part.type in kinds]
+
+    def check_restart(self, crash: Iterable[ir.Statement]) -> None:
+        """Report messages of a restart that could arrive before the old connections have broken."""
+        for sent in self._bypassing(crash):
+            message = f"`{t.show(sent.type)}` is sent on restart, so it needs a `breaking` network too"
+            hint = "send it in an action that follows the restart, or move it to a `breaking` network"
+            self.symbols.report.add("Q0442", message, sent.span, hint)
 
     def _sends(self, statements: Iterable[ir.Statement]) -> bool:
-        """Whether one of the statements sends a message that a crash of its sender loses, or that no role handles."""
+        """Whether one of the statements sends a message."""
         networking, handled = Networking(self.symbols), self.symbols.handled
         assignments = [each for each in statements if isinstance(each, ir.Assign)]
+        if self._bypassing(assignments):
+            return True
         recorded = (
             decl
             for decl in self.symbols.messages.values()
-            if decl.name not in handled or (networking.network.abstract and decl.sender == self.role.type)
+            if decl.name not in handled or (not self._have_state and decl.sender == self.role.type)
         )
         if {networking.sent(decl, self._span).name for decl in recorded} & {each.variable for each in assignments}:
             return True
-        if networking.network.abstract:
+        if not self._have_state:
             return False
         names = {queues.name for queues, _ in self._queues()}
         values = (each.value for each in assignments if each.variable in names)
@@ -180,7 +197,7 @@ class OldConnections:
     def _queues(self) -> list[tuple[ir.Read, ir.Read]]:
         """For each type of receivers, the queues to them, and the messages that wait for new connections."""
         found = Networking(self.symbols).breakable_from(self.role.type, self._span).items()
-        return [(queues, replace(queues, name=f"unsent {self.role.name} {t.show(to)}")) for to, queues in found]
+        return [(queues, replace(queues, name=f"unsent {self.role.name} {to}")) for to, queues in found]
 
     def _blank(self, like: ir.Expr) -> ir.Expr:
         return generated.blank(self.symbols, like.type, self._span)

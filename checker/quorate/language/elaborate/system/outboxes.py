@@ -43,7 +43,7 @@ class Outbox(Networking):
         if name not in self.symbols.messages:
             return  # reported at the `send`
         role.queued.setdefault(name, tree.span)
-        if self.network.synchronous:
+        if self.symbols.network_of(name).synchronous:
             hint = "write `sync` before the `send`: a message must arrive in its round"
             report.error("Q0431", "a message cannot wait for a sync in a `synchronous` network", tree.span, hint)
         if not any(isinstance(member, s.BufferedItem) for member in role.item.members):
@@ -91,13 +91,13 @@ class Outbox(Networking):
         return ir.Read(type=type_, span=self.role.queued[decl.name], name=f"{self.role.name}.queued {decl.name}")
 
     def _in_order(self, decl: ir.MessageDecl) -> bool:
-        return self.network.kind == "fifo" and self._transports(decl) and decl.sender == self.role.type
+        return self.of(decl).kind == "fifo" and self._transports(decl) and decl.sender == self.role.type
 
     def _channels(self, decl: ir.MessageDecl, span: Span) -> ir.Read:
         assert decl.receiver is not None
-        kinds = tuple(m.name for m in self._kinds() if self._in_order(m) and m.receiver == decl.receiver)
+        kinds = tuple(m.name for m in self._kinds() if self._in_order(m) and self._route(m) == self._route(decl))
         type_ = t.Map(self.role.type, t.Map(decl.receiver, t.Queue(kinds)))
-        return ir.Read(type=type_, span=span, name=f"{self.role.name}.outbox {t.show(decl.receiver)}")
+        return ir.Read(type=type_, span=span, name=f"{self.role.name}.outbox {self._route(decl)}")
 
     # --- statements and formulas --------------------------------------------------------------------
 
@@ -166,7 +166,7 @@ class Outbox(Networking):
         if isinstance(own.type, t.Bag):
             return [build.assign_at(queued, node, ir.BagWithout(type=own.type, span=span, bag=own, message=message))]
         less = build.set_operation("minus", own, messages_of(message, None, span))
-        if not self.network.abstract:
+        if not self.of(decl).abstract:
             return [build.assign_at(queued, node, less)]
         another = self.symbols.fresh("another", t.Bool(), span)
         left = ir.If(type=own.type, span=span, condition=build.use(another), then=own, otherwise=less)
