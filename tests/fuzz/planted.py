@@ -120,11 +120,11 @@ FAULTS = {
         (_Steps.under, "if history", "if False"),
         (_Taking.must_be_defined, "if history", "if False"),
     ),
-    "lie_again": fault("induction_agrees", 538, (Networking.is_absent, "if self._forgets and", "if False and")),
+    "lie_again": fault("induction_agrees", 538, (Networking.is_absent, "if self._forgets(decl) and", "if False and")),
     "literal_beyond_window": fault(
         "bounded_runs_agree", 37, (_Names.bind, "if domain is None else self.within(domain, env)", "")
     ),
-    "loss_is_a_step": fault("induction_agrees", 4, (Networking.losses, "and not self._forgets", "")),
+    "loss_is_a_step": fault("induction_agrees", 4, (Networking._is_lost, "and not self._forgets(decl)", "")),
     "negative_prefix": fault("bounded_runs_agree", 1952, (definedness._has_prefix, "if end.sort == t.INT", "if False")),
     "parameter_from_none": fault(
         "bounded_runs_agree", 417, (_Taking.parameter, "if binder.domain is not None", "if False")

@@ -95,7 +95,7 @@ FALSE_PROOFS = {
 }
 
 _RECORDS = "if self._records(decl):"
-_FORGETS = Networking.send, _RECORDS, "if self._records(decl) and not self._forgets:"
+_FORGETS = Networking.send, _RECORDS, "if self._records(decl) and not self._forgets(decl):"
 _ANOTHER = "then=flying, otherwise=less"
 FAULTS = {
     "a message is not recorded": ("step of `Node.ping` is missing", fault(ping("fifo"), *_FORGETS)),
@@ -109,14 +109,14 @@ FAULTS = {
     ),
     "a loss is no step": (
         "step of `lose M` is missing",
-        fault(ping("lossy, reordering"), Networking.losses, " and not self._forgets", ""),
+        fault(ping("lossy, reordering"), Networking._is_lost, " and not self._forgets(decl)", ""),
     ),
     "a lie is told only once": (
         "step of `Node.lie M` is missing",
         fault(
             ping("reordering", "    fault byzantine where self in liars\nconstant liars: Set[Node]\n"),
             Networking.is_absent,
-            "if self._forgets and",
+            "if self._forgets(decl) and",
             "if False and",
         ),
     ),

@@ -239,6 +239,8 @@ class TlaExpressions:
             case ty.Enum(name):
                 values = next(e.values for e in self.spec.enums if e.name == name)
                 return Tla(f'"{values[expr.value]}"')
+            case ty.Sort(name) if name in self.spec.fixed_sizes:
+                return call("OnlyNode", self.values(expr.type))
             case _:
                 raise unsupported(f"`{expr.span.text}`, an element of a sort,", expr.span)
 

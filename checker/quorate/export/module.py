@@ -110,6 +110,8 @@ class Module:
             yield "CONSTANTS"
             for name, (_, meaning, comment) in zip(names_, found, strict=True):
                 yield from indented([*comment, f"{name:<{max(map(len, names_))}}  \\* {meaning}"], 4)
+        for name in spec.fixed_sizes:
+            yield from ("", f"ASSUME Cardinality({names['type', name]}) = 1")
         for quorum in spec.quorums:
             yield from ("", *after("ASSUME ", self.quorums(quorum)))
 

@@ -36,7 +36,7 @@ def rules() -> tuple[TokenRule, ...]:
     operators = BINARY | PREFIX | CONDITIONAL | words("elif where")
     after_operands = BINARY | words("then else where")
     unnamed = words(
-        "assume initially forall fair strongly replace extend require buffered send explicit folded private"
+        "assume initially forall fair strongly replace extend require buffered send explicit folded private single"
     )
     declarations = (starts["item"] | starts["member"]) - unnamed
     lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
@@ -46,7 +46,7 @@ def rules() -> tuple[TokenRule, ...]:
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(r"^( +)(proof)( +)(of)(?= +\w)", ("blank", "keyword", "blank", "keyword")),
         TokenRule(
-            rf"^( *)((?:(?:replace|extend) +)?(?:explicit +)?(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
+            rf"^( *)((?:(?:replace|extend) +)?(?:(?:explicit|single) +)?(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
             ("blank", "declaration", "blank", "declared"),
         ),
         TokenRule(rf"^( *)({_any(lines)})(?= *(?:#|$)| +[\w({{-])", ("blank", "keyword")),

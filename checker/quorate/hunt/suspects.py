@@ -148,6 +148,8 @@ class _Search:
         yield f"a proof failed, and a short hunt found this run; to hunt in the same instance: {command}"
         if len(grown) == 1 and sizes[name := grown[0]] == 2 and any(sort.name == name for sort in self.spec.sorts):
             assumption = f"assume forall a in {name}, b in {name}: a == b"
+            if any(role.name == name for role in self.spec.roles):
+                assumption = f"single role {name}"
             yield f"this run has a second {name}. If there is only one, say so: `{assumption}`"
 
 
@@ -157,5 +159,5 @@ def _larger(decl: ir.InstanceDecl, grown: Collection[str]) -> ir.InstanceDecl:
 
 def _made_up(spec: ir.Spec) -> ir.InstanceDecl:
     """An instance for a spec that declares none."""
-    sizes = (*((sort.name, 2) for sort in spec.sorts), *((order.name, 3) for order in spec.orders))
+    sizes = (*((sort.name, 2) for sort in spec.sorts if not sort.single), *((order.name, 3) for order in spec.orders))
     return replace(default_instance(spec), sizes=sizes)

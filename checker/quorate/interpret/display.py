@@ -18,6 +18,8 @@ class Opaque:
 
 def element(spec: Spec, of: ty.Type, position: int) -> str:
     """The name of an element of a sort or order."""
+    if isinstance(of, ty.Sort) and position == 0 and of.name in spec.fixed_sizes:
+        return of.name
     return f"{prefixes(s.name for s in spec.sorts)[of.name]}{position}" if isinstance(of, ty.Sort) else str(position)
 
 

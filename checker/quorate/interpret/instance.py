@@ -57,7 +57,7 @@ class Instance:
         """Sizes, quorum families, constants, limits and constraints as text, in order of declaration."""
         domains, decl = self.worlds[0].domains, self.decl
         sized = sorted((*self.spec.sorts, *self.spec.orders), key=lambda d: (d.span.line, d.span.column))
-        found = [(d.name, str(domains.sizes[d.name])) for d in sized]
+        found = [(d.name, str(domains.sizes[d.name])) for d in sized if d.name not in self.spec.fixed_sizes]
         families = dict(decl.quorums)
         for quorum in self.spec.quorums:
             if not isinstance(families.get(quorum.name, ir.Majorities()), ir.Majorities):
@@ -134,7 +134,7 @@ def instantiate(
 
 
 def _sizes(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int]:
-    given = dict(decl.sizes)
+    given = spec.fixed_sizes | dict(decl.sizes)
     problems = []
     for each in (*spec.sorts, *spec.orders):
         size = given.get(each.name)
@@ -147,6 +147,9 @@ def _sizes(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int]:
                     f"add `{each.name} = 3` to the instance, or give `--set {each.name}=3`",
                 )
             )
+        elif size != spec.fixed_sizes.get(each.name, size):
+            message = f"`{each.name}` is a single role, so it cannot have {size} nodes"
+            problems.append(Diagnostic("Q0440", message, each.span, f"give no size for `{each.name}`"))
         elif size > MOST_ELEMENTS:
             problems.append(too_many(f"`{each.name}` would have {size:,} elements", decl.span, MOST_ELEMENTS))
     if problems:

@@ -119,6 +119,8 @@ class _Reader:
                 found = {"true": True, "false": False}.get(text)
             case ty.Int() | ty.Range() | ty.Order():
                 found = _integer(text)
+            case ty.Sort(name) if text == name and name in self.spec.fixed_sizes:
+                found = 0
             case ty.Sort(name):
                 found = position(text, prefixes(s.name for s in self.spec.sorts)[name])
             case ty.Enum(name):

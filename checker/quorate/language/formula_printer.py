@@ -192,6 +192,8 @@ class FormulaPrinter:
                 return "true" if expr.value else "false"
             case ty.Enum(name):
                 return next(enum.values[expr.value] for enum in self.spec.enums if enum.name == name)
+            case ty.Sort(name) if name in self.spec.fixed_sizes:
+                return name
             case ty.Order() if expr.value == 0:
                 return "zero"
             case ty.Int() | ty.Range():

@@ -74,7 +74,7 @@ def _context(source: Source, line: int, before: str) -> tuple[str | None, str]:
     part: str | None = "item"
     for head in heads:
         part = block_part(part, head[0]) if part is not None else None
-    return part, heads[0][-1] if heads and heads[0][0] == "role" else ""
+    return part, heads[0][-1] if heads and heads[0][0] in ("role", "single") else ""
 
 
 def _depth(text: str) -> int:

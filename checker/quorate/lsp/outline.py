@@ -98,6 +98,8 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _named(keyword, item, name, abstract, "property")
         case s.InitiallyItem(_, name):
             return _named(keyword, item, name, name, "property", keyword) if name is not None else None
+        case s.RoleItem(_, name, inner, single=True):
+            return _named(keyword, item, name, name, members=_entries(inner, name.text))
         case s.RoleItem(_, name):
             return _unnamed(keyword, item, name.span, _entries(item.members, name.text))
         case s.HandlerItem():

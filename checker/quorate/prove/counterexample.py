@@ -289,7 +289,8 @@ def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: f
         if isinstance(c.type, ty.Int)
     )
     for more in range(1, _MORE_ELEMENTS + 1) if small.decl.sizes else ():
-        decl = replace(small.decl, sizes=tuple((name, n + more) for name, n in small.decl.sizes), constants=numbers)
+        sizes = {name: n + more for name, n in small.decl.sizes} | spec.fixed_sizes
+        decl = replace(small.decl, sizes=tuple(sizes.items()), constants=numbers)
         try:
             violated, run = _violation(plan, o, Interpreter(instantiate(spec, decl)), seconds, _MOST_STATES)
         except (SpecError, Fault):

@@ -109,7 +109,7 @@ def small_instance(spec: ir.Spec) -> Instance:
     lows = dict.fromkeys((2, 0, *(near for number in named for near in (number, number - 1, -number - 1))))
     choices = [dict.fromkeys(replace(c, type=_bounded(c.type, low, c)) for low in lows) for c in spec.constants]
     for constants, size in product(islice(product(*choices), 100), (2, 3, 1, 4)):
-        sizes = {s.name: size for s in spec.sorts} | {o.name: size + 1 for o in spec.orders}
+        sizes = {s.name: size for s in spec.sorts} | {o.name: size + 1 for o in spec.orders} | spec.fixed_sizes
         with suppress(SpecError):
             decl = replace(default_instance(spec), sizes=tuple(sizes.items()))
             return instantiate(replace(spec, constants=constants), decl)

@@ -265,6 +265,7 @@ class _Planner:
         for of in dict.fromkeys(part.of for part in everything(self.spec) if isinstance(part, ir.SizeOf)):
             size = t.built_in("size", self.e.signature.sort(of))
             cases = [len(enum.values) for enum in self.spec.enums if ty.Enum(enum.name) == of]
+            cases += [nodes for name, nodes in self.spec.fixed_sizes.items() if ty.Sort(name) == of]
             known = t.eq(size, t.integer(cases[0])) if cases else t.le(t.integer(1), size)
             yield Assumption(f"size of {ty.show(of)}", known)
 

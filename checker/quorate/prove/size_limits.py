@@ -27,7 +27,7 @@ _ENCODING = ENCODINGS["plain"]
 
 def size_limits(plan: ProofPlan, facts: Sequence[Assumption]) -> Iterator[tuple[str, int]]:
     """The sorts and orders of which the facts allow at most one or two elements, each with that number."""
-    sorts: list[ty.Sort | ty.Order] = [ty.Sort(s.name) for s in plan.spec.sorts]
+    sorts: list[ty.Sort | ty.Order] = [ty.Sort(s.name) for s in plan.spec.sorts if not s.single]
     sorts += [ty.Order(o.name) for o in plan.spec.orders]
     with closing(Child()) as child:
         for sort in sorts:

@@ -97,6 +97,7 @@ def _size_limit(plan: ProofPlan, checks: Sequence[FiniteCheck]) -> str:
     if limits := [f"at most {words[most]} of {sort}" for sort, most in size_limits(plan, facts)]:
         return f"the assumptions allow {' and '.join(limits)}"
     sorts = [sort for sort in checks[0].scope.sizes if isinstance(sort, ty.Sort | ty.Order)]
+    sorts = [sort for sort in sorts if sort not in plan.vocabulary.enums]
     several = (each for each in _other_scopes(plan, facts) if all(each.sizes[sort] > 1 for sort in sorts))
     if _possible(checks, facts) or _possible_in(chain(without_slots(checks), several), facts):
         return ""

@@ -16,6 +16,7 @@ from quorate.interpret.replay import TraceWriter
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.elaborate.instances import LIMITS
+from quorate.language.fair_loss import is_fair_set
 from quorate.language.round_ends import FAULTS_END
 from quorate.report.formats.itf import value_to_itf
 from quorate.report.formats.saved import read_json, saved_results, unsuitable
@@ -40,10 +41,9 @@ class SavedRun:
 
     def for_spec(self, spec: ir.Spec) -> SavedRun:
         """The run without the steps that only the fair runs of the spec have. A lost message is never received."""
-        keeps = spec.network is not None and spec.network.fair and spec.network.kind == "set"
-        kept = [
-            n for n, name in enumerate(self.steps) if name != FAULTS_END and not (keeps and name.endswith(" is lost"))
-        ]
+        kinds = [decl.name for decl in spec.messages if is_fair_set(spec.network_of(decl.name))]
+        lost = {name for name in self.steps if name.endswith(" is lost") and name.split()[0].split("(")[0] in kinds}
+        kept = [n for n, name in enumerate(self.steps) if name != FAULTS_END and name not in lost]
         states = (self.states[0], *(self.states[n + 1] for n in kept))
         return replace(self, steps=tuple(self.steps[n] for n in kept), states=states)
 

@@ -299,6 +299,7 @@ def _nodes(spec: ir.Spec, header: Header, renaming: Renaming) -> ElementNames:
     sorts, orders = {s.name for s in spec.sorts}, {o.name for o in spec.orders}
     ends = {ty.show(end) for message in spec.messages for end in (message.sender, message.receiver) if end is not None}
     names = ElementNames(nodes=renaming.nodes, of_nodes=frozenset({*ends, *(role.name for role in spec.roles)}))
+    names.single = frozenset(spec.fixed_sizes)
     for sort, nodes in header.nodes.items():
         if sort not in sorts | orders:
             hint = did_you_mean(sort, sorts | orders)
@@ -367,6 +368,8 @@ def instance(
     sizes = []
     for sort in spec.sorts:
         known = names.setdefault(sort.name, [])
+        if sort.single and not known:
+            known.append(sort.name)
         known += _unnamed(known, slack.get(sort.name, 0) or (not known))
         sizes.append((sort.name, len(known)))
     for order in spec.orders:

@@ -49,6 +49,7 @@ class ElementNames:
     numbers: dict[str, set[int]] = field(default_factory=dict)
     axes: Mapping[str, Axis] = field(default_factory=dict)
     rigid: Callable[[str], str | None] = lambda order: "the header lists them"
+    single: frozenset[str] = frozenset()  # the roles with one node, which can have any name
 
     def in_spec(self, sort: str, name: Json) -> Json:
         """The name of an element after the translation by the map file."""
@@ -72,6 +73,9 @@ class ElementNames:
         if name not in known and sort in self.closed:
             hint = did_you_mean(str(name), map(str, known)) or f"the header lists {', '.join(map(str, known))}"
             raise InvalidValue(f"`{name}` is not an element of {sort}", hint)
+        if name not in known and known and sort in self.single:
+            hint = f"use one name for it: the trace also calls it `{next(iter(known))}`"
+            raise InvalidValue(f"`{name}` would be a second node of the single role {sort}", hint)
         return known.setdefault(name, len(known))
 
     def see(self, order: str, number: int) -> int:

@@ -90,7 +90,7 @@ def _closest(
     """The instance with these proportions, or else one that the assumptions allow, enlarged sort by sort."""
 
     def with_sizes(sizes: Mapping[str, int]) -> Instance | None:
-        return next(filter(None, map(made, _declarations(spec, sizes, proportions))), None)
+        return next(filter(None, map(made, _declarations(spec, {**sizes, **spec.fixed_sizes}, proportions))), None)
 
     wanted = dict(_sizes(spec, proportions))
     plain = map(with_sizes, (wanted, dict.fromkeys(wanted, 2), dict.fromkeys(wanted, 1)))
@@ -151,7 +151,7 @@ def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proporti
 def _sizes(spec: ir.Spec, proportions: Proportions) -> Iterator[tuple[str, int]]:
     nodes = [role.type for role in spec.roles] + [quorum.of for quorum in spec.quorums]
     nodes += [action.parameters[0].type for action in spec.actions if action.parameters and not spec.roles]
-    for sort in spec.sorts:
+    for sort in (each for each in spec.sorts if not each.single):
         yield sort.name, proportions.nodes if ty.Sort(sort.name) in nodes else proportions.sorts
     for order in spec.orders:
         yield order.name, proportions.nodes if names_nodes(spec, order.name) else proportions.orders

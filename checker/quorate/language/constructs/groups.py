@@ -92,7 +92,7 @@ DECLARATIONS = (
     named(ir.Spec, "sorts orders quorums enums records roles constants variables initially")
     | named(ir.Spec, "actions procedures definitions properties", ignored="source bases instances")
     | named(ir.Spec, ignored="liveness refinements proofs step_proofs rankings folded")
-    | named(ir.SortDecl)
+    | named(ir.SortDecl, "single")
     | named(ir.OrderDecl, "from_zero")
     | named(ir.QuorumDecl, "of meets")
     | named(ir.EnumDecl, "values")
@@ -117,10 +117,10 @@ CORE = EXPRESSIONS | STATEMENTS | DECLARATIONS
 """A spec without messages, faults and liveness."""
 
 SENT = (
-    named(ir.Spec, "messages network")
+    named(ir.Spec, "messages network other_networks")
     | named(ir.MessageDecl, "fields sender receiver")
     | named(ir.Message, "name")
-    | named(ir.Network, "lossy breaking abstract", kind="set", ignored="fair")
+    | named(ir.Network, "lossy breaking abstract messages", kind="set", ignored="fair")
     | named(ir.VariableDecl, "message", kind="sent")
     | named(ir.ActionDecl, "message", kind="on lose")
     | named(ir.SentMatch, "messages fields")

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from itertools import chain
-from typing import Literal, TypeVar
+from typing import TypeVar
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -16,9 +16,9 @@ from quorate.language.elaborate.context import Broken, EnumValue, Failed, Symbol
 from quorate.language.elaborate.every_step import is_after_any
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.system.network_lines import enter_networks
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.elaborate.type_trees import expanded, named_type, storable, type_of
-from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
@@ -40,6 +40,7 @@ class Declarations:
         """Enter sorts, orders and enums first, then the declarations that use them."""
         self.symbols.abbreviations = {i.name.text: i.body for i in self._of(s.DefineItem) if not i.parameters}
         self._names()
+        self._single_roles()
         self._roles_have_sorts()
         for item in self._of(s.QuorumItem):
             self._quorum(item)
@@ -94,6 +95,21 @@ class Declarations:
     def _break(self, name: s.Word) -> None:
         self.symbols.names[name.text] = Broken(name.span)
 
+    def _single_roles(self) -> None:
+        """Give each single role a sort with one element. The sort can be declared too, as in a base."""
+        for name in (item.name for item in self._of(s.RoleItem) if item.single):
+            match self.symbols.names.get(name.text):
+                case TypeName(t.Sort()) as declared:
+                    self.symbols.names[name.text] = replace(declared, single=True)
+                    self.sorts = [replace(d, single=True) if d.name == name.text else d for d in self.sorts]
+                case TypeName(t.Order(), span):
+                    message = f"the single role `{name.text}` cannot be an order"
+                    hint, note = f"delete `order {name.text}`", ("the order is here", span)
+                    self.symbols.report.add("Q0440", message, name.span, hint, note)
+                case _:
+                    if self.symbols.declare(name, TypeName(t.Sort(name.text), name.span, single=True)):
+                        self.sorts.append(ir.SortDecl(name.text, name.span, single=True))
+
     def _roles_have_sorts(self) -> None:
         """Report roles without a sort, and add one, so that the rest of the file can be checked."""
         for item in self._of(s.RoleItem):
@@ -101,7 +117,7 @@ class Declarations:
             symbol = self.symbols.names.get(name.text)
             if isinstance(symbol, TypeName) and isinstance(symbol.type, t.Sort | t.Order):
                 continue
-            if name.text in self.symbols.broken:
+            if item.single or name.text in self.symbols.broken:
                 continue
             hint = f"declare `sort {name.text}`"
             notes = ((f"`{name.text}` is not a sort or order", symbol.span),) if symbol is not None else ()
@@ -289,22 +305,7 @@ class Declarations:
         trees = [tree for tree in s.walk(self.items) if isinstance(tree, s.Sent | s.SentDomain)]
         symbols.history = frozenset(tree.message.text for tree in trees if not tree.flying)
         symbols.single_lies = self._single_lies()
-        if symbols.messages:  # in case the network has an error
-            symbols.network = ir.Network("set", False)
-        networks = [*self._of(s.NetworkItem)]
-        for extra in networks[1:]:
-            note = ("the first network is here", networks[0].span)
-            symbols.report.add("Q0405", "the network is declared twice", extra.span, "delete one of them", note)
-        if networks:
-            with symbols.report.recovering():
-                network = self._declared_network(networks[0])
-                self._strict(network)
-                symbols.network = _for_proofs(network) if self.force_set else network
-        elif symbols.messages and "network" not in symbols.broken:
-            first = next(iter(symbols.messages.values()))
-            hint = "add `network lossy, duplicating, reordering`, or a more reliable network"
-            message = "this spec declares messages, but no `network`"
-            symbols.report.add("Q0405", message, first.span, hint)
+        enter_networks(self.expressions, [*self._of(s.NetworkItem)], for_proofs=self.force_set)
 
     def _single_lies(self) -> frozenset[str]:
         """The kinds of messages that the spec only handles, and sends from the node that takes the step."""
@@ -317,69 +318,6 @@ class Declarations:
         steps = (tree.target for tree in s.walk(self.items) if isinstance(tree, s.AfterItem | s.StepPattern))
         named += (target[-1] for target in steps if "lie" in (word.text for word in target))
         return frozenset(self.symbols.messages) - {word.text for word in named}
-
-    def _declared_network(self, item: s.NetworkItem) -> ir.Network:
-        report = self.symbols.report
-        known = ("lossy", "fair lossy", "duplicating", "reordering", "fifo", "breaking", "synchronous")
-        flags = {word.text for word in item.flags}
-        for word in item.flags:
-            if word.text not in known:
-                hint = "use one of " + ", ".join(f"`{k}`" for k in known)
-                self.symbols.not_among(
-                    word, Alternatives(known), "Q0405", f"`{word.text}` is not a property of networks", hint
-                )
-        span = item.flags[0].span.to(item.flags[-1].span)
-        if "synchronous" in flags:
-            if len(flags) > 1:
-                hint = "write `network synchronous`: messages arrive in the round in which they are sent"
-                report.error("Q0405", "`synchronous` cannot be combined with other properties", span, hint)
-            return ir.Network("bag", False, span, synchronous=True)
-        if "fifo" in flags and flags & {"duplicating", "reordering"}:
-            report.error(
-                "Q0405", "`fifo` cannot be combined with `duplicating` or `reordering`", span, "delete one of them"
-            )
-        if "breaking" in flags and "fifo" not in flags:
-            report.error(
-                "Q0405", "`breaking` requires `fifo`", span, "add `fifo`: a crash then empties the channels of the node"
-            )
-        if "duplicating" in flags and "reordering" not in flags:
-            report.error("Q0405", "`duplicating` requires `reordering`", span, "add `reordering`")
-        if not flags & {"fifo", "reordering"}:
-            report.error(
-                "Q0405", "the order of messages is not specified", span, "add `reordering`, `fifo` or `synchronous`"
-            )
-        kind: Literal["set", "bag", "fifo"] = "bag"
-        if "duplicating" in flags:
-            kind = "set"
-        elif "fifo" in flags:
-            kind = "fifo"
-        fair = "fair lossy" in flags
-        return ir.Network(kind, fair or "lossy" in flags, span, "breaking" in flags, fair=fair)
-
-    def _strict(self, network: ir.Network) -> None:
-        """Report messages without a receiver if the network does not duplicate, and without a sender if it is fifo."""
-        if network.kind == "set":
-            return
-        lacking = False
-        for name, decl in self.symbols.messages.items():
-            short = decl.receiver is None or (network.kind == "fifo" and decl.sender is None)
-            if short and name in self.symbols.handled:
-                lacking = True
-                needs = "a sender and a receiver" if network.kind == "fifo" else "a receiver"
-                form = f"message {name}(…) {'from R ' if network.kind == 'fifo' else ''}to S"
-                assert network.span is not None
-                note = ("the network is here", network.span)
-                message = f"in this network, the message `{name}` needs {needs}"
-                self.symbols.report.add("Q0411", message, decl.span, f"declare it as `{form}`", note)
-        if lacking:
-            raise Failed
-
-
-def _for_proofs(network: ir.Network) -> ir.Network:
-    """The network that proofs use: the set of all messages sent, or for rounds the set of those in transit."""
-    if network.synchronous:
-        return replace(network, kind="round", abstract=True)
-    return replace(network, kind="set", abstract=network.kind != "set")
 
 
 def _cases(union: s.Word) -> t.Enum:

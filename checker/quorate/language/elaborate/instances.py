@@ -173,6 +173,9 @@ class _Instance:
                 if not isinstance(value, s.Number) or value.value == 0:
                     message = f"the size of `{name.text}` must be a number greater than 0"
                     self.report.error("Q0212", message, value.span, f"write, for example, `{name.text} = 3`")
+                if symbol.single and value.value != 1:
+                    message = f"`{name.text}` is a single role, so it cannot have {value.value} nodes"
+                    self.report.error("Q0440", message, value.span, "delete this line")
                 self.lines.sizes[name.text] = value.value
             case TypeName(t.Quorum(family)):
                 self._quorum(name)
@@ -284,6 +287,8 @@ class _Instance:
                     self.expressions.arity(name, [n for n, _ in fields], len(arguments), span)
                 parts = tuple(self._value(a, wanted) for a, (_, wanted) in zip(arguments, fields, strict=True))
                 return ir.Construct(type=type_, span=span, fields=parts)
+            case s.Name(_, text), t.Sort(sort) if text == sort:  # the node of a single role
+                pass
             case s.MapImage(), t.Map():
                 pass
             case _, t.Map() | t.Seq() | t.Quorum() | t.Sort() | t.Order():

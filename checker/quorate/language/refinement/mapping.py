@@ -93,6 +93,8 @@ class RefinementMapping:
     def _declaration(self, decl: _Mapped) -> None:
         types = self.translation.types
         match decl:
+            case ir.SortDecl(single=True):
+                types[t.Sort(decl.name)] = self._single(decl)
             case ir.SortDecl():
                 types[t.Sort(decl.name)] = self._type(decl, "a sort, an order or an enum", t.Sort, t.Order, t.Enum)
             case ir.OrderDecl():
@@ -133,6 +135,12 @@ class RefinementMapping:
                 decl, f"must be mapped to {what}", f"write `{decl.name} = …` with the name of {what} of this spec"
             )
         return symbol.type
+
+    def _single(self, decl: ir.SortDecl) -> t.Type:
+        name = t.show(found := self._type(decl, "a single role", t.Sort))
+        if not (isinstance(symbol := self.symbols.names[name], TypeName) and symbol.single):
+            self._unfit(decl, f"has one node, but `{name}` can have more", f"write `single role {name}`")
+        return found
 
     def _order(self, decl: ir.OrderDecl) -> t.Type:
         found = self._type(decl, "an order", t.Order)

@@ -321,6 +321,7 @@ _SHAPES = {
     "fault": "`fault stop`, or `fault stop where self in faulty`",
     "buffered": "`buffered log, last`, with durable fields of the role",
     "sync": "`sync`, or `sync log` for a buffered field",
+    "single": "`single role Db`, with its members on indented lines below",
     "role": "`role Acceptor`, with its members on indented lines below",
     "on": "`on Prepare(m)`, with statements on indented lines below",
     "action": "`action propose(b in Ballot, v in Value)`, with statements on indented lines below",

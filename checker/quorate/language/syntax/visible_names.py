@@ -49,7 +49,8 @@ def declared(items: Iterable[s.Tree]) -> Iterator[tuple[str, s.Word]]:
         match item:
             case s.ReplaceItem(_, new):
                 yield from declared([new])
-            case s.RoleItem(_, role, members):
+            case s.RoleItem(_, role, members, single):
+                yield from [(role.text, role)] if single else []
                 yield from ((f"{role.text}.{name}", word) for name, word in declared(members))
             case s.FaultItem(_, kind) if kind.text == "stop":
                 yield "stopped", kind

@@ -52,7 +52,7 @@ class Venn:
 
 
 def size_of(sort: Sort, vocabulary: Vocabulary) -> Term:
-    return t.integer(vocabulary.enums[sort]) if isinstance(sort, ty.Enum) else t.built_in("size", sort)
+    return t.integer(vocabulary.enums[sort]) if sort in vocabulary.enums else t.built_in("size", sort)
 
 
 def finite_sort(variables: Sequence[Term]) -> Sort | None:

@@ -24,8 +24,9 @@ from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.history import HistoryErrors
 from quorate.language.load import reloaded
+from quorate.language.peeks import peeked
 from quorate.language.specialise import for_instance
-from quorate.language.traverse import subterms
+from quorate.language.traverse import reached, subterms
 from quorate.prove.instance.queries import RunQuery, Says, Statement
 from quorate.prove.instance.unrolling import Unrolling
 from quorate.prove.instance.validation import is_sampled, together, validate_run
@@ -90,7 +91,7 @@ def prove_instance(
     """
     clock = Stopwatch()
     _refuse_messages_in_transit(spec, decl)
-    if spec.network is not None and spec.network.abstract:  # the limit counts messages in transit, which are unknown
+    if spec.has_abstract_network:  # the limit counts messages in transit, which are unknown
         decl = replace(decl, limits=tuple(limit for limit in decl.limits if limit[0] != "messages"))
     check_ghost_start(spec, decl)
     interpreter = Interpreter(instantiate(for_instance(spec, decl, HistoryErrors.ALL), decl))
@@ -108,7 +109,7 @@ def prove_instance(
                     if is_sampled(unrolling) and _all_hold(found):
                         tests.append(validate_run(unrolling))
         if _all_hold(found):
-            if spec.network is not None and spec.network.abstract:
+            if spec.has_abstract_network:
                 validate_network(reloaded(spec, "declared").written, spec)
             accepted = accept_instance(interpreter.spec, worlds, k, unrolling.paths, proved)
     except STOPS as stop:
@@ -127,7 +128,9 @@ def _refuse_messages_in_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> None:
     analysis = Analysis(spec)
     checked = (p for p in spec.properties if decl.only is None or p.name in decl.only or p.kind == "terminal")
     initial = (*spec.initially, *(v.initial for v in spec.variables if v.initial is not None))
-    for formula in (*(clause for p in checked for clause in p.clauses), *decl.constraints, *initial):
+    steps = [(action.parameters, action.body) for action in spec.actions if peeked(spec, action)]
+    peeks = (part for part in reached(spec, steps) if isinstance(part, ir.InTransit))
+    for formula in (*(clause for p in checked for clause in p.clauses), *decl.constraints, *initial, *peeks):
         if any(isinstance(part, ir.InTransit) for part in subterms(analysis.inlined(formula, count()))):
             message = "proofs do not support the messages in transit in a bag or a queue"
             hint = "`quorate check` decides it for an instance"
@@ -168,8 +171,7 @@ class _Induction:
     def __init__(self, question: Problem, unrolling: Unrolling, k: int, violations: dict[str, PropertyResult]) -> None:
         interpreter = question.interpreter
         self.question, self.interpreter, self.k, self.violations = question, interpreter, k, violations
-        network = interpreter.spec.network
-        self.exact = network is None or not network.abstract  # with an abstract network, a run may be spurious
+        self.exact = not interpreter.spec.has_abstract_network  # with an abstract network, a run may be spurious
         self.unrolling, self.proved = unrolling, list[RunQuery]()
         self.invariants = [c for p in stated(interpreter.spec) for c in p.clauses]
         for _ in range(k + 1):

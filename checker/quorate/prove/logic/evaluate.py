@@ -82,6 +82,7 @@ class SymbolicEvaluator:
     def vocabulary(self) -> Vocabulary:
         orders: dict[Sort, bool] = {ty.Order(o.name): o.from_zero for o in self.spec.orders}
         enums: dict[Sort, int] = {ty.Enum(e.name): len(e.values) for e in self.spec.enums}
+        enums |= {ty.Sort(name): size for name, size in self.spec.fixed_sizes.items()}
         return Vocabulary(orders, enums, frozenset(map(ty.Order, self.stepped)), frozenset(self.constants))
 
     # --- truth
@@ -226,6 +227,8 @@ class SymbolicEvaluator:
                 return t.truth(bool(expr.value))
             case ty.Order() if expr.value == 0:
                 return t.built_in("zero", expr.type)
+            case ty.Sort(name) if name in self.spec.fixed_sizes:
+                return t.app(Element(0, expr.type), (), expr.type)
             case ty.Enum():
                 return t.app(Element(int(expr.value), expr.type), (), expr.type)
             case ty.Int() | ty.Range():

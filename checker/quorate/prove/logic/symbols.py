@@ -43,7 +43,7 @@ def instance_sorts(spec: ir.Spec) -> tuple[ty.Sort | ty.Order, ...]:
 
 @frozen
 class Vocabulary:
-    """The orders and enums of a spec; all other sorts are uninterpreted.
+    """The orders and enums of a spec. A single role is an enum with one value. All other sorts are uninterpreted.
 
     `orders`: whether each order has a named least element. `enums`: the number of values of each enum. `stepped`: the
     orders for which the spec uses `next` or `previous`. `constants`: the names of the constants. `endless`: the orders

@@ -194,7 +194,7 @@ def without_slots(checks: Iterable[FiniteCheck]) -> list[FiniteScope]:
 def further_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
     """Scopes with one element and with four, except those in which the formulas become too large."""
     two = scope(plan, 2)
-    alone = [replace(two, sizes={**two.sizes, ty.Sort(s.name): 1}) for s in plan.spec.sorts]
+    alone = [replace(two, sizes={**two.sizes, ty.Sort(s.name): 1}) for s in plan.spec.sorts if not s.single]
     for other in (scope(plan, 1), *(alone if len(alone) > 1 else ()), scope(plan, 4)):
         if sum(instances(formula, other) for formula in formulas) <= _MOST_INSTANCES:
             yield other
@@ -209,7 +209,7 @@ def counted_scopes(plan: ProofPlan, facts: Iterable[Assumption], goal: Term = t.
     parts = [x for formula in formulas for x in t.subterms(with_axioms(formula))]
     sorts = {v.sort for x in parts if x.op == "count" for v in x.bound}
     sorts |= {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
-    counted = [sort for sort in sorts if isinstance(sort, ty.Sort)]
+    counted = [sort for sort in sorts if isinstance(sort, ty.Sort) and sort not in plan.vocabulary.enums]
     small, total = scope(plan, 2), 0
     for size in _COUNTED_SIZES if counted else ():
         integers = tuple(dict.fromkeys((*scope(plan, size).integers, -1)))  # a spec may not say that `f >= 0`

@@ -340,7 +340,7 @@ class _Text:
     def declarations(self) -> str:
         lines: list[str] = []
         for sort in sorted(self.sorts.values(), key=lambda s: (show_sort(s), sort_name(s))):
-            if isinstance(sort, ty.Enum):
+            if sort in self.vocabulary.enums:
                 values = " ".join(f"({name(Element(i, sort))})" for i in range(self.vocabulary.enums[sort]))
                 lines.append(f"(declare-datatypes (({sort_name(sort)} 0)) (({values})))")
             else:

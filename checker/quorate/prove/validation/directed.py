@@ -86,7 +86,7 @@ def _scopes(plan: ProofPlan, counts: bool) -> Iterator[FiniteScope]:
     yield from (scope(plan, 1), two := scope(plan, 2))
     for size in (3, MOST_ELEMENTS, *(_COUNTED if counts else ())):
         for sort in instance_sorts(plan.spec):
-            if size > two.sizes[sort]:
+            if size > two.sizes[sort] and sort not in plan.vocabulary.enums:
                 yield replace(two, sizes={**two.sizes, sort: size})
     yield scope(plan, 3)
 

@@ -52,7 +52,8 @@ class Sampler:
 
     def sizes(self) -> dict[str, int]:
         """From one to `MOST_ELEMENTS` elements for each sort and order."""
-        return {each.name: self.chance.choice(_SIZES) for each in (*self.spec.sorts, *self.spec.orders)}
+        chosen = {each.name: self.chance.choice(_SIZES) for each in (*self.spec.sorts, *self.spec.orders)}
+        return chosen | self.spec.fixed_sizes
 
     def instance(self, sizes: Mapping[str, int]) -> Instance | None:
         """An instance with one world of random quorums and constants, or None if the attempt fails.

@@ -66,7 +66,7 @@ class _Search(StateSampling):
         super().__init__(rules, sampler, rules.situations.paths)
         self.plan = rules.plan
         sorts, orders = [s.name for s in self.spec.sorts], [o.name for o in self.spec.orders]
-        first = (dict.fromkeys(sorts, n) | dict.fromkeys(orders, m) for n, m in _FIRST_SIZES)
+        first = (dict.fromkeys(sorts, n) | dict.fromkeys(orders, m) | self.spec.fixed_sizes for n, m in _FIRST_SIZES)
         self.sizes = chain(first, (sampler.sizes() for _ in count()))
 
     def at_random(self, work: int) -> None:

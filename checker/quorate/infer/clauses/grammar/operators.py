@@ -115,6 +115,7 @@ class Operators:
         values: list[tuple[ty.Type, int, int]] = [(ty.Bool(), value, 0) for value in (True, False)]
         values += [(ty.Order(order.name), 0, ZERO) for order in spec.orders if order.from_zero]
         values += [(ty.Enum(enum.name), i, 0) for enum in spec.enums for i in range(len(enum.values))]
+        values += [(ty.Sort(name), 0, 0) for name in spec.fixed_sizes]
         written = everything((spec.actions, spec.procedures, spec.definitions, spec.variables))
         numbers = {0, *(int(e.value) for e in written if isinstance(e, ir.Const) and isinstance(e.type, ty.Int))}
         values += [(ty.Int(), number, ZERO) for number in sorted(numbers) if abs(number) < 100]

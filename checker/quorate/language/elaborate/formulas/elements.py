@@ -28,7 +28,7 @@ def with_elements(sizes: Mapping[str, int]) -> TypingRules:
                 return _element(ex, order, value, sizes, span, "")
             case s.Name(span, text), _ if text not in scope.names and text not in ex.symbols.names:
                 for sort, prefix in _prefixes(ex.symbols).items():
-                    if (place := position(text, prefix)) is not None:
+                    if sort in sizes and (place := position(text, prefix)) is not None:
                         return _element(ex, t.Sort(sort), place, sizes, span, prefix)
         return typed(ex, tree, scope, wanted)
 

@@ -97,6 +97,9 @@ def _global(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type | None) 
             return call(ex, span, symbol, (), scope, node=None)
         case Broken():
             raise Failed
+        case TypeName(type_, single=True) if not isinstance(plain(wanted), t.Set):
+            is_own = scope.role is not None and scope.role.type == type_ and "self" in scope.names
+            return replace(scope.node, span=span) if is_own else ir.Const(0, type=type_, span=span)
         case TypeName(type_):
             return _all_values(ex, tree, type_, wanted)
         case None if text == "Bool":
