@@ -39,6 +39,7 @@ from tests.fuzz.checks import (
     variants,
     views,
 )
+from tests.fuzz.choice_specs import choices_text
 from tests.fuzz.combined_specs import combined_text
 from tests.fuzz.counting_specs import counting_text
 from tests.fuzz.disk_specs import disks_text
@@ -180,6 +181,13 @@ VIEWS: Mapping[Check, int] = {
     views.compiled_views_agree: 1,
     views.hidden_noise_changes_nothing: 4,
 }
+CHOICES: Mapping[Check, int] = {
+    **PARTIAL,
+    safety.compiled_code_agrees: 1,
+    export.export_agrees: 1,
+    validation.formulas_agree: 3,
+    hunting.hunts_agree: 5,
+}
 
 KINDS = {
     "safety": (spec_text, SAFETY),
@@ -197,6 +205,7 @@ KINDS = {
     "counting": (counting_text, COUNTING),
     "extremes": (extremes_text, PARTIAL),
     "arguments": (arguments_text, PARTIAL),
+    "choices": (choices_text, CHOICES),
     "mappings": (mappings_text, MAPPINGS),
     "combined": (combined_text, COMBINED),
     "views": (views.views_text, VIEWS),

@@ -100,6 +100,13 @@ class _Writer:
         """The reduced search uses no symmetry if a constant names the Byzantine node."""
         return {F.BYZANTINE, F.SYMMETRY} <= self.features
 
+    @property
+    def choice(self) -> str:
+        """A choice among nodes, unless their symmetry is wanted."""
+        if F.SYMMETRY in self.features:
+            return "level := choose j in 1..2 where j == 2 or peer == none"
+        return "level := if self == (choose o in Node) then 1 else 2"
+
     def start(self) -> str:
         first = "exists a in Node: a.level == 0 and (forall b in Node where b != a: b.level == {})"
         return self.one(first.format(1), first.format(2), "forall a in Node: a.level == 0")
@@ -109,6 +116,7 @@ class _Writer:
         write, sync = ["level := 1", *["mark := true"] * self.has_mark], self.given(F.SYNC, "sync")
         write += self.given(F.LATE_GUARD, "pick k in 0..2 where k <= level", "require k == level", "level := k")
         write += self.given(F.ASSERT, "assert level == 1 or peer == self", "assert Begun: peer != self or level > 0")
+        write += self.given(F.CHOOSE, self.choice)
         start = self.random.choice([[*write, *sync, send], [*write, send, *sync]])
         hear = ["peer := m.from", *self.random.choice([[], sync, sync]), self.one("level := 2", "level := 2", "skip")]
         ranked = F.LIVENESS in self.features and self.random.random() < 0.8  # only `start` leaves the level 0

@@ -35,6 +35,7 @@ class Feature(StrEnum):
     SENT = "sent"
     FLYING = "flying"
     PARTIAL = "partial operation"
+    CHOOSE = "choose"
     GHOST = "ghost state"
     AFTER_ANY = "after any"
     LATE_GUARD = "late guard"
@@ -137,6 +138,8 @@ def _operations(spec: ir.Spec, parts: tuple[object, ...]) -> set[Feature]:
             found |= _operations(spec, (analysis.definitions[part.name].body,))
         elif isinstance(part, ir.SentMatch):
             found.add(Feature.SENT)
+        elif isinstance(part, ir.First):
+            found.add(Feature.CHOOSE)
         elif isinstance(part, ir.InTransit):
             found.add(Feature.FLYING)
         elif isinstance(part, ir.Node) and groups.PARTIAL.has_root(part) and not analysis.total(part):
