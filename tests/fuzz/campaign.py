@@ -28,6 +28,7 @@ from tests.fuzz.checks import (
     lifetimes,
     liveness,
     meaning,
+    networks,
     portfolio,
     reduction,
     refinement,
@@ -50,6 +51,7 @@ from tests.fuzz.hint_specs import hints_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
 from tests.fuzz.mapping_specs import mappings_text
 from tests.fuzz.mutated_specs import mutated_text
+from tests.fuzz.network_specs import networks_text
 from tests.fuzz.partial_specs import arguments_text, extremes_text
 from tests.fuzz.protocol_specs import bounded_text, protocol_text
 from tests.fuzz.refusals import tables
@@ -214,6 +216,7 @@ KINDS = {
     "steps": (rearranged(spec_text), SAFETY),
     "late-guards": (rearranged(guards_text), {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
     "late-liveness": (rearranged(liveness_text), LIVENESS),
+    "networks": (networks_text, {networks.longer_forms_agree: 1, **MUTATED}),
     "mutated": (mutated_text, MUTATED),
     "hunted": (hunted_liveness.hunted_text, {hunted_liveness.hunted_runs_are_fair: 1}),
 }

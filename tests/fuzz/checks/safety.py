@@ -21,6 +21,7 @@ from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.language import ir
 from quorate.language.liveness import without_liveness
 from quorate.language.load import load_source
+from quorate.language.peeks import peeked
 from quorate.language.specialise import for_instance
 from quorate.language.traverse import everything
 from quorate.native.engine import explore as compiled
@@ -178,6 +179,8 @@ def steps_agree(case: Case) -> Finding | None:
     if any(isinstance(part, ir.InTransit) for part in everything((case.spec.properties, case.decl.constraints))):
         return case.skip("a formula reads the messages in a bag or a queue, which proofs do not have")
     spec = for_instance(growing(case.spec), case.decl)
+    if any(peeked(spec, action) for action in spec.actions):
+        return case.skip("a step reads the messages in a bag or a queue, which proofs do not have")
     interpreter, random = Interpreter(instantiate(spec, case.decl)), Random(case.text)
     state = random.choice(list(interpreter.initial()))
     for _ in range(STEPS):

@@ -31,7 +31,7 @@ _KEYWORDS = {
     "item": words(
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
         define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend
-        initially refinement explicit folded private"""
+        initially refinement explicit folded private single"""
     ),
     "member": words("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
     "statement": words("fair strongly require let pick send sync if elif else skip assert"),

@@ -260,7 +260,8 @@ def _logical_lines(rows: Iterable[_Row], diagnostics: list[Diagnostic]) -> Itera
 
 def _head(line: list[Lexeme]) -> str:
     """The first word of a line, other than the `explicit` of a lemma."""
-    return "lemma" if [lexeme.text for lexeme in line[:2]] == ["explicit", "lemma"] else line[0].text
+    texts = [lexeme.text for lexeme in line[:2]]
+    return texts[1] if texts in (["explicit", "lemma"], ["single", "role"]) else texts[0]
 
 
 def _continues(now: _Open, row: _Row) -> bool:
