@@ -34,7 +34,7 @@ from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.results import Discharged, result
 from quorate.prove.solver.second_solver import files, rechecked
 from quorate.prove.solver.smtlib import Style, Writer
-from quorate.prove.transitions import Untranslatable
+from quorate.prove.transitions import DEFINEDNESS, Untranslatable
 from quorate.prove.vacuity import Vacuity, image_changes, vacuity
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.validate import validate
@@ -130,6 +130,8 @@ def _proof(
 
 def _vacuous(spec: ir.Spec, premises: Vacuity) -> set[str]:
     """The properties whose proofs would be vacuous."""
+    if premises.reason and not spec.provable:  # it has only assertions
+        return {DEFINEDNESS}
     return {p.name for p in spec.provable if premises.reason or (p.kind == "liveness" and p.name in premises.idle)}
 
 
@@ -194,7 +196,7 @@ def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset(), only: Sequ
             if error.refusal in refusals:
                 raise
             refusals.append(error.refusal)
-    if all(p.name in found.refused for p in spec.provable):
+    if refusals and all(p.name in found.refused for p in spec.provable):
         raise Untranslatable(dict.fromkeys(refusal.why for refusal in refusals))
     return selected(numbered(found), only) if only else numbered(found)
 
@@ -210,7 +212,7 @@ def _cut_short(found: Verdict, cut: Cut) -> Verdict:
 
 def _validated(plan: ProofPlan, found: Verdict, declared: ir.Spec, seed: int) -> Verdict:
     """The verdict, after the interpreter has tested the network and the formulas behind it. Raises FalseProof."""
-    if all(p.status is not Status.HOLDS for p in found.properties):
+    if found.assurance is not Assurance.PROVED and all(p.status is not Status.HOLDS for p in found.properties):
         return found
     if not _exact(declared):
         validate_network(declared, plan.spec, seed)
@@ -226,7 +228,7 @@ def with_validation(found: Verdict, validation: Validation) -> Verdict:
 def _cross_checked(spec: ir.Spec, found: Verdict) -> Verdict:
     """The verdict, after the interpreter has tested the properties that it calls proved. Raises FalseProof."""
     holding = {p.name for p in found.properties if p.status is Status.HOLDS}
-    if not holding:
+    if not holding and found.assurance is not Assurance.PROVED:
         return found
     claims = [p for p in spec.properties if p.name in holding]
     seconds = max(_CROSS_CHECK, min(found.seconds, sum(o.seconds for o in found.obligations)) / 25)
