@@ -7,7 +7,7 @@ from random import Random
 
 def temporal_text(seed: int, number: int) -> str:
     """The text of a spec with one instance. Every second one has a network, and invariants in place of liveness."""
-    writer = _Writer(Random(f"temporal {seed} {number}"))
+    writer = TemporalWriter(Random(f"temporal {seed} {number}"))
     return writer.with_network() if number % 2 else writer.with_liveness()
 
 
@@ -15,7 +15,7 @@ def _block(head: str, lines: list[str], indent: str = "") -> str:
     return f"{indent}{head}\n" + "".join(f"{indent}    {line}\n" for line in lines if line)
 
 
-class _Writer:
+class TemporalWriter:
     def __init__(self, random: Random) -> None:
         self.random = random
         self.exportable = random.random() < 0.6  # TLC checks `taken` only after `always eventually`

@@ -36,10 +36,11 @@ from quorate.export.terms import (
 from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language.ir import build
-from quorate.language.liveness import fair_leaders, with_weak_copies
+from quorate.language.liveness import fair_leaders, is_about_steps, with_fair_copies
+from quorate.language.round_ends import without_flag
 
 Avoided: TypeAlias = Mapping[str, ir.Expr | None]
-"""Some steps: for the qualified name of an action, a condition on its parameters, or None for all of its steps."""
+"""Some steps: for the qualified name of an action, a condition on its parameters and the step, or None for all."""
 
 
 class Temporal:
@@ -52,6 +53,14 @@ class Temporal:
     def subscript(self) -> str:
         """The variables that a fair step changes. Ghost state and the counters of limits do not matter."""
         return "fair_vars" if any(v.kind in ("ghost", "limit") for v in self.spec.variables) else "vars"
+
+    @property
+    def _changed(self) -> str:
+        """The subscript for formulas about steps, without the variable that only ends the faults of a round."""
+        counted = [v for v in without_flag(self.spec).variables if v.kind not in ("ghost", "limit")]
+        if len(counted) == len(self.spec.variables):
+            return "vars"
+        return f"<<{', '.join(self.expressions.names['value', v.name] for v in counted)}>>"
 
     # --- fairness -----------------------------------------------------------------------------------
 
@@ -71,7 +80,7 @@ class Temporal:
     def _groups(self) -> list[tuple[ir.Fairness, list[ir.ActionDecl]]]:
         """Each fair action, and each fair choice between actions."""
         groups: dict[int, list[ir.ActionDecl]] = {}
-        spec = with_weak_copies(self.spec)
+        spec = with_fair_copies(self.spec)
         for action, leader in zip(spec.actions, fair_leaders(spec), strict=True):
             groups.setdefault(leader, []).append(action)
         return [(first.fairness, [first, *rest]) for first, *rest in groups.values() if first.fairness]
@@ -97,16 +106,26 @@ class Temporal:
             conditions = rigid(action.parameters, self.expressions)[1]
         else:
             conditions = [membership(b) for b in action.fair_parameters if b.domain or self.expressions.domain_reads(b)]
-        conditions += [] if unless is None else [build.not_(unless)]
+        outcomes = [*filter(None, [action.fairness.outcome])]
+        if unless is not None:
+            (outcomes if is_about_steps(unless) else conditions).append(build.not_(unless))
         head, scope = self._quantifiers("\\E", others, replace(outer, names={**outer.names, **fixed}))
         name, arguments = action.qualified, [Tla(scope.names[b.uid]) for b in action.parameters]
         step = call(self.expressions.names["action", name], *arguments)
+        step = junction(AND, [step, *(self._of_change(each, scope) for each in outcomes)])
         if self.actions.at_bound(action, scope) is not None and not self.actions.ends_with_nodes(action):
             bound = call(self.expressions.names["bound", name], *arguments)
             step = junction(OR, [step, junction(AND, [is_true(bound), Tla("PastBound")])])
         where = [] if action.fairness.where is None else [self.actions.guard(action.fairness.where, scope)]
         fair = junction(AND, [*(self.actions.guard(condition, scope) for condition in conditions), step, *where])
         return _quantified(head, fair)
+
+    def _of_change(self, formula: ir.Expr, scope: TlaScope) -> Tla:
+        """A formula with `old`. It may be undefined for a step that changes nothing."""
+        term = self.actions.guard(formula, replace(scope, primed=True))
+        if self.expressions.analysis.total(formula):
+            return term
+        return junction(AND, [negation(Tla(f"(UNCHANGED {self._changed})")), term])
 
     # --- steps that a run avoids --------------------------------------------------------------------
 
@@ -132,6 +151,8 @@ class Temporal:
         head, scope = self._quantifiers("\\E", action.parameters, outer)
         arguments = (Tla(scope.names[binder.uid]) for binder in action.parameters)
         step = call(self.expressions.names["action", action.qualified], *arguments)
+        if where is not None and is_about_steps(where):
+            return _quantified(head, junction(AND, [step, self._of_change(where, scope)]))
         return _quantified(head, step if where is None else junction(AND, [self.expressions.term(where, scope), step]))
 
     def _fair_without(self, avoided: Avoided, outer: TlaScope) -> Iterator[Tla]:
@@ -146,11 +167,11 @@ class Temporal:
             steps = junction(OR, [self._fair_step(action, keys, scope) for action in group])
             enabled = of_rows(Row("ENABLED <<", steps, f">>_{self.subscript}"), level=OPEN)
             left = [a for a in group if a.qualified not in avoided or avoided[a.qualified] is not None]
-            if left and fairness.choice is not None:
+            where = avoided.get(group[0].qualified)
+            if left and (fairness.choice is not None or (where is not None and is_about_steps(where))):
                 rest = [self._fair_step(action, keys, scope, avoided.get(action.qualified)) for action in left]
                 formula = self._fair(fairness, [*rest, junction(AND, [is_true(enabled), Tla("PastBound")])])
             else:
-                where = avoided[group[0].qualified]
                 waits = enabled if where is None else junction(AND, [self.expressions.term(where, scope), enabled])
                 formula = of_rows(Row("[]<>" if fairness.strength == "weak" else "<>[]", negation(waits).atom))
             yield _quantified(head, formula)
@@ -168,10 +189,12 @@ class Temporal:
 
     def liveness(self, property_: ir.Liveness) -> Formula:
         excluded: Avoided = dict.fromkeys(property_.excluded)
-        safe = [self._leads_to(clause, excluded) for clause in property_.clauses if clause.form == "always"]
-        live = [self._leads_to(clause, excluded) for clause in property_.clauses if clause.form != "always"]
+        safe = [self._leads_to(clause, property_) for clause in property_.clauses if clause.form == "always"]
+        live = [self._leads_to(clause, property_) for clause in property_.clauses if clause.form != "always"]
         assumptions = [Tla("Fairness")] if self.fairness_is_premise else []
         assumptions += [of_rows(Row("<>[](", self.expressions.term(f, TlaScope()), ")")) for f in property_.assumed]
+        assumptions += [self._finally(each, TlaScope()) for each in property_.assumed_of_steps]
+        assumptions += [self._recurrence(each, excluded, TlaScope()) for each in property_.recurring]
         if excluded:
             avoids = negation(self._only_by(excluded, TlaScope()))
             assumptions += [of_rows(Row("<>[][", avoids, f"]_{self.subscript}"))]
@@ -180,11 +203,42 @@ class Temporal:
             live = [[*bullets(AND, [each.lines() for each in assumptions]), *after("=> ", bullets(AND, live))]]
         return conjunction([*safe, *live])
 
-    def _leads_to(self, clause: ir.LeadsTo, excluded: Avoided) -> Formula:
+    def _finally(self, formula: ir.Expr, scope: TlaScope) -> Tla:
+        return of_rows(Row("<>[][", self._of_change(formula, scope).bracketed, f"]_{self._changed}"))
+
+    def _again(self, step: Tla) -> Tla:
+        return of_rows(Row("[]<><<", step.atom, f">>_{self._changed}"))
+
+    def _recurrence(self, recurrence: ir.Recurrence, avoided: Avoided, outer: TlaScope) -> Tla:
+        """The assumption for a run that takes no avoided step."""
+        binders, conditions = rigid(recurrence.binders, self.expressions)
+        head, scope = self._quantifiers("\\A", binders, outer)
+        goal = build.any_of([*map(build.not_, conditions), recurrence.goal])
+        cases = []
+        if not recurrence.taken or not isinstance(goal, ir.Const):
+            cases.append(of_rows(Row("[]<>(", self.expressions.term(goal, scope), ")")))
+        if recurrence.taken:
+            steps = [self._unless_avoided(step, conditions, avoided, scope) for step in recurrence.taken]
+            cases.append(self._again(junction(OR, steps)))
+        return _quantified(head, junction(OR, cases))
+
+    def _unless_avoided(self, step: ir.StepMatch, conditions: list[ir.Expr], avoided: Avoided, scope: TlaScope) -> Tla:
+        tests = [*conditions, _condition(step)]
+        if step.action is None:
+            return self._of_change(build.all_of(tests), scope)
+        if step.action in avoided:
+            tests.append(build.not_(avoided[step.action] or build.truth(True, step.where.span)))
+        return self._step(next(filter(step.is_of, self.spec.actions)), build.all_of(tests), scope)
+
+    def _leads_to(self, clause: ir.LeadsTo, property_: ir.Liveness) -> Formula:
+        if clause.trigger:
+            raise unsupported("`old` before `leads to`, which TLC cannot check,", clause.span)
         binders, conditions = rigid(clause.binders, self.expressions)
         head, scope = self._quantifiers("\\A", binders, TlaScope())
-        if clause.taken:
-            formula = self._of_steps(clause, scope, excluded)
+        if clause.taken and clause.taken[0].action is None:
+            formula = self._of_any_step(clause, scope, conditions)
+        elif clause.taken:
+            formula = self._of_steps(clause, scope, property_)
         else:
             formula = self._of_states(clause, scope, conditions)
         if first := [*conditions, *filter(None, [clause.initially])]:
@@ -209,16 +263,26 @@ class Temporal:
             case _, premise:
                 return infix(term(premise), "~>", goal)
 
-    def _of_steps(self, clause: ir.LeadsTo, scope: TlaScope, excluded: Avoided) -> Tla:
+    def _of_any_step(self, clause: ir.LeadsTo, scope: TlaScope, conditions: list[ir.Expr]) -> Tla:
+        if clause.premise is None or self.expressions.analysis.reads(clause.premise):
+            what = "`old` without `always eventually` or `eventually always`, which TLC cannot check,"
+            raise unsupported(what, clause.span)
+        step = build.all_of([*conditions, *map(_condition, clause.taken)])
+        if clause.form == "eventually always":
+            return self._if_premise(clause, self._finally(build.negated(step), scope), scope)
+        return self._if_premise(clause, self._again(self._of_change(step, scope)), scope)
+
+    def _of_steps(self, clause: ir.LeadsTo, scope: TlaScope, property_: ir.Liveness) -> Tla:
         if clause.premise is None or self.expressions.analysis.reads(clause.premise):
             raise unsupported("`taken` without `always eventually`, which TLC cannot check,", clause.span)
         wanted: dict[str, ir.Expr | None] = {}
-        for name in dict.fromkeys(step.action for step in clause.taken):
-            cases = [step.where for step in clause.taken if step.action == name]
+        for name in dict.fromkeys(step.action for step in clause.taken if step.action):
+            cases = [_condition(step) for step in clause.taken if step.action == name]
             wanted[name] = None if any(isinstance(case, ir.Const) for case in cases) else build.any_of(cases)
-        avoided = {**wanted, **excluded}
+        avoided = {**wanted, **dict.fromkeys(property_.excluded)}
         formula = of_rows(Row("[]<><<", self._only_by(avoided, scope), f">>_{self.subscript}"))
-        if fair := [*self._fair_without(avoided, scope)]:
+        affected = (each for each in property_.recurring if any(step.action in wanted for step in each.taken))
+        if fair := [*self._fair_without(avoided, scope), *(self._recurrence(e, avoided, scope) for e in affected)]:
             formula = infix(junction(AND, fair), "=>", formula)
         return self._if_premise(clause, formula, scope)
 
@@ -230,6 +294,12 @@ class Temporal:
 
     def _quantifiers(self, symbol: str, binders: Sequence[ir.Binder], scope: TlaScope) -> tuple[str, TlaScope]:
         return self.expressions.quantifiers(symbol, binders, scope) if binders else ("", scope)
+
+
+def _condition(step: ir.StepMatch) -> ir.Expr:
+    if step.condition is None:
+        return step.where
+    return step.condition if isinstance(step.where, ir.Const) else build.all_of([step.where, step.condition])
 
 
 def _quantified(head: str, formula: Tla) -> Tla:

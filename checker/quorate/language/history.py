@@ -14,7 +14,7 @@ from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.failures import Ranges, probe
-from quorate.language.liveness import formulas
+from quorate.language.liveness import formulas, watched_steps
 from quorate.language.ranges import inhabited
 from quorate.language.traverse import expressions, free, reached, statements, unused_uids
 
@@ -148,9 +148,9 @@ class _History:
                 self.read |= self._reads(clause)
         for formula in (*formulas(spec), *spec.initially, *constraints):
             self.read |= self._reads(formula)
-        taken = {step.action for property_ in spec.liveness for clause in property_.clauses for step in clause.taken}
+        watched = [step for property_ in spec.liveness for step in watched_steps(property_)]
         for action in spec.actions:
-            if action.qualified in taken or (fair_runs and action.fairness is not None):
+            if any(step.is_of(action) for step in watched) or (fair_runs and action.fairness is not None):
                 # it counts only if it changes something, which may be just the sent messages
                 self.read |= {p.variable for p in reached(spec, action.body) if isinstance(p, ir.Assign)} - self._copies
             for binder in action.parameters:

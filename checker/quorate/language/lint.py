@@ -181,8 +181,8 @@ def _idle_limits(spec: ir.Spec) -> Iterator[Diagnostic]:
 
 
 def _nothing_fair(spec: ir.Spec) -> Iterator[Diagnostic]:
-    if spec.liveness and spec.actions and not any(action.fairness for action in spec.actions):
-        property_ = spec.liveness[0]
+    property_ = next((each for each in spec.liveness if not each.recurring), None)
+    if property_ and spec.actions and not any(action.fairness for action in spec.actions):
         steps = [action.qualified for action in spec.actions if action.kind in ("action", "timeout", "on")]
         examples = " or ".join(f"`fair {name}`" for name in steps[:_MOST_EXAMPLES])
         hint = f"for each step that must be taken if it stays enabled, add a line such as {examples}"

@@ -6,18 +6,18 @@ observer, so this spec has the same fair runs.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
-from quorate.language.order_bounds import false_past_the_end, passed_orders
-from quorate.language.round_ends import without_flag
-from quorate.language.specialise import if_changed
+from quorate.language.liveness import any_step, watched_steps
+from quorate.language.order_bounds import passed_orders
+from quorate.language.recurrences import as_fairness
+from quorate.language.step_tests import StepTests
 from quorate.language.traverse import reached, substitute, unused_uids
 
 ALLOWED = Allowlist(
@@ -28,33 +28,71 @@ ALLOWED = Allowlist(
 CHOSEN = "chosen "
 """The prefix of the variable for a bound name. Without it, the name could be that of the counter of a limit."""
 
-_TOGGLE = "steps taken"
+TOGGLE = "steps taken"
+"""The variable that the steps of a goal negate. With it, the clause binds no name of the user."""
 
 
 def needs_observers(clause: ir.LeadsTo) -> bool:
-    return clause.initially is not None or bool(clause.taken)
+    return clause.initially is not None or bool(clause.taken or clause.trigger)
+
+
+def has_observed_assumptions(property_: ir.Liveness) -> bool:
+    return bool(property_.assumed_of_steps or property_.recurring)
+
+
+def is_observed(property_: ir.Liveness) -> bool:
+    return has_observed_assumptions(property_) or any(map(needs_observers, property_.clauses))
 
 
 def obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
     """The first construct for which there are no observers."""
-    for part in reached(spec, [clause.taken for property_ in spec.liveness for clause in property_.clauses]):
+    for part in reached(spec, [step.where for property_ in spec.liveness for step in watched_steps(property_)]):
         if isinstance(part, ir.Recursive | ir.Closure) and passed_orders(spec, part):
             return "an argument of `taken` repeats an operation that can pass the end of an order"
     return ALLOWED.obstacle(spec, decl)
 
 
 def by_graphs(spec: ir.Spec) -> Iterator[ir.Spec]:
-    """Specs that have all liveness clauses between them, in a form without `initially` and `taken`."""
-    plain = (replace(p, clauses=tuple(c for c in p.clauses if not needs_observers(c))) for p in spec.liveness)
-    if shared := tuple(property_ for property_ in plain if property_.clauses):
+    """Specs that have all liveness clauses between them, with formulas about states only, and without recurrences."""
+    parts = (replace(p, clauses=tuple(c for c in p.clauses if not needs_observers(c))) for p in spec.liveness)
+    plain = [property_ for property_ in parts if property_.clauses]
+    if shared := tuple(property_ for property_ in plain if not has_observed_assumptions(property_)):
         yield replace(spec, liveness=shared)
+    for property_ in filter(has_observed_assumptions, plain):
+        yield as_fairness(_alone(spec, property_))
     for property_ in spec.liveness:
         for clause in filter(needs_observers, property_.clauses):
-            observed, simple = _observed(spec, clause)
-            yield replace(observed, liveness=(replace(property_, clauses=(simple,)),), rankings=())
+            yield _of_clause(property_, *_with_chosen_names(spec, clause))
 
 
-def _observed(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
+def _of_clause(property_: ir.Liveness, spec: ir.Spec, clause: ir.LeadsTo) -> ir.Spec:
+    false, repeated = build.truth(False, clause.span), None
+    if clause.form == "always":
+        spec, clause = _without_fairness(spec, clause)
+    elif clause.form == "eventually always" and clause.taken:  # no run may take these steps infinitely often
+        repeated = ir.Recurrence((), false, clause.taken, clause.span)
+        clause = ir.LeadsTo((), clause.premise, false, clause.span)
+    elif clause.trigger:
+        spec, clause = _with_last_step(spec, clause)
+    elif clause.taken:
+        spec, clause = _with_toggle(spec, clause)
+    return as_fairness(_alone(spec, replace(property_, clauses=(clause,))), repeated)
+
+
+def _alone(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
+    """The spec with only this property, whose `assumed_of_steps` become an assumption about states.
+
+    Each step that violates them negates a variable, which starts with any value. A run has finitely many such steps
+    exactly if, for one of these values, the variable is true from some point on.
+    """
+    if property_.assumed_of_steps:
+        steps, flag = [any_step(build.not_(each)) for each in property_.assumed_of_steps], _flag("steps assumed", spec)
+        spec = _watching(spec, flag, StepTests(spec, steps).toggling, starts_false=False)
+        property_ = replace(property_, assumed=(*property_.assumed, flag), assumed_of_steps=())
+    return replace(spec, liveness=(property_,), rankings=())
+
+
+def _with_chosen_names(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
     """Each bound name becomes a variable that starts with any value and keeps it. Its type must have all its values."""
     names: dict[int, ir.Expr] = {
         b.uid: ir.Read(CHOSEN + b.name, type=t.erased(b.type), span=b.span) for b in clause.binders
@@ -64,37 +102,61 @@ def _observed(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
     formulas += [] if clause.initially is None else [clause.initially]
     initially = (*spec.initially, *(substitute(formula, names) for formula in formulas))
     spec = replace(spec, variables=(*spec.variables, *chosen), initially=initially)
-    premise = None if clause.premise is None else substitute(clause.premise, names)
-    simple = ir.LeadsTo((), premise, substitute(clause.goal, names), clause.span, clause.form)
-    if clause.form == "always":  # each run can stop, so a violation needs no fair run within the bounds
-        unfair = tuple(replace(action, fairness=None) for action in spec.actions)
-        never = replace(simple, premise=build.not_(simple.goal), goal=build.truth(False, clause.span))
-        return replace(spec, actions=unfair), never
-    return _with_toggle(spec, simple, clause.taken, names) if clause.taken else (spec, simple)
+
+    def fixed(steps: tuple[ir.StepMatch, ...]) -> tuple[ir.StepMatch, ...]:
+        return tuple(
+            ir.StepMatch(s.action, substitute(s.where, names), s.condition and substitute(s.condition, names))
+            for s in steps
+        )
+
+    premise, goal = clause.premise and substitute(clause.premise, names), substitute(clause.goal, names)
+    simple = ir.LeadsTo((), premise, goal, clause.span, clause.form)
+    return spec, replace(simple, taken=fixed(clause.taken), trigger=fixed(clause.trigger))
 
 
-def _with_toggle(
-    spec: ir.Spec, clause: ir.LeadsTo, steps: tuple[ir.StepMatch, ...], names: Mapping[int, ir.Expr]
-) -> tuple[ir.Spec, ir.LeadsTo]:
-    """Each of these steps negates a truth value, so the goal is that this value changes.
+def _flag(name: str, spec: ir.Spec) -> ir.Read:
+    return ir.Read(name, type=t.Bool(), span=spec.span)
 
-    No step has an argument past the end of an order. Such an argument must not disable the step that is compared to it.
-    """
-    span, analysis, uids = clause.span, Analysis(spec), unused_uids((spec, clause, steps))
-    toggle = ir.Read(_TOGGLE, type=t.Bool(), span=span)
 
-    def toggling(action: ir.ActionDecl) -> ir.ActionDecl:
-        matches = [substitute(step.where, names) for step in steps if step.action == action.qualified]
-        if not matches:
-            return action
-        is_match = build.any_of([false_past_the_end(match, analysis, uids) for match in matches])
-        negated = ir.Choice(((is_match, (ir.Assign(_TOGGLE, build.not_(toggle), span),)),), (), span)
-        return replace(action, body=if_changed(without_flag(spec), action, (negated,)))
+def _watching(
+    spec: ir.Spec,
+    flag: ir.Read,
+    writing: Callable[[ir.ActionDecl, ir.Read], ir.ActionDecl],
+    *,
+    starts_false: bool = True,
+) -> ir.Spec:
+    """The spec with one more observer, and with actions that write it."""
+    initial = build.truth(False, flag.span) if starts_false else None
+    variable = ir.VariableDecl(flag.name, flag.span, t.Bool(), initial, "observer")
+    return replace(spec, variables=(*spec.variables, variable), actions=tuple(writing(a, flag) for a in spec.actions))
 
-    variable = ir.VariableDecl(_TOGGLE, span, t.Bool(), build.truth(False, span), "observer")
-    observed = replace(spec, variables=(*spec.variables, variable), actions=tuple(map(toggling, spec.actions)))
+
+def _without_fairness(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
+    """For `always`. Each run can stop, so a violation needs no fair run within the bounds."""
+    missed = build.not_(clause.goal)
+    if clause.taken:
+        missed = _flag(TOGGLE, spec)
+        spec = _watching(spec, missed, StepTests(spec, clause.taken).toggling)
+    unfair = tuple(replace(action, fairness=None) for action in spec.actions)
+    return replace(spec, actions=unfair), ir.LeadsTo((), missed, build.truth(False, clause.span), clause.span, "always")
+
+
+def _with_last_step(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
+    """Variables say whether the last step was the trigger, and whether it was the goal."""
+    triggered, goal = _flag("trigger taken", spec), clause.goal
+    spec = _watching(spec, triggered, StepTests(spec, clause.trigger).recording)
+    if clause.taken:
+        goal = _flag("goal taken", spec)
+        spec = _watching(spec, goal, StepTests(spec, clause.taken).recording)
+    return spec, ir.LeadsTo((), build.all_of([triggered, *filter(None, [clause.premise])]), goal, clause.span)
+
+
+def _with_toggle(spec: ir.Spec, clause: ir.LeadsTo) -> tuple[ir.Spec, ir.LeadsTo]:
+    """Each step of the goal negates a truth value, so the goal is that this value changes."""
+    span, toggle = clause.span, _flag(TOGGLE, spec)
+    observed = _watching(spec, toggle, StepTests(spec, clause.taken).toggling)
     if clause.premise is None:
-        return observed, replace(clause, goal=build.any_of([clause.goal, toggle]))
+        return observed, replace(clause, goal=build.any_of([clause.goal, toggle]), taken=())
     before = ir.Binder("before", next(unused_uids(observed)), t.Bool(), None, span)
     premise = build.all_of([clause.premise, build.compare(toggle, "==", build.use(before))])
     return observed, ir.LeadsTo((before,), premise, build.compare(toggle, "!=", build.use(before)), span)

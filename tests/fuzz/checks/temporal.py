@@ -52,7 +52,7 @@ class _Step:
     after: State | None
     action: ir.ActionDecl
     names: dict
-    condition: object  # the fairness condition that it serves, or None
+    conditions: frozenset  # the fairness conditions that it serves
 
 
 class _Graph:
@@ -72,16 +72,25 @@ class _Graph:
     def steps_from(self, state: State) -> Iterator[_Step]:
         for step in self.interpreter.steps(state):
             action, names = self.interpreter.spec.actions[step.action], {b.uid: value for b, value in step.choices}
-            condition, fairness = None, action.fairness
-            if fairness and self.true(fairness.where, state, names):
-                values = tuple(names[binder.uid] for binder in action.fair_parameters)
-                condition = (fairness.strength, fairness.span, values)
             if step.state != state:
-                inside = self.interpreter.holds(self.constraints, step.state)
-                yield _Step(state, step.state if inside else None, action, names, condition)
+                after = step.state if self.interpreter.holds(self.constraints, step.state) else None
+                conditions = frozenset(
+                    (each.strength, each.span, *(names[b.uid] for b in replace(action, fairness=each).fair_parameters))
+                    for each in action.fairness_conditions
+                    if self.true(each.where, state, names)
+                    and (not after or self.true(each.outcome, after, names, state))
+                )
+                yield _Step(state, after, action, names, conditions)
 
-    def true(self, formula: ir.Expr | None, state: State, names: dict) -> bool:
-        return formula is None or self.interpreter.evaluate(formula, state, names)
+    def true(self, formula: ir.Expr | None, state: State, names: dict, old: State | None = None) -> bool:
+        return formula is None or self.interpreter.evaluate(formula, state, names, old)
+
+    def is_among(self, step: _Step, matches: tuple[ir.StepMatch, ...], names: dict) -> bool:
+        return step.after is not None and any(
+            all(self.true(part, step.after, names | step.names, step.before) for part in (m.where, m.condition))
+            for m in matches
+            if m.action in (None, step.action.qualified)
+        )
 
     def reached(self, starts: list[State], allowed: Callable[[_Step], bool]) -> set[State]:
         seen = set(starts)
@@ -97,27 +106,46 @@ class _Graph:
         def missed(state: State) -> bool:
             return not self.true(clause.goal, state, names)
 
+        def taken(step: _Step) -> bool:
+            return self.is_among(step, clause.taken, names)
+
         def pending(step: _Step) -> bool:
-            matches = (m.where for m in clause.taken if m.action == step.action.qualified)
-            taken = any(self.true(where, step.before, names | step.names) for where in matches)
-            return clause.form == "eventually always" or (missed(step.after) and not taken)
+            return clause.form == "eventually always" or (missed(step.after) and not taken(step))
+
+        def lasting(step: _Step) -> bool:
+            assumed = self.interpreter.holds(property_.assumed_of_steps, step.after, step.before)
+            return assumed and pending(step) and step.action.qualified not in property_.excluded
 
         starts = [state for state in self.initial if self.true(clause.initially, state, names)]
         if clause.premise is not None or clause.form == "always":
             starts = [state for state in self.reached(starts, bool) if self.true(clause.premise, state, names)]
+        steps = [step for state in starts for step in self.steps[state]]
         if clause.form == "always":
-            return any(map(missed, starts))
-        region = self.reached([*filter(missed, starts)], pending)
+            return any(map(missed, starts)) or any(map(taken, steps))
+        if clause.trigger:
+            starts = [step.after for step in steps if self.is_among(step, clause.trigger, names) and not taken(step)]
+        region = self.reached([state for state in starts if clause.form != "eventually" or missed(state)], pending)
         region = {state for state in region if self.interpreter.holds(property_.assumed, state)}
-        ends = self.fair_ends(region, lambda step: pending(step) and step.action.qualified not in property_.excluded)
-        return any(missed(state) for end in ends for state in end)
+        for end in self.fair_ends(region, lasting):
+            loop = [step for state in end for step in self.steps[state] if step.after in end and lasting(step)]
+            misses = any(map(missed, end)) or any(map(taken, loop))
+            if misses and all(self.recurs(each, end, loop) for each in property_.recurring):
+                return True
+        return False
+
+    def recurs(self, recurrence: ir.Recurrence, states: set[State], steps: list[_Step]) -> bool:
+        return all(
+            any(self.true(recurrence.goal, state, names) for state in states)
+            or any(self.is_among(step, recurrence.taken, names) for step in steps)
+            for names in bindings(self.interpreter, recurrence.binders, self.initial[0], {})
+        )
 
     def fair_ends(self, states: set[State], allowed: Callable[[_Step], bool]) -> Iterator[set[State]]:
         """The greatest sets of these states that a fair run can visit infinitely often (Emerson and Lei)."""
         inner = {state: [s for s in self.steps[state] if s.after in states and allowed(s)] for state in states}
         for end in map(set, components({state: [s.after for s in steps] for state, steps in inner.items()})):
-            served = {None, *(s.condition for state in end for s in inner[state] if s.after in end)}
-            waiting = {state: {s.condition for s in self.steps[state]} - served for state in end}
+            served = {c for state in end for s in inner[state] if s.after in end for c in s.conditions}
+            waiting = {state: {c for s in self.steps[state] for c in s.conditions} - served for state in end}
             if starving := {state for state in end for c in waiting[state] if c[0] == "strong"}:
                 yield from self.fair_ends(end - starving, allowed)
             elif not set.intersection(*waiting.values()):

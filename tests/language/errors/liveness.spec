@@ -48,7 +48,7 @@ after leave
 
 fair join
 #    ^^^^ Q0202: the fairness of `join` is declared twice
-#   help: delete one of them
+#   help: delete one of them, or write the second as `fair any (join where …)`
 #   note: it is declared here | fair where n not in waiting and turn
 fair leave(a, b)
 #          ^^^^ Q0303: `leave` has 1 parameter, got 2
@@ -85,8 +85,8 @@ liveness Served
 #   help: use constants here, and write conditions on the state before `leads to`
     n in waiting leads to true
 #   ^ Q0201: unknown name `n`
-    turn == zero leads to old(turn) == zero
-#                         ^^^^^^^^^ Q0407: `old` is not allowed here
+    initially old(turn) == zero: eventually true
+#             ^^^^^^^^^ Q0407: `old` is not allowed here
 #   help: use `old(…)` only in `step` properties and `after` blocks; for a definition `d`, write `old(d)` there
     turn == zero leads to taken == zero
 #                         ^^^^^ Q0404: a liveness property and its proof cannot depend on ghost state

@@ -8,6 +8,7 @@ from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.language import ir
 from quorate.language.elaborate.system.rounds import NEXT_ROUND
 from quorate.language.fair_loss import ARRIVALS
+from quorate.language.recurrences import is_added
 from quorate.language.round_ends import FAULTS_END
 from quorate.verdict import show
 
@@ -20,7 +21,8 @@ def advice(interpreter: Interpreter, loop: Loop) -> str:
     taken = loop.taken
     stops = len(loop.states) == 1
     steps = [(step, group) for found in loop.enabled for step, group in found.steps]
-    steps = [each for each in steps if interpreter.spec.actions[each[0].action].qualified != FAULTS_END]
+    added = {n for n, a in enumerate(interpreter.spec.actions) if a.qualified == FAULTS_END or is_added(a)}
+    steps = [(step, group) for step, group in steps if step.action not in added]
     if not stops and _prolongs_round(interpreter.spec, loop):
         return "the round never ends, because handlers or actions outside of roles always send another message"
     if not stops and (kind := _never_first(interpreter.spec, loop)):
@@ -41,7 +43,7 @@ def advice(interpreter: Interpreter, loop: Loop) -> str:
         return "only faults change the last state; messages that are sent or received again have no effect"
     if not stops and _only_repeats_messages(interpreter.spec, loop):
         return "messages that are sent or received again have no effect"
-    if stops and not unfair and interpreter.expand(loop.states[0]).steps:
+    if stops and not unfair and any(action not in added for action, _ in interpreter.expand(loop.states[0]).steps):
         return "no step changes the last state"
     if stops:
         return f"{'only faults are' if unfair else 'no step is'} enabled in the last state"

@@ -8,6 +8,7 @@ from quorate.interpret.replay import text
 from quorate.language import ir
 from quorate.language.elaborate.system.rounds import NEXT_ROUND
 from quorate.language.round_ends import FAULTS_END
+from quorate.source import Span
 
 
 def fair_actions(spec: ir.Spec, property_: ir.Liveness) -> list[ir.ActionDecl]:
@@ -37,9 +38,15 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
         yield "only finitely many faults happen while the messages of one round are delivered"
     for_one_node = {action.qualified for action in spec.actions if action.kind == "lose" and action.role is not None}
     for property_, _ in holding:
-        parts = [f"`{' '.join(text(formula.span).split())}`" for formula in property_.assumed]
+        parts = [_quoted(formula.span) for formula in (*property_.assumed, *property_.assumed_of_steps)]
         if parts := [*parts, *(f"no {name}" for name in property_.excluded if name not in for_one_node)]:
             yield f"{property_.name} assumes, from some point on: {listed(parts)}"
+        if property_.recurring:
+            yield f"{property_.name} assumes {listed(_quoted(each.span) for each in property_.recurring)}"
+
+
+def _quoted(span: Span) -> str:
+    return f"`{' '.join(text(span).split())}`"
 
 
 def _of_handlers(network: ir.Network, handlers: Sequence[ir.ActionDecl]) -> Iterator[str]:
@@ -67,7 +74,7 @@ def _of_fair_links(network: ir.Network, handlers: Sequence[ir.ActionDecl], kinds
 
 def _group(action: ir.ActionDecl) -> str:
     if action.fairness is not None and action.fairness.choice is not None:
-        return f"`{' '.join(text(action.fairness.span).split())}`"
+        return _quoted(action.fairness.span)
     names = ", ".join(binder.name for binder in action.parameters)
     return f"{action.qualified}({names})" if names else action.qualified
 

@@ -26,8 +26,10 @@ from quorate.language import fair_loss, ir, observers
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.endless import endless_orders
-from quorate.language.liveness import checked_liveness, with_weak_copies
+from quorate.language.liveness import checked_liveness, with_fair_copies
+from quorate.language.recurrences import as_stated
 from quorate.language.specialise import with_limits
+from quorate.language.step_tests import without_outcomes
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Cut, PropertyResult, Status, cut_text
@@ -102,7 +104,7 @@ def unsupported(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[PropertyResult, .
 
 def graphs_of(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Spec, list[ir.Spec], list[PropertyResult]]:
     """The spec of the fair runs, the specs that have its clauses between them, and results for the other clauses."""
-    unlimited = with_weak_copies(fair_loss.for_fair_runs(spec, decl))
+    unlimited = without_outcomes(with_fair_copies(fair_loss.for_fair_runs(spec, decl)))
     observable, refused = _observable(unlimited, decl)
     return unlimited, list(observers.by_graphs(observable)), refused
 
@@ -111,7 +113,7 @@ def _obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
     """The first construct that the check does not handle, or one of the translations that the spec needs."""
     tests: list[Callable[[ir.Spec, ir.InstanceDecl], str | None]] = [ALLOWED.obstacle]
     tests += [fair_loss.ALLOWED.obstacle] * fair_loss.needs_losses(spec)
-    tests += [observers.obstacle] * any(observers.needs_observers(c) for p in spec.liveness for c in p.clauses)
+    tests += [observers.obstacle] * any(map(observers.is_observed, spec.liveness))
     return next(filter(None, (test(spec, decl) for test in tests)), None)
 
 
@@ -248,7 +250,7 @@ class _Checker:
 
     def without_violation(self, *, all_runs: bool) -> PropertyResult:
         """The result for a property that no run violates. It is unknown if a bound disables a step of each run."""
-        property_ = self.property_
+        property_ = as_stated(self.property_)
         unused = [c for c in property_.clauses if c.premise is not None and not self.runs.begins(c)]
         self.vacuous += (Clause(text(clause.span), (), place(clause.span)) for clause in unused)
         limited = self.runs.limited() and self.runs.find(Question(property_, None)) is None

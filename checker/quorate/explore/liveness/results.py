@@ -10,12 +10,13 @@ from quorate.explore.liveness.replay import check_steps
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import Fault
-from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.interpreter import Interpreter, State, Taken
 from quorate.interpret.replay import NotARun, place, text, trace_from_states, trace_of_steps
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.language.fair_loss import ARRIVALS
-from quorate.language.observers import CHOSEN
+from quorate.language.liveness import originals
+from quorate.language.observers import CHOSEN, TOGGLE
+from quorate.language.recurrences import is_added
 from quorate.language.specialise import LIMITED
 from quorate.verdict import Clause, PropertyResult, Repetition, Status
 from quorate.verdict.check import ERROR_NAMES
@@ -45,15 +46,32 @@ def violated(
     check_steps(interpreter, run)
     if loop_from is not None and run.states[loop_from] != run.states[-1]:
         raise NotARun("the loop does not return to its first state")
-    trace = trace_of_steps(interpreter, run.start, run.steps, (clause.goal,), loop_from)
+    shown_from = None if loop_from is None else len(_as_declared(interpreter.spec, run.steps[:loop_from]))
+    trace = trace_of_steps(
+        interpreter, run.start, _as_declared(interpreter.spec, run.steps), (clause.goal,), shown_from
+    )
     domains = interpreter.domains(run.start)
     values = zip(interpreter.spec.variables, run.start, strict=False)
-    observers = [(v, value) for v, value in values if v.kind == "observer" and v.name != ARRIVALS]
-    chosen = [(v.name.removeprefix(CHOSEN), v.type, value) for v, value in observers if v.initial is None]
-    chosen += [] if observers else [(b.name, b.type, names[b.uid]) for b in clause.binders]
+    observers = [(v, value) for v, value in values if v.kind == "observer"]
+    chosen = [(v.name.removeprefix(CHOSEN), v.type, value) for v, value in observers if v.name.startswith(CHOSEN)]
+    if all(v.name != TOGGLE for v, _ in observers):
+        chosen += [(b.name, b.type, names[b.uid]) for b in clause.binders]
     witnesses = tuple((name, to_value(domains, type_, value)) for name, type_, value in chosen)
     failed = Clause(text(clause.span), witnesses, place(clause.span))
     return replace(known(property_, Status.VIOLATED), trace=trace, clauses=(failed,))
+
+
+def _as_declared(spec: ir.Spec, steps: Sequence[Taken]) -> list[Taken]:
+    """The steps without the probes of `language.recurrences`, and without the parameters that it adds."""
+    first, found = originals(spec), []
+    for step in steps:
+        action = spec.actions[step.action]
+        if not is_added(action):
+            found.append(step)
+        elif (original := first[action.qualified]) != step.action:
+            choices = tuple(each for each in step.choices if each[0] not in action.fair_parameters)
+            found.append(Taken(original, choices, step.state))
+    return found
 
 
 def beyond_bounds(run: EndlessRun) -> PropertyResult:
@@ -66,14 +84,15 @@ def beyond_bounds(run: EndlessRun) -> PropertyResult:
         larger = "the run was found beyond the bounds of this instance"
         return replace(found, message=f"{run.advice}; {larger}" if run.advice else larger)
     uses = " and ".join(f"more {name}" if name in (*LIMITED, "messages") else f"a higher {name}" for name in run.uses)
-    counted = (step for step in found.trace.steps[run.start :] if step.kind in ("crash", "partition", "timeout"))
+    start = len(_as_declared(run.interpreter.spec, run.execution.steps[: run.start]))
+    counted = (step for step in found.trace.steps[start:] if step.kind in ("crash", "partition", "timeout"))
     line = next((f"`assuming no {step.action}`" for step in counted), "`assuming`")
     advice = f"if the real system ends it, say so with {line}"
     message = f"each round takes {uses}, so only the bounds of the instance end this run; {advice}"
     if exactly:
         return replace(found, message=message)
     forever = run.repeats == "shifted"
-    trace = replace(found.trace, repeats=Repetition(run.start, uses, forever))
+    trace = replace(found.trace, repeats=Repetition(start, uses, forever))
     if forever:
         return replace(found, trace=trace, message=message)
     message = f"a fair run misses the goal for {ROUNDS} rounds, and may do so forever: {message}"

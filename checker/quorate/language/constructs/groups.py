@@ -155,12 +155,13 @@ DISKS = named(ir.VariableDecl, "copy_of", kind="synced queued") | named(ir.Actio
 
 LIVENESS = (
     named(ir.Spec, "liveness")
-    | named(ir.Liveness, "clauses assumed excluded")
-    | named(ir.LeadsTo, "binders premise goal initially taken", form="eventually, eventually always, always")
-    | named(ir.StepMatch, "action where")
+    | named(ir.Liveness, "clauses assumed excluded assumed_of_steps recurring")
+    | named(ir.Recurrence, "binders goal taken")
+    | named(ir.LeadsTo, "binders premise goal initially taken trigger", form="eventually, eventually always, always")
+    | named(ir.StepMatch, "action where condition")
     | named(ir.ActionDecl, "fairness")
-    | named(ir.Fairness, "where choice also_weak", strength="weak strong")
-    | named(ir.FairChoice, "actions parameters")
+    | named(ir.Fairness, "where choice also_weak outcome more of_recurrence", strength="weak strong")
+    | named(ir.FairChoice, "actions parameters number")
     | named(ir.Network, "fair")
     | named(ir.VariableDecl, kind="observer")
 )

@@ -7,6 +7,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language.elaborate.context import Reads, Scope, Symbols
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.liveness import is_about_steps
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -50,18 +51,37 @@ class StepFairness:
         if action.kind in ("crash", "stop", "lie", "lose", "partition"):
             hint = "delete the line: a fault may happen, but never has to"
             self.symbols.report.error("Q0426", f"`{action.qualified}` is a fault, which cannot be fair", span, hint)
-        if action.fairness is not None:
+
+    def added(self, action: ir.ActionDecl, fairness: ir.Fairness) -> ir.ActionDecl:
+        """The step with one more condition. Its own comes before those of choices."""
+        first, *more = sorted((*action.fairness_conditions, fairness), key=lambda each: each.choice is not None)
+        return replace(action, fairness=replace(first, more=tuple(more)))
+
+    def only_once(self, action: ir.ActionDecl, span: Span) -> None:
+        """Report a step that has a fairness of its own already."""
+        if action.fairness is not None and action.is_fair_alone:
             note = ("it is declared here", action.fairness.span)
             message = f"the fairness of `{action.qualified}` is declared twice"
-            self.symbols.report.error("Q0202", message, span, "delete one of them", note)
+            hint = f"delete one of them, or write the second as `fair any ({action.qualified} where …)`"
+            self.symbols.report.error("Q0202", message, span, hint, note)
 
     def declared(self, tree: s.FairStatement | s.FairItem | s.FairChoiceItem, scope: Scope) -> ir.Fairness:
         """The fairness as it is written. `where` can read the state of all nodes."""
-        own = replace(scope, reads=Reads())
+        where = self.condition(tree.where, scope, "fairness")
+        if where is not None and is_about_steps(where):
+            hint = "for the outcomes of a step `a`, write the line `fair any (a where …)` outside of it"
+            self.symbols.report.add(
+                "Q0433", "this condition is about one state, so it cannot use `old`", where.span, hint
+            )
+        return ir.Fairness("strong" if tree.strong else "weak", where, tree.span)
+
+    def condition(self, tree: s.ExprTree | None, scope: Scope, subject: str) -> ir.Expr | None:
+        """A formula that selects a part of a step."""
+        own = replace(scope, reads=Reads(), old=True)
         where: ir.Expr | None = None
         with self.symbols.report.recovering():
-            where = self.expressions.optional(tree.where, own)
+            where = self.expressions.optional(tree, own)
         if (ghost := own.reads.ghost) is not None:
             hint = "use a `state` variable, or a field of a role"
-            self.symbols.report.add("Q0404", "fairness cannot depend on ghost state", ghost.at, hint, *ghost.notes)
-        return ir.Fairness("strong" if tree.strong else "weak", where, tree.span)
+            self.symbols.report.add("Q0404", f"{subject} cannot depend on ghost state", ghost.at, hint, *ghost.notes)
+        return where

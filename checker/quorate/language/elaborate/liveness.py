@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
-from typing import Literal
+from itertools import count
+from typing import Literal, TypeVar
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -16,8 +17,11 @@ from quorate.language.elaborate.steps import Steps, full_name, parameter_scope
 from quorate.language.elaborate.system.step_patterns import StepPatterns
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.ir import build
+from quorate.language.liveness import any_step, is_about_steps
 from quorate.language.syntax import tree as s
 from quorate.source import Span
+
+_Line = TypeVar("_Line", ir.LeadsTo, ir.Recurrence)
 
 _FORMS: dict[str, Literal["eventually always", "always"]] = {
     "eventually always": "eventually always",
@@ -58,6 +62,7 @@ class LivenessProperties:
         clauses: list[ir.LeadsTo] = []
         assumed: list[ir.Expr] = []
         excluded: list[str] = []
+        recurring: list[ir.Recurrence] = []
         for line in item.lines:
             with self.symbols.report.recovering():
                 match line:
@@ -66,18 +71,24 @@ class LivenessProperties:
                         clauses.append(clause)
                         self.scopes[item.name.text] = scope
                     case s.AssumingLine(_, condition):
-                        assumed.append(self._formula(condition, Scope()))
+                        assumed.append(self._formula(condition, Scope(old=True)))
+                    case s.AssumingRecurringLine(_, tree):
+                        # `eventually` has the conditions on its names in the goal
+                        once, _ = self._clause(replace(tree, operator="eventually"))
+                        recurring.append(ir.Recurrence(once.binders, once.goal, once.taken, once.span))
                     case s.AssumingNoLine(_, step):
                         excluded.append(full_name(step))
         if not any(isinstance(line, s.TemporalClause) for line in item.lines):
             message = f"`{item.name.text}` has only assumptions"
             hint = "add a line such as `P leads to Q` or `eventually Q`"
             self.symbols.report.add("Q0424", message, item.name.span, hint)
-        if (assumed or excluded) and (always := next((c for c in clauses if c.form == "always"), None)):
+        if (assumed or excluded or recurring) and (always := next((c for c in clauses if c.form == "always"), None)):
             message = "`always` is about all states, so `assuming`, which holds from some point on, does not apply"
             self.symbols.report.add("Q0424", message, always.span, "move this line to a property of its own")
-        name = item.name
-        self.declared.append(ir.Liveness(name.text, name.span, tuple(clauses), tuple(assumed), tuple(excluded)))
+        of_states = tuple(formula for formula in assumed if not is_about_steps(formula))
+        stated = ir.Liveness(item.name.text, item.name.span, tuple(clauses), of_states, tuple(excluded))
+        of_steps = tuple(filter(is_about_steps, assumed))
+        self.declared.append(replace(stated, assumed_of_steps=of_steps, recurring=tuple(recurring)))
 
     def _clause(self, tree: s.TemporalClause) -> tuple[ir.LeadsTo, Scope]:
         """The clause, and the scope with its bound names. Conditions on these names become part of the formulas."""
@@ -93,16 +104,27 @@ class LivenessProperties:
             lambda: self._premise(tree, scope), lambda: self._goal(tree, scope, conditions)
         )
         start = [self._formula(formula, scope) for formula in tree.initially]
+        taken: tuple[ir.StepMatch, ...] = ()
+        trigger: tuple[ir.StepMatch, ...] = ()
+        if premise is not None and is_about_steps(premise):
+            trigger, premise = self._steps(premise, conditions), build.truth(True, premise.span)
+        if is_about_steps(goal):
+            of_all = tree.operator in _FORMS
+            taken, goal = self._steps(build.not_(goal) if of_all else goal, conditions), build.truth(of_all, goal.span)
         if conditions and premise is not None:
             premise = build.all_of([*conditions, premise])
         elif conditions:
             goal = build.any_of([*map(build.not_, conditions), goal])
         initially = build.all_of([*conditions, *start]) if start else None
-        return ir.LeadsTo(binders, premise, goal, tree.span, _FORMS.get(tree.operator, "eventually"), initially), scope
+        form = _FORMS.get(tree.operator, "eventually")
+        return ir.LeadsTo(binders, premise, goal, tree.span, form, initially, taken, trigger), scope
+
+    def _steps(self, formula: ir.Expr, conditions: Sequence[ir.Expr]) -> tuple[ir.StepMatch, ...]:
+        return (any_step(build.all_of([*map(self.symbols.another, conditions), formula])),)
 
     def _goal(self, tree: s.TemporalClause, scope: Scope, conditions: Sequence[ir.Expr]) -> ir.Expr:
         if not isinstance(tree.goal, s.Taken):
-            return self._formula(tree.goal, scope)
+            return self._formula(tree.goal, replace(scope, old=True))
         if tree.operator in _FORMS:
             message, hint = f"`taken` cannot follow `{tree.operator}`", "write `always eventually taken …`"
             self.symbols.report.error("Q0424", message, tree.goal.span, hint)
@@ -111,7 +133,7 @@ class LivenessProperties:
 
     def _premise(self, tree: s.TemporalClause, scope: Scope) -> ir.Expr | None:
         if tree.premise is not None:
-            return self._formula(tree.premise, scope)
+            return self._formula(tree.premise, replace(scope, old=True))
         return build.truth(True, tree.span) if tree.operator in ("always eventually", "eventually always") else None
 
     def _formula(self, tree: s.ExprTree, scope: Scope) -> ir.Expr:
@@ -259,11 +281,13 @@ class LivenessProperties:
         networks = ((name, self.symbols.network_of(name)) for name in self.symbols.messages)
         lost = {f"lose {name}" for name, its in networks if its.abstract or (its.fair and name in self.symbols.handled)}
         patterns = StepPatterns(self.expressions, self.steps, found)
+        numbers = count()
         for item in self.items:
             with self.symbols.report.recovering():
                 match item:
                     case s.FairChoiceItem():
-                        found.update((action.qualified, action) for action in patterns.fair_choice(item))
+                        for name, fairness in patterns.fair_choice(item, next(numbers)):
+                            found[name] = self.steps.fairness.added(found[name], fairness)
                     case s.FairItem(_, _, target):
                         action = self._fair(item, found.get(full_name(target)), [*found])
                         found[action.qualified] = action
@@ -280,10 +304,12 @@ class LivenessProperties:
             within = [a.qualified for a in actions if a.interrupts and a.family in property_.excluded]
             with self.symbols.report.recovering():
                 clauses = tuple(self._with_steps(clause, patterns) for clause in property_.clauses)
-                self.declared[i] = replace(property_, clauses=clauses, excluded=(*property_.excluded, *within))
+                recurring = tuple(self._with_steps(each, patterns) for each in property_.recurring)
+                excluded = (*property_.excluded, *within)
+                self.declared[i] = replace(property_, clauses=clauses, excluded=excluded, recurring=recurring)
         return tuple(found.values())
 
-    def _with_steps(self, clause: ir.LeadsTo, patterns: StepPatterns) -> ir.LeadsTo:
+    def _with_steps(self, clause: _Line, patterns: StepPatterns) -> _Line:
         return (
             replace(clause, taken=patterns.taken(*self._taken[clause.span])) if clause.span in self._taken else clause
         )
@@ -294,13 +320,14 @@ class LivenessProperties:
             self.steps.unknown(item.target, "fair", known)
         self.symbols.uses.step(item.target)
         self.steps.fairness.may_be_fair(action, span)
+        self.steps.fairness.only_once(action, span)
         scope = parameter_scope(self.expressions, action, item.names, item.span)
         links = len(self.symbols.links)
         fairness = self.steps.fairness.declared(item, scope)
         if len(self.symbols.links) > links:  # the steps that change the state of links are complete
             hint = "write `fair where …` as the first line of the step"
             report.error("Q0423", "the condition of this declaration cannot use `reaches`", span, hint)
-        return replace(action, fairness=fairness)
+        return self.steps.fairness.added(action, fairness)
 
     def _strongly_fair(self, actions: dict[str, ir.ActionDecl]) -> None:
         """Report proofs by the strong fairness of a step that is not strongly fair."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import field
+from dataclasses import field, replace
 from typing import Literal, TypeAlias, get_args
 
 from quorate.language.ir.expressions import Binder, Expr, Type
@@ -158,10 +158,12 @@ class FairChoice:
     """Several actions, by qualified name, whose steps count as one for fairness: any of them is enough.
 
     They do so for each value of some parameters. `parameters` has their positions in the action that has this value.
+    `number` distinguishes choices between the same actions.
     """
 
     actions: tuple[str, ...]
     parameters: tuple[int, ...]
+    number: int = field(repr=False, default=0)  # not part of the identity of a search on disk
 
 
 @frozen
@@ -176,6 +178,9 @@ class Fairness:
     the state before the step; it may be undefined if the guards are false.
 
     `also_weak`: in addition, the action is weakly fair without `where`, because a synchronous round waits for it.
+
+    `more` has further conditions on the action, each of a choice. In a choice, only the steps that satisfy `outcome`
+    count, which is a formula with `Old`. `of_recurrence` marks the actions that `language.recurrences` adds.
     """
 
     strength: Literal["weak", "strong"]
@@ -183,6 +188,9 @@ class Fairness:
     span: Span = field(compare=False, repr=False)
     choice: FairChoice | None = None
     also_weak: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
+    outcome: Expr | None = field(repr=False, default=None)
+    more: tuple[Fairness, ...] = field(repr=False, default=())
+    of_recurrence: bool = field(repr=False, default=False)
 
 
 @frozen
@@ -233,6 +241,11 @@ class ActionDecl(Declared):
     def prevents_deadlock(self) -> bool:
         """Whether a state in which the step is enabled is not a deadlock. Faults may never happen, so they do not."""
         return self.kind in ("action", "timeout", "on", "heal")
+
+    @property
+    def fairness_conditions(self) -> tuple[Fairness, ...]:
+        """Its `fairness` as single conditions."""
+        return () if self.fairness is None else (replace(self.fairness, more=()), *self.fairness.more)
 
     @property
     def is_fair_alone(self) -> bool:
@@ -294,10 +307,17 @@ class Property(Declared):
 
 @frozen
 class StepMatch:
-    """The steps of an action that change the state, and whose parameters satisfy `where`, which reads no state."""
+    """The steps of an action that change the state, and whose parameters satisfy `where`, which reads no state.
 
-    action: str
+    If `action` is None, these are steps of all actions. They also satisfy `condition`, a formula with `Old`.
+    """
+
+    action: str | None
     where: Expr
+    condition: Expr | None = None
+
+    def is_of(self, action: ActionDecl) -> bool:
+        return self.action in (None, action.qualified)
 
 
 @frozen
@@ -308,8 +328,10 @@ class LeadsTo:
     `true`. The domains of the binders do not depend on the state.
 
     In the `form` `eventually always`, the goal is true forever from some point on. In the form `always`, it is true in
-    each state of each run, fair or not. A step in `taken` counts as reaching the goal. The clause says nothing about
-    runs in whose first state `initially` is false.
+    each state of each run, fair or not. A step in `taken` counts as reaching the goal, and in these two forms as
+    missing it. The clause says nothing about runs in whose first state `initially` is false.
+
+    With a `trigger`, the premise is true only directly after such a step.
     """
 
     binders: tuple[Binder, ...]
@@ -319,6 +341,20 @@ class LeadsTo:
     form: Literal["eventually", "eventually always", "always"] = "eventually"
     initially: Expr | None = None
     taken: tuple[StepMatch, ...] = ()
+    trigger: tuple[StepMatch, ...] = ()
+
+
+@frozen
+class Recurrence:
+    """For each choice of the binders: infinitely often, `goal` is true or a step in `taken` happens.
+
+    The domains of the binders do not depend on the state. With such steps, neither does the goal.
+    """
+
+    binders: tuple[Binder, ...]
+    goal: Expr
+    taken: tuple[StepMatch, ...]
+    span: Span = field(compare=False, repr=False)
 
 
 @frozen
@@ -327,11 +363,16 @@ class Liveness(Declared):
 
     A run satisfies them if from some point on, all formulas in `assumed` are true, and no action in `excluded` is taken
     (by qualified name). A premise can be true before that point. No formula reads ghost state.
+
+    From that point on, the formulas in `assumed_of_steps`, which have `Old`, are true of each step that changes the
+    state. The run also satisfies all of `recurring`.
     """
 
     clauses: tuple[LeadsTo, ...]
     assumed: tuple[Expr, ...] = ()
     excluded: tuple[str, ...] = ()
+    assumed_of_steps: tuple[Expr, ...] = ()
+    recurring: tuple[Recurrence, ...] = ()
 
     @property
     def kind(self) -> Literal["liveness"]:

@@ -19,6 +19,7 @@ from quorate.language.elaborate.liveness import LivenessProperties
 from quorate.language.elaborate.properties import Properties
 from quorate.language.history import HistoryErrors, without_assertions, without_history
 from quorate.language.ir import build
+from quorate.language.liveness import watched_steps
 from quorate.language.ranges import within
 from quorate.language.refinement.mapping import RefinementMapping, target
 from quorate.language.refinement.names import start_of, within_refinement
@@ -225,7 +226,7 @@ class _Refinement:
         """Whether the property is about states only, and their images need no ghost state."""
         formulas = [part for part in everything(p) if isinstance(part, ir.Read | ir.Call)]
         reads = frozenset[str]().union(*map(self.translation.abstract.reads, formulas))
-        names_steps = p.excluded or any(clause.taken for clause in p.clauses)
+        names_steps = p.excluded or watched_steps(p)
         return not names_steps and reads.isdisjoint(self.mapping.ghost_dependent)
 
 

@@ -369,7 +369,7 @@ class _Merging:
             self.taken[wanted] = span
             self._warn_of_loss(new, [self.items[i] for i in positions], span)
             self.items[positions[0]] = self._standing_alone(new) if isinstance(new, s.RoleItem) else new
-            if isinstance(new, s.AfterItem | s.GuardItem):  # all blocks of the action, or all guards of the role
+            if isinstance(new, s.AfterItem | s.GuardItem | s.FairChoiceItem):  # these can occur several times
                 self.items = [item for i, item in enumerate(self.items) if i not in positions[1:]]
 
     def _standing_alone(self, role: s.RoleItem) -> s.RoleItem:

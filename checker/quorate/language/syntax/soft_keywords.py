@@ -28,6 +28,8 @@ def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
             return not _formula_follows(symbols)
         case "any" if before == "fair" and texts[0] == "(":
             return texts[2] in (",", ")")
+        case "taken" if texts[0] == "(":
+            return texts[2] != "where" and (texts[2] in (",", ")") or not _formula_follows(symbols))
         case text if text in _BEFORE_NAME or (text == "any" and before == "fair"):
             return not _operand_follows(symbols)
         case text if text in _BEFORE_BINDING:

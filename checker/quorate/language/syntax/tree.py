@@ -751,9 +751,9 @@ class AssumingNoLine(Tree):
 
 @frozen
 class AssumingRecurringLine(Tree):
-    """`assuming always eventually goal`"""
+    """`assuming forall bindings: always eventually goal`"""
 
-    goal: ExprTree | Taken
+    clause: TemporalClause
 
 
 @frozen

@@ -11,7 +11,7 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.load import expressions_about
-from quorate.language.observers import needs_observers
+from quorate.language.observers import is_observed
 from quorate.language.specialise import with_bounds
 from quorate.prove.liveness.candidates import Candidates, one_line
 from quorate.prove.liveness.claim import Claim, claims
@@ -45,7 +45,7 @@ def _on_instances(
     spec: ir.Spec, claim: Claim, most: int, seconds: float, examine: Callable[[Sample], str]
 ) -> Iterator[str]:
     """The result for each instance that has states to examine. `quorate check` reports the errors of instances."""
-    if needs_observers(claim.clause):
+    if is_observed(claim.liveness):
         return
     budget = Budget(seconds)
     for decl in spec.instances:

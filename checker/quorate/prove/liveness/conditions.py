@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from quorate.language import ir
 from quorate.language.endless import endless_orders
+from quorate.language.liveness import watched_steps
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.liveness.orders import missing_maxima
@@ -19,9 +20,12 @@ def obstacle(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]
 
 def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]) -> Iterator[str]:
     claim = known.get(property_.name)
+    if property_.recurring:
+        yield "proofs do not support `assuming always eventually`; `quorate check` decides it for an instance"
+    for step in watched_steps(property_):
+        construct = "`old` in liveness" if step.action is None else "`taken`"
+        yield f"proofs do not support {construct}; `quorate check` decides it for an instance"
     for clause in property_.clauses:
-        if clause.taken:
-            yield "proofs do not support `taken`; `quorate check` decides it for an instance"
         if clause.initially is not None and (clause.premise is not None or clause.form == "always"):
             yield "proofs support `initially` only before `eventually`; `quorate check` decides it for an instance"
     if claim is None:

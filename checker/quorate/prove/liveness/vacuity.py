@@ -14,7 +14,9 @@ from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
+from quorate.language.liveness import with_fair_copies
 from quorate.language.specialise import for_instance
+from quorate.language.step_tests import without_outcomes
 from quorate.prove.cross_check import small_instance
 from quorate.source import SpecError
 from quorate.support.budget import UNLIMITED
@@ -43,6 +45,7 @@ def _reasons(spec: ir.Spec, wanted: list[ir.Liveness]) -> dict[str, list[str]]:
     """For each property and instance, why it is vacuous there, or an empty text."""
     if not wanted:
         return {}
+    spec = without_outcomes(with_fair_copies(spec))
     decls = [replace(decl, only=None) for decl in islice(spec.instances, _INSTANCES)]
     instances = [instantiate(for_instance(spec, decl), decl) for decl in decls] or [small_instance(spec)]
     runs = [ReferenceRuns(FairSteps(Interpreter(each)), UNLIMITED, most=_STATES) for each in instances]

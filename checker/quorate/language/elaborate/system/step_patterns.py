@@ -7,12 +7,13 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import Failed, Reads, Scope
+from quorate.language.elaborate.context import RESERVED, Failed, Reads, Scope
 from quorate.language.elaborate.formulas.binders import bind_all, local
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.steps import Steps, full_name
 from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
+from quorate.language.liveness import is_about_steps
 from quorate.language.syntax import tree as s
 from quorate.support.frozen import frozen
 
@@ -35,13 +36,15 @@ class StepPatterns:
             action = self._action(pattern, "taken")
             for each in (a for a in self.actions.values() if a is action or a.family == action.qualified):
                 same = replace(action, parameters=each.parameters[: len(action.parameters)])
-                where = self._matches(pattern, same, scope)
-                guards = () if total(symbols, where) else map(symbols.another, conditions)
-                found.append(ir.StepMatch(each.qualified, build.all_of([*guards, where])))
+                where, part = self._selection(pattern, same, scope, "`taken`")
+                if part is not None and not is_about_steps(part):
+                    part = ir.Old(part, type=part.type, span=part.span)
+                guards = () if part is None and total(symbols, where) else map(symbols.another, conditions)
+                found.append(ir.StepMatch(each.qualified, build.all_of([*guards, where]), part))
         return tuple(found)
 
-    def fair_choice(self, item: s.FairChoiceItem) -> list[ir.ActionDecl]:
-        """The actions of `fair any`, with their fairness."""
+    def fair_choice(self, item: s.FairChoiceItem, number: int) -> list[tuple[str, ir.Fairness]]:
+        """The names of the actions of `fair any`, each with its part of the condition."""
         ex, links = self.ex, len(self.ex.symbols.links)
         actions = [self._action(pattern, "fair any") for pattern in item.steps]
         binders, scope = bind_all(ex, item.bindings, Scope())
@@ -53,16 +56,22 @@ class StepPatterns:
         if len(ex.symbols.links) > links:  # the steps that change the state of links are complete
             hint = "write `fair where …` as the first line of the step"
             ex.report.error("Q0423", "the condition of this declaration cannot use `reaches`", item.span, hint)
-        found: list[ir.ActionDecl] = []
+
+        def for_the_names(*tests: ir.Expr | None) -> ir.Expr:
+            formula = build.all_of([*filter(None, (condition, *tests))])
+            return ex.symbols.another(build.quantified("exists", binders, formula) if binders else formula)
+
+        found: list[tuple[str, ir.Fairness]] = []
         for pattern, action in zip(item.steps, actions, strict=True):
-            self._may_join(pattern, action, found)
+            self._may_join(pattern, action)
             positions = tuple(self._position(pattern, action, binder) for binder in binders)
-            tests = [each for each in (condition, self._matches(pattern, action, scope), fairness.where) if each]
-            where = build.quantified("exists", binders, build.all_of(tests)) if binders else build.all_of(tests)
-            choice = ir.FairChoice(tuple(each.qualified for each in actions), positions)
-            own = None if isinstance(where, ir.Const) and where.value else ex.symbols.another(where)
-            found.append(replace(action, fairness=replace(fairness, where=own, choice=choice)))
-            self._same_types(pattern, found[0], found[-1])
+            matches, part = self._selection(pattern, action, scope, "fairness")
+            outcome = for_the_names(matches, part) if part is not None and is_about_steps(part) else None
+            where = for_the_names(matches, None if outcome else part, fairness.where)
+            choice = ir.FairChoice(tuple(each.qualified for each in actions), positions, number)
+            own = None if isinstance(where, ir.Const) and where.value else where
+            found.append((action.qualified, replace(fairness, where=own, choice=choice, outcome=outcome)))
+            self._same_types(pattern, replace(actions[0], fairness=found[0][1]), replace(action, fairness=found[-1][1]))
         return found
 
     def _action(self, pattern: s.StepPattern, keyword: str) -> ir.ActionDecl:
@@ -77,28 +86,40 @@ class StepPatterns:
             self.ex.arity(action.qualified, [p.name for p in action.parameters], len(pattern.arguments), pattern.span)
         return action
 
-    def _matches(self, pattern: s.StepPattern, action: ir.ActionDecl, scope: Scope) -> ir.Expr:
-        """The condition that the parameters of the action have the values of the pattern."""
-        own = replace(scope, reads=Reads())
-        tests = [
-            build.compare(local(parameter, argument.span), "==", self.ex.check(argument, parameter.type, own))
-            for argument, parameter in zip(pattern.arguments or (), action.parameters, strict=False)
-            if not isinstance(argument, s.Wildcard)
-        ]
+    def _selection(
+        self, pattern: s.StepPattern, action: ir.ActionDecl, scope: Scope, subject: str
+    ) -> tuple[ir.Expr, ir.Expr | None]:
+        """The condition that the parameters of the action have the values of the pattern, and its `where`.
+
+        In a pattern with `where`, a new name stands for the parameter in its place.
+        """
+        symbols, own, tests = self.ex.symbols, replace(scope, reads=Reads()), []
+        for argument, parameter in zip(pattern.arguments or (), action.parameters, strict=False):
+            value = local(parameter, argument.span)
+            if pattern.where is not None and isinstance(argument, s.Name) and self._is_new(argument, own):
+                own = symbols.bind(s.Word(argument.span, argument.text), value, own, parameter.type)
+            elif not isinstance(argument, s.Wildcard):
+                tests.append(build.compare(value, "==", self.ex.check(argument, parameter.type, own)))
         self._constant(own, "the arguments of a step")
-        return build.all_of(tests) if tests else build.truth(True, pattern.span)
+        links = len(symbols.links)
+        part = self.steps.fairness.condition(pattern.where, own, subject)
+        if len(symbols.links) > links:  # the steps that change the state of links are complete
+            hint = "move the condition into a `define`"
+            self.ex.report.error("Q0423", "the condition of this pattern cannot use `reaches`", pattern.span, hint)
+        return build.all_of(tests or [build.truth(True, pattern.span)]), part
+
+    def _is_new(self, name: s.Name, scope: Scope) -> bool:
+        return not (name.text in RESERVED or name.text in scope.names or self.ex.symbols.sees(name.span, name.text))
 
     def _constant(self, scope: Scope, what: str) -> None:
         if (state := scope.reads.state) is not None:
             hint = "use constants, `_`, and names from `forall`"
             self.ex.report.error("Q0409", f"{what} cannot depend on the state here", state.at, hint, *state.notes)
 
-    def _may_join(self, pattern: s.StepPattern, action: ir.ActionDecl, earlier: Sequence[ir.ActionDecl]) -> None:
-        """Report a step that is fair already."""
-        self.steps.fairness.may_be_fair(
-            next((a for a in earlier if a.qualified == action.qualified), action), pattern.span
-        )
-        if (implied := self.steps.fairness.in_network(action).fairness) is not None:
+    def _may_join(self, pattern: s.StepPattern, action: ir.ActionDecl) -> None:
+        """Report a fault, and a handler of fair-lossy links."""
+        self.steps.fairness.may_be_fair(action, pattern.span)
+        if (implied := self.steps.fairness.in_network(replace(action, fairness=None)).fairness) is not None:
             message = f"`{action.qualified}` is already fair, because the network is `fair lossy`"
             self.ex.report.error("Q0202", message, pattern.span, "delete it", ("it is declared here", implied.span))
 

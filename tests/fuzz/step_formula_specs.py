@@ -1,0 +1,47 @@
+"""Random specs with parts of steps, several fairness conditions, recurrences, and `old` in liveness."""
+
+from __future__ import annotations
+
+from random import Random
+
+from tests.fuzz.temporal_specs import TemporalWriter
+
+
+def step_formulas_text(seed: int, number: int) -> str:
+    return _Writer(Random(f"step formulas {seed} {number}")).with_liveness()
+
+
+class _Writer(TemporalWriter):
+    def change(self, who: str = "") -> str:
+        value = self.one("x", f"at[{who}]" if who else "x")
+        compared = f"{value} {self.one('>', '>=', '==', '!=')} old({value})"
+        return self.one(compared, compared, f"(old{self.atom(who)} {self.one('and', 'or')} {self.atom(who)})")
+
+    def either(self, who: str) -> str:
+        return self.one(self.formula(who), self.change(who))
+
+    def steps(self, names: list[str], who: str) -> str:
+        node, whole = who or "r", super().steps
+        parts = [f"({name}({node}, j) where {self.maybe('j == 1 or ', 0.2)}{self.either(node)})" for name in names]
+        return " or ".join(self.one(part, part, whole([name], who)) for part, name in zip(parts, names, strict=True))
+
+    def choice(self, names: list[str]) -> str:
+        return super().choice(names) + super().choice(self.random.choices(["a0", "a1", "a2"], k=2))
+
+    def goal(self, steps: list[str], who: str) -> str:
+        return self.one(self.formula(who), self.change(who), f"taken {self.steps(self.random.sample(steps, 2), who)}")
+
+    def recurrence(self, steps: list[str]) -> str:
+        who = self.one("", "n")
+        head = self.one("forall n in Node: ", "forall i in 0..1, n in Node where i == 1: ") * bool(who)
+        return f"assuming {head}always eventually {self.goal(steps, who)}"
+
+    def claim(self, steps: list[str]) -> list[str]:
+        who = self.one("", "n")
+        head, goal = "forall n in Node: " * bool(who), self.goal(steps, who)
+        if not self.exportable and self.random.random() < 0.1:
+            return [f"{head}initially {self.formula(who)}: always {self.change(who)}"]
+        forms = [f"always eventually {goal}", f"eventually always {self.either(who)}"]
+        forms += [f"eventually {goal}", *[f"{self.either(who)} leads to {goal}"] * 3] * (not self.exportable)
+        assumed = (self.maybe(f"assuming {self.change()}", 0.25), self.maybe("assuming no a0", 0.1))
+        return [*assumed, *(self.maybe(self.recurrence(steps), 0.4) for _ in range(2)), head + self.one(*forms)]
