@@ -113,6 +113,8 @@ class Bodies:
                 return [Disks(self.symbols).sync(tree, scope)], scope
             case s.IfStatement():
                 return [self._choice(tree, scope, kind)], scope
+            case s.CallStatement(span, s.Word(_, "assert"), (condition,)) if not self._sees_assert(span, scope):
+                return self.statement(s.AssertStatement(span, None, condition), scope, kind)
             case s.CallStatement():
                 return [self._invoke(tree, scope, kind)], scope
             case s.SkipStatement():
@@ -201,6 +203,11 @@ class Bodies:
         )
 
     # --- procedures ---------------------------------------------------------------------------------
+
+    def _sees_assert(self, place: Span, scope: Scope) -> bool:
+        """Whether `assert(e)` is a call here, because the spec declares this name."""
+        names = ["assert"] if scope.role is None else ["assert", f"{scope.role.name}.assert"]
+        return any(self.symbols.sees(place, name) for name in names)
 
     def _invoke(self, tree: s.CallStatement, scope: Scope, kind: BodyKind) -> ir.Invoke:
         name, span = tree.name, tree.span
