@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import cache
 from itertools import count, islice
 from pathlib import Path
@@ -33,6 +33,7 @@ from tests.export.tlc import (
     steps_of_counterexample,
     tlc,
 )
+from tests.fuzz.step_formula_specs import step_formulas_text
 from tests.fuzz.temporal_specs import temporal_text
 
 MOST_STATES = 30_000
@@ -134,13 +135,13 @@ def test_tlc_agrees_on_specs_that_are_hard_to_translate(name: str, tmp_path: Pat
 
 
 @cache
-def random_specs(first: int, number: int) -> list[Spec]:
+def random_specs(first: int, number: int, text_of: Callable[[int, int], str] = temporal_text) -> list[Spec]:
     """Every second random spec, without those that have no initial state or no translation."""
 
     def usable() -> Iterator[Spec]:
         for each in count(first, 2):
             try:
-                spec = load_source(Source(f"random{each}.spec", temporal_text(3, each))).spec
+                spec = load_source(Source(f"random{each}.spec", text_of(3, each))).spec
                 export(spec, spec.instances)
                 check(spec, spec.instances[0], Options(depth=0))
             except SpecError:
@@ -153,6 +154,12 @@ def random_specs(first: int, number: int) -> list[Spec]:
 @pytest.mark.parametrize("number", range(100))
 def test_tlc_agrees_on_random_liveness_properties(number: int, tmp_path: Path) -> None:
     spec = random_specs(0, 100)[number]
+    assert_tlc_agrees(spec, spec.instances[0], tmp_path)
+
+
+@pytest.mark.parametrize("number", range(8))
+def test_tlc_agrees_on_random_formulas_about_steps(number: int, tmp_path: Path) -> None:
+    spec = random_specs(0, 8, step_formulas_text)[number]
     assert_tlc_agrees(spec, spec.instances[0], tmp_path)
 
 

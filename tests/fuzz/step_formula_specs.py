@@ -8,7 +8,7 @@ from tests.fuzz.temporal_specs import TemporalWriter
 
 
 def step_formulas_text(seed: int, number: int) -> str:
-    return _Writer(Random(f"step formulas {seed} {number}")).with_liveness()
+    return _Writer(Random(f"step formulas {seed} {number}")).with_liveness(properties=3, nodes=("1", "2"))
 
 
 class _Writer(TemporalWriter):

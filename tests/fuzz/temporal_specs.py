@@ -52,13 +52,13 @@ class TemporalWriter:
 
     # --- liveness
 
-    def with_liveness(self) -> str:
+    def with_liveness(self, properties: int = 5, nodes: tuple[str, ...] = ("1", "2", "2", "3")) -> str:
         steps = [f"a{i}" for i in range(self.random.randint(3, 5))]
         chosen = self.random.sample(steps, self.random.choice((1, 2, 2, 3)))
         actions = [self.action(name, fair=name not in chosen) for name in steps]
-        claims = [_block(f"liveness L{i}", self.claim(steps)) for i in range(5)]
+        claims = [_block(f"liveness L{i}", self.claim(steps)) for i in range(properties)]
         constraint = self.maybe(f"constraint {self.one('x != 2', f'x == 0 or {self.atom()}')}", 0.3)
-        instance = _block("instance i", [f"Node = {self.one('1', '2', '2', '3')}", constraint, "allow deadlock"])
+        instance = _block("instance i", [f"Node = {self.one(*nodes)}", constraint, "allow deadlock"])
         return "".join([self.start(), *actions, self.choice(chosen), *claims, instance])
 
     def action(self, name: str, *, fair: bool) -> str:

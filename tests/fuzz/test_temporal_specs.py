@@ -10,6 +10,7 @@ import pytest
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.liveness_specs import liveness_text
 from tests.fuzz.solvers import solving_here
+from tests.fuzz.step_formula_specs import step_formulas_text
 from tests.fuzz.temporal_specs import temporal_text
 
 
@@ -18,6 +19,15 @@ def compare(seed: int, numbers: range, *checks: str) -> None:
     for number, check in product(numbers, checks):
         assert campaign.examine(temporal_text(seed, number), check) is None, (number, check)
     assert all(campaign.checked[check] - campaign.unsupported[check] >= 2 for check in checks)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("check", "specs"), [("temporal_forms_agree", 10), ("fair_runs_agree", 1)])
+def test_formulas_about_steps_have_their_direct_definitions(check: str, specs: int) -> None:
+    campaign = Campaign(0)
+    for number in range(specs):
+        assert campaign.examine(step_formulas_text(0, number), check) is None, number
+    assert campaign.checked[check] - campaign.unsupported[check] > specs // 2
 
 
 @pytest.mark.slow
