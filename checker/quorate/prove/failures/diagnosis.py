@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from quorate.prove.assumptions import Assumption
 from quorate.prove.counting.first_order import has_count
 from quorate.prove.failures.advice import Adviser
-from quorate.prove.logic.choices import with_axioms
+from quorate.prove.logic.choices import axioms, firsts, with_axioms
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.solver.budget import steps
 from quorate.prove.solver.phases import Query
@@ -60,6 +60,8 @@ def _from_instances(plan: ProofPlan, work: ObligationWork, session: QuerySession
             advice += "; or it needs a fact about sizes other than those that `--list` shows"
     else:
         advice = adviser.for_too_many([name for name, _ in runaway])
+    if answer["answer"] != "unsat" and any(firsts(axioms(f)) for f in (o.goal, *(f.formula for f in needed))):
+        advice += "; a proof does not know the order of `choose`, so write `min` if the order matters"
     return Diagnosis(timeout, work.core is not None, "instances" if exhausted else "work", idle, runaway, advice)
 
 

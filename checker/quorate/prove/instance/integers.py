@@ -133,6 +133,9 @@ class _Names:
             case ir.Interval():
                 low, high = min(self.within(expr.low, env), default=0), max(self.within(expr.high, env), default=-1)
                 return _between(low, high, expr)
+            case ir.First():
+                self.found |= {0, 1}  # for Booleans and options
+                return self.within(expr.operand, env)
             case ir.SentMatch():
                 self.found |= self.all_of(children(expr), env)
                 return _NONE
@@ -144,7 +147,7 @@ class _Names:
                 | ir.SetLiteral() | ir.SeqLiteral() | ir.Extreme() | ir.Next() | ir.Previous() | ir.Append()
                 | ir.Prefix() | ir.Suffix() | ir.Concat() | ir.Subsets() | ir.BagWith() | ir.BagWithAll()
                 | ir.BagWithout() | ir.BagItems() | ir.InTransit() | ir.Heads() | ir.Enqueue() | ir.Dequeue()
-                | ir.Empty() | ir.First()
+                | ir.Empty()
             ):  # fmt: skip
                 return self.passed_on(expr, env)
             case _:

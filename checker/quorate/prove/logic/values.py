@@ -150,7 +150,9 @@ class Signature:
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return t.app(name, args, self.sort(type_))
             case ty.Record() if union := ty.union(self.spec, type_):
-                return _valid(union, {f: self._unknown(ft, name.part(FieldName(f)), args) for f, ft in union.fields})
+                return valid_case(
+                    union, {f: self._unknown(ft, name.part(FieldName(f)), args) for f, ft in union.fields}
+                )
             case ty.Record() | ty.Message():
                 return RecordV({f: self._unknown(ft, name.part(FieldName(f)), args) for f, ft in self.fields(type_)})
             case ty.Option(item):
@@ -293,7 +295,7 @@ class Signature:
             case ((ty.Record() | ty.Message()), RecordV(fields)):
                 return RecordV({f: self.filled(ft, fields[f], values) for f, ft in self.fields(type_)})
             case ty.Option(item), OptionV(some, inside):
-                return OptionV(some, self.filled(item, inside, values))
+                return OptionV(t.substitute(some, values), self.filled(item, inside, values))
             case _, (SetV() | MapV() | SeqV()):
                 whole = pattern.object
                 return pattern if whole is None else self.symbol_of(type_, t.substitute(whole, values))
@@ -398,7 +400,7 @@ def _case(union: UnionDecl, position: int) -> Term:
     return t.app(Element(position, enum), (), enum)
 
 
-def _valid(union: UnionDecl, unknown: Mapping[str, SymbolicValue]) -> RecordV:
+def valid_case(union: UnionDecl, unknown: Mapping[str, SymbolicValue]) -> RecordV:
     """An unknown value of an enum with fields. Its case decides which fields are none, so it needs no axiom."""
     fields, case = dict(unknown), as_term(unknown[ty.CASE])
     for name, option in union.fields[1:]:
