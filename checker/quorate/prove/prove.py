@@ -54,6 +54,7 @@ from quorate.verdict import (
     Verdict,
     cut_text,
 )
+from quorate.verdict.check import FAILED_ASSERTION
 
 
 @frozen
@@ -364,7 +365,8 @@ def violated(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tuple[str, 
             continue  # `check` reports errors of instances; proofs do not depend on them
         if answer.cut == "interrupted":
             raise KeyboardInterrupt
-        false = tuple((decl.name, p) for p in answer.violations if p.name in provable and p.trace is not None)
+        claimed = (p for p in answer.violations if p.name in provable or p.code == FAILED_ASSERTION)
+        false = tuple((decl.name, p) for p in claimed if p.trace is not None)
         if false:
             return false
     return ()
@@ -379,6 +381,7 @@ def _violated(
         or PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span), message="no proof was attempted")
         for p in spec.provable
     )
+    properties += tuple(p for p in results.values() if p not in properties)  # a failed assertion
     return Verdict(
         spec.name,
         false[0][0],

@@ -82,5 +82,5 @@ def _notes(plan: ProofPlan, premises: Vacuity) -> Iterable[str]:
     actions = {action.qualified for action in plan.spec.actions}
     for name in (name for name in premises.idle if name in actions):
         yield f"{name} is not enabled in any small state that satisfies the properties"
-    if not stated(plan.spec) and not plan.spec.liveness:
+    if plan.spec.provable and not stated(plan.spec) and not plan.spec.liveness:
         yield "there are no invariants, only step properties"

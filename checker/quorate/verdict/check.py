@@ -187,7 +187,7 @@ class Verdict:
             return Outcome.INTERRUPTED
         if self.assurance is Assurance.SELECTED:
             return Outcome.PASSED
-        if not self.properties and not self.obligations:
+        if not self.properties and not self.obligations and self.engine != "prover":  # assertions have no result
             return Outcome.NOTHING
         undecided = any(p.status is Status.UNKNOWN for p in self.properties)
         # Random walks leave properties that hold undecided.

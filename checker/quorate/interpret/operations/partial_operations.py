@@ -25,7 +25,6 @@ def unwrap(option: Eval, expr: ir.Unwrap, spec: ir.Spec) -> Eval:
     if isinstance(field, ir.FieldOf) and ty.union(spec, field.operand.type):
         what = f"the case of `{field.operand.span.text}` has no field `{field.field}`"
     code, what = (FAILED_ASSERTION, f"the assertion `{expr.assertion}` is false") if expr.assertion else ("Q0601", what)
-    code = "Q0601"
     if isinstance(expr.type, ty.Entry):
         code, what = "Q0602", f"a key in `{expr.span.text}` is outside of `{ty.show(expr.type.key)}`"
 

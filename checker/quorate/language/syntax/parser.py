@@ -378,7 +378,7 @@ class _Grammar:
                 if keyword not in choices:
                     field = before == "." or (before in ("(", ",") and following.text == ":")
                     keyword = keyword if leaf.text in _RESERVED and not field else "NAME"
-                elif "NAME" in choices and is_name(before, [each.leaf for each in symbols[position : position + 5]]):
+                elif "NAME" in choices and is_name(before, (symbols[i].leaf for i in range(position, len(symbols)))):
                     keyword = "NAME"
                 return Leaf(keyword, leaf.text, leaf.span)
             case "number":

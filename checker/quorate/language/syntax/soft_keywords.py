@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import accumulate, chain, islice, takewhile
 
 from quorate.language.syntax.keywords import BINARY, words
 from quorate.language.syntax.tree_builder import Leaf
@@ -17,8 +18,9 @@ _MEMBERS = words("on action timeout procedure define durable volatile ghost faul
 _AFTER_OPERANDS = BINARY | words("not then else where by from to for of")
 
 
-def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
-    """Whether the first symbol is used as a name. The text before it and the next four symbols decide this."""
+def is_name(before: str, rest: Iterator[Leaf]) -> bool:
+    """Whether the first symbol is used as a name. The text before it and mostly the next four symbols decide this."""
+    symbols = list(islice(rest, 5))
     word, following = symbols[:2]
     texts = [symbol.text or symbol.type for symbol in symbols[1:]]
     match word.text:
@@ -34,7 +36,9 @@ def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
             return not _operand_follows(symbols)
         case text if text in _BEFORE_BINDING:
             return following.type != "word" or texts[0] == "not" or texts[1] not in ("in", ",")
-        case text if text in _MEMBERS or text == "assert":
+        case "assert":
+            return following.type != "word" and _is_assignment_or_call(chain(symbols[1:], rest))
+        case text if text in _MEMBERS:
             return following.type != "word"
         case "sync":
             return not _operand_follows(symbols) and texts[0] != "_NL"
@@ -52,6 +56,13 @@ def is_name(before: str, symbols: Sequence[Leaf]) -> bool:
             return texts[0] in ("=", "<=")
         case _:
             return False
+
+
+def _is_assignment_or_call(rest: Iterable[Leaf]) -> bool:
+    """Whether the rest of the line has `:=`, or is all within one pair of parentheses."""
+    texts = [symbol.text for symbol in takewhile(lambda symbol: symbol.type != "_NL", rest)]
+    depths = accumulate((text == "(") - (text == ")") for text in texts[:-1])
+    return ":=" in texts or (texts[:1] == ["("] and all(depths))
 
 
 def _operand_follows(symbols: Sequence[Leaf]) -> bool:

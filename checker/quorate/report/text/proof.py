@@ -24,6 +24,7 @@ from quorate.verdict import (
     Validation,
     Verdict,
 )
+from quorate.verdict.check import FAILED_ASSERTION
 
 _SLOW = 0.5  # seconds; a slower obligation is named
 _MOST_NAMED = 4  # further obligations that a short report names
@@ -70,7 +71,7 @@ def answer(verdict: Verdict) -> Cell:
         case Assurance.SELECTED:
             return PART_OF_A_PROOF
         case Assurance.VIOLATED:
-            names = ", ".join(p.name for p in verdict.violations)
+            names = ", ".join("an assertion" if p.code == FAILED_ASSERTION else p.name for p in verdict.violations)
             return printable(f"violated: {names}, in a run from an initial state"), "bad"
         case _:
             return printable(f"not proved: {verdict.reason}"), "warn"
