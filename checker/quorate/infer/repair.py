@@ -23,6 +23,7 @@ from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import Patch
 from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol
 from quorate.language import ir
+from quorate.prove.known_start import with_known_steps
 from quorate.prove.prove import growing
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of
@@ -100,7 +101,9 @@ class _Session:
         if self.clauses is None:
             self.enter("exploring")
             try:
-                self.clauses = ClauseSource(growing(self.spec), self.options.seed, lambda _: self.verifier.tick())
+                self.clauses = ClauseSource(
+                    with_known_steps(growing(self.spec)), self.options.seed, lambda _: self.verifier.tick()
+                )
             except Unavailable as reason:
                 message, hint = f"the search for lemmas needs compiled code: {reason}", "`quorate prove` needs none"
                 raise SpecError([Diagnostic("Q0714", message, hint=hint)]) from None

@@ -24,7 +24,7 @@ from quorate.language import types as ty
 from quorate.language.ghost_start import ghost_start
 from quorate.language.ir import build
 from quorate.prove.failures.premises import exact_premises, satisfies_premises, with_all_sets
-from quorate.prove.known_start import is_start_known
+from quorate.prove.known_start import is_start_known, with_known_steps
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.counterexample import RankingInState
 from quorate.prove.logic import terms as t
@@ -65,7 +65,7 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
     decoder = Decoder(plan.spec, plan.evaluator, Structure(model, check.grounder))
     try:
         instance = decoder.instance()
-        interpreter = Interpreter(instance)
+        interpreter = Interpreter(replace(instance, spec=with_known_steps(instance.spec)))
         assumed = [clause for p in plan.spec.properties if p.kind == "assume" for clause in p.clauses]
         state = decoder.state(instance, plan.start if o.initial else plan.state)
         if o.initial and _clauses(plan, o):
@@ -307,7 +307,7 @@ def _violation(
     plan: ProofPlan, o: Obligation, interpreter: Interpreter, seconds: float, states: int | None = None
 ) -> tuple[bool | None, Trace | None]:
     """Like `classify`, for the instance of an interpreter."""
-    if not is_start_known(plan.spec):
+    if not is_start_known(plan.spec) or with_known_steps(plan.spec) is not plan.spec:
         return None, None
     clauses = _clauses(plan, o)
 

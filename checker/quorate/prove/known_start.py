@@ -1,4 +1,4 @@
-"""The part of the initial states that can be evaluated in the spec of a proof.
+"""The part of the initial states and of the steps that can be evaluated in the spec of a proof.
 
 Its network is a set, which does not tell how many copies of a message are in transit, or whether any is.
 """
@@ -8,6 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.language import ir
+from quorate.language.ir import build
+from quorate.language.peeks import peeked
 from quorate.language.traverse import reached
 
 
@@ -26,3 +28,20 @@ def with_known_start(spec: ir.Spec) -> ir.Spec:
 
 def counts_copies(spec: ir.Spec, root: object) -> bool:
     return spec.has_abstract_network and any(isinstance(part, ir.InTransit) for part in reached(spec, root))
+
+
+def is_step_known(spec: ir.Spec, action: ir.ActionDecl) -> bool:
+    """Whether the action can be evaluated without the declared network."""
+    return not (spec.has_abstract_network and peeked(spec, action))
+
+
+def with_known_steps(spec: ir.Spec) -> ir.Spec:
+    """The spec in which the actions that need the declared network are disabled. A proof leaves them out."""
+    if all(is_step_known(spec, action) for action in spec.actions):
+        return spec
+    never = (ir.Require(build.truth(False, spec.span), spec.span),)
+    actions = (
+        a if is_step_known(spec, a) else replace(a, parameters=(), body=never, history=(), fairness=None)
+        for a in spec.actions
+    )
+    return replace(spec, actions=tuple(actions))

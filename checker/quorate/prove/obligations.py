@@ -21,12 +21,13 @@ from quorate.language.traverse import everything
 from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.counting.thresholds import Threshold
 from quorate.prove.guidance import ClauseGoal, Guide
+from quorate.prove.known_start import is_step_known
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 from quorate.prove.logic.symbols import Stored, Vocabulary
 from quorate.prove.logic.terms import Term
-from quorate.prove.logic.values import SymbolicValue, has_range
+from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
 from quorate.prove.quorums import compared_quorums, extensionality, intersections
 from quorate.prove.refusals import Part, Refusal, explained, translating, unprovable
 from quorate.prove.transitions import (
@@ -200,6 +201,7 @@ class _Planner:
         """The axioms that only the obligations of one property get."""
         self.partial: dict[tuple[str, int], Assumption] = {}
         """For each clause that some state leaves undefined: the fact that it is defined."""
+        self.unknown_steps = {action.qualified for action in spec.actions if not is_step_known(spec, action)}
         self.reads = {id(clause): self.e.analysis.reads(clause) for p in spec.properties for clause in p.clauses}
 
     def plan(self) -> ProofPlan:
@@ -245,6 +247,8 @@ class _Planner:
         if not self.has(path):
             return Transition(path, (), replace(self.here, before=self.here.state), (), self.here)
         with translating(path):
+            if path.action in self.unknown_steps:
+                raise NotInLogic("proofs do not know exactly which messages are in transit")
             return transition(self.e, path, self.state)
 
     # --- facts

@@ -21,7 +21,7 @@ from quorate.interpret.interpreter import FailedStep, State, Taken, defined, rea
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.endless import node_orders
-from quorate.prove.known_start import with_known_start
+from quorate.prove.known_start import is_step_known, with_known_start
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.support.work import TooCostly
 
@@ -91,6 +91,8 @@ class Reference:
 
         The choices of an undefined step include those of its `pick`s.
         """
+        if not is_step_known(self.spec, self.spec.actions[action]):
+            return iter(())
         decl, (parameters, body) = self.spec.actions[action], self._action(action)
         trail: list[tuple[ir.Binder, Value]] = []
 

@@ -19,7 +19,7 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import FailedStep, State, Taken
 from quorate.language import ir
 from quorate.prove.cross_check import FalseProof
-from quorate.prove.known_start import counts_copies, is_start_known
+from quorate.prove.known_start import counts_copies, is_start_known, is_step_known
 from quorate.prove.validation.images import Images
 from quorate.prove.validation.reference import Choices, Reference, is_alike
 from quorate.prove.validation.rules import alarm
@@ -39,7 +39,8 @@ def validate_network(declared: ir.Spec, proof: ir.Spec, seed: int = 0, work: int
     """Compare the two elaborations of a spec, and return the number of steps that agree. Raises FalseProof."""
     meter = Meter(work or _LEAST + _PER_PART * (len(declared.actions) + len(declared.properties)))
     sampler, steps, has_start = Sampler(proof, Random(seed), meter), 0, is_start_known(proof)
-    actions = _in_turn(range(len(declared.actions)), sampler.chance)
+    left_out = {action.qualified for action in proof.actions if not is_step_known(proof, action)}
+    actions = _in_turn([i for i, a in enumerate(declared.actions) if a.qualified not in left_out], sampler.chance)
     clauses = _in_turn([*_clauses(declared, proof)], sampler.chance)
     while meter.left > _INSTANCE:
         meter.spend(_INSTANCE)
