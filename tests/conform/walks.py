@@ -36,22 +36,22 @@ class Walk:
     def events(self, plain: bool = False) -> list[Json]:
         """Return the complete trace. With `plain`, it has no ids, so receipts repeat the content of the message."""
         names: dict[tuple[str, Value], list[str]] = {}
-        network = self.writer.spec.network
-        once = network is not None and network.kind != "set"
+        network_of = self.writer.spec.network_of
         found: list[Json] = [self.writer.header(self.steps[0][0])]
         for before, done in self.steps:
             found.append(event := self.writer.event(before, done))
             received = None if plain else self.writer.received(done)
             if received is not None:
                 alike = names[received]
+                once = network_of(received[0]).kind != "set"
                 takes = once and self.writer.spec.actions[done.taken.action].receives
                 name = alike.pop(0) if takes else alike[-1]
                 if not event["action"].startswith("lose "):
                     event["received"] = name
             crashes = self.writer.spec.actions[done.taken.action].kind == "crash"
-            if crashes and network is not None and network.breaking:  # messages from the node or to it are lost
+            if crashes:  # a `breaking` network loses the messages from the node or to it
                 lost = done.taken.choices[0][1]
-                names = {sent: alike for sent, alike in names.items() if lost not in sent[1][-2:]}
+                names = {m: ids for m, ids in names.items() if not (network_of(m[0]).breaking and lost in m[1][-2:])}
             messages = zip(event["sent"], self.writer.sent(before, done), strict=True)
             for number, (message, sent) in enumerate(messages):
                 if not plain:

@@ -51,6 +51,7 @@ class _Writer:
         lines = ["spec Random", "sort Node", *["constant liar: Node"] * self.has_liar]
         lines += ["message Ping from Node to Node", *self.given(F.INITIAL_MESSAGES, "message Wake from Node to Node")]
         lines += [*self.network(), *self.rogue(), "role Node", *indented([*self.fields(), *self.steps()])]
+        lines += self.outside()
         lines += self.given(F.INITIALLY, f"initially {self.start()}")
         receivers = self.one("a == b", "a != b")
         lines += self.given(
@@ -70,7 +71,22 @@ class _Writer:
         flags = (
             [*lossy, NETWORKS[kind], *self.given(F.BREAKING, "breaking")] for kind in NETWORKS if kind in self.features
         )
-        return [f"network {', '.join(each)}" for each in flags]
+        lines = [f"network {', '.join(each)}" for each in flags]
+        if F.OWN_NETWORK in self.features:  # some engines need a set for all messages
+            own = NETWORKS[F.SET if F.SET in self.features else self.random.choice([F.SET, F.BAG, F.FIFO])]
+            lines += ["message Bye from Node to Node", f"network {own} for Bye"]
+        return lines
+
+    def outside(self) -> list[str]:
+        """Steps outside of `Node`. They happen late, or repeat the effect of a handler, so they add few states."""
+        late = "    require forall b in Node: b.level == 2"
+        look = ["action overhear(m in flying Ping)", "    require m.to.level == 1", "    m.to.level := 2"]
+        leave = ["state left: Bool = false", "action leave(a in Node)", late, "    require not left"]
+        leave += ["    left := true", "    send Bye from a to each o in Node where o != a"]
+        close = ["single role Db", "    durable closed: Bool = false", "action close", late]
+        close += ["    require not Db.closed", "    Db.closed := true"]
+        close += ["step Closes", "    forall d in Db: old(Db.closed) => d.closed"]
+        return [*self.given(F.PEEK, *look), *self.given(F.OWN_NETWORK, *leave), *self.given(F.SINGLE, *close)]
 
     def fields(self) -> list[str]:
         forgets = F.CRASH in self.features and (not self.features & {F.BUFFERED, F.SYNC} or self.random.random() < 0.5)
@@ -127,6 +143,7 @@ class _Writer:
             F.INITIAL_MESSAGES,
             *self.step("on Wake(m)", ["require level == 1" if ranked else "require level <= 1", wake]),
         )
+        lines += self.given(F.OWN_NETWORK, "on Bye(m)", "    peer := m.from")
         lines += self.step("on Fake(m)", ["require level == 1", "level := 2"]) * self.has_rogue
         lines += self.given(F.FAIR_LOSSY, *self.step("action repeat", ["require level == 1", send]))
         check = self.one(*["peer != none"] * 5, "level == 2")

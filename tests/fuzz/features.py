@@ -22,6 +22,9 @@ class Feature(StrEnum):
     ROUNDS = "synchronous"
     LOSSY = "lossy"
     BREAKING = "breaking"
+    OWN_NETWORK = "network for"
+    PEEK = "flying in a step"
+    SINGLE = "single role"
     CRASH = "crash"
     STOP = "stop"
     BYZANTINE = "byzantine"
@@ -69,6 +72,9 @@ def of_model(spec: ir.Spec, decl: ir.InstanceDecl, census: Census) -> set[Featur
     found |= _operations(spec, (written, spec.procedures, decl.constraints))
     analysis, messages = Analysis(spec), [v for v in spec.variables if v.holds_messages]
     present = {
+        Feature.OWN_NETWORK: spec.other_networks,
+        Feature.PEEK: any(_looks_at_message(action) for action in spec.actions if action.qualified in taken),
+        Feature.SINGLE: spec.fixed_sizes,
         Feature.BUFFERED: any(v.kind == "synced" for v in spec.variables),
         Feature.INITIALLY: any(analysis.reads(each).isdisjoint(v.name for v in messages) for each in starts),
         Feature.INITIAL_MESSAGES: any(v.initial is None or _has_message(v.initial) for v in messages),
@@ -103,6 +109,11 @@ def _has_late_guard(body: tuple[ir.Statement, ...]) -> bool:
     """Whether a guard or a choice follows an assignment that the spec has written."""
     first = next((i for i, line in enumerate(body) if isinstance(line, ir.Assign) and ":=" in line.span.text), None)
     return first is not None and any(isinstance(line, ir.Require | ir.Pick) for line in body[first:])
+
+
+def _looks_at_message(action: ir.ActionDecl) -> bool:
+    is_written = action.role is None and action.kind == "action"
+    return is_written and any(isinstance(binder.domain, ir.BagItems) for binder in action.parameters)
 
 
 def _has_message(value: ir.Expr) -> bool:

@@ -25,8 +25,9 @@ LANGUAGE: Mapping[Pair, str] = {
     **{Pair(pair): "network" for pair in combinations((F.SET, F.BAG, F.FIFO, F.ROUNDS), 2)},
     **_each("`breaking` requires `fifo`", F.BREAKING, F.SET, F.BAG),
     **_each("`synchronous` cannot be combined with other properties", F.ROUNDS, F.LOSSY, F.FAIR_LOSSY, F.BREAKING),
+    **_each("a `synchronous` network must carry all messages", F.ROUNDS, F.OWN_NETWORK),
     **_each("a message cannot wait for a sync in a `synchronous` network", F.ROUNDS, F.AFTER_SYNC),
-    **_each("a `duplicating` network does not know which messages are in transit", F.SET, F.FLYING),
+    **_each("a `duplicating` network does not know which messages are in transit", F.SET, F.FLYING, F.PEEK),
 }
 """Each reason is a part of the error message."""
 
@@ -43,14 +44,15 @@ ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
     Engine.PROVER: {
         **_unused(F.DEADLOCK, F.SYMMETRY, F.CONSTRAINT, F.LIMIT, F.VIEW),
         **_each("proofs of liveness do not support a `fair lossy` network", F.FAIR_LOSSY),
-        **_each("proofs of liveness need", F.LIVENESS, F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING),
+        **_each("proofs of liveness need", F.LIVENESS, F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK),
+        **_each("do not support the messages in transit", F.FLYING, F.OWN_NETWORK),
         **_each("do not support the messages in transit", F.FLYING, F.BAG, F.FIFO, F.LOSSY, F.BREAKING, F.AFTER_SYNC),
     },
     Engine.BOUNDED: {
         **_unused(F.DEADLOCK, F.LIVENESS, F.FAIR_LOSSY, F.SYMMETRY, F.VIEW),
         **{
             Pair({feature}): "proofs need the network as a monotonic message set"
-            for feature in (F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING)
+            for feature in (F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK)
         },
     },
     Engine.EXPORT: _unused(F.VIEW, F.DEADLOCK, F.LIVENESS, F.FAIR_LOSSY, F.SYMMETRY),
