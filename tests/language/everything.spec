@@ -264,7 +264,11 @@ liveness Settles
 refinement Counts of counter
     Node.count = [n in Node -> total]
 
+instance viewed
+    view total, later == []
+
 instance constrained
+    view without total, Node.count
     constraint total < 3
     engine native
     check Counts.initially

@@ -33,7 +33,7 @@ def _between(line: Sequence[Lexeme], i: int) -> int:
     before, here = line[i - 1].text, line[i].text
     if before in _OPENING or here in _CLOSING or before in (".", "..", "../") or here in words(", : ? . .."):
         return 0
-    if here == "(" and before in _BEFORE_FORMULAS:
+    if (here == "(" and before in _BEFORE_FORMULAS) or (here in ("(", "[") and (i, before) == (1, "view")):
         return int(line[i].span.column != line[i - 1].span.end_column)
     if before == "-" and not _is_binary(line, i - 1):
         return 0
