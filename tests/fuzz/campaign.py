@@ -34,6 +34,7 @@ from tests.fuzz.checks import (
     refinement,
     renaming,
     safety,
+    sparse_maps,
     steering,
     temporal,
     validation,
@@ -49,6 +50,7 @@ from tests.fuzz.generate import spec_text
 from tests.fuzz.guard_specs import guards_text
 from tests.fuzz.hint_specs import hints_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
+from tests.fuzz.map_specs import maps_text
 from tests.fuzz.mapping_specs import mappings_text
 from tests.fuzz.mutated_specs import mutated_text
 from tests.fuzz.network_specs import networks_text
@@ -190,6 +192,13 @@ CHOICES: Mapping[Check, int] = {
     validation.formulas_agree: 3,
     hunting.hunts_agree: 5,
 }
+MAPS: Mapping[Check, int] = {
+    sparse_maps.total_maps_agree: 1,
+    safety.compiled_code_agrees: 2,
+    safety.proofs_hold: 3,
+    export.export_agrees: 5,
+    hunting.hunts_agree: 7,
+}
 
 KINDS = {
     "safety": (spec_text, SAFETY),
@@ -209,6 +218,7 @@ KINDS = {
     "arguments": (arguments_text, PARTIAL),
     "choices": (choices_text, CHOICES),
     "mappings": (mappings_text, MAPPINGS),
+    "maps": (maps_text, MAPS),
     "combined": (combined_text, COMBINED),
     "views": (views.views_text, VIEWS),
     "turns": (portfolio.turns_text, {portfolio.turns_agree: 1}),

@@ -15,7 +15,7 @@ from quorate.explore.engine import Engine
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.endless import endless_orders
-from quorate.language.load import reload
+from quorate.language.load import as_written, reloaded
 from quorate.language.private_proofs import check_private_proofs
 from quorate.language.senders import delivery_notes
 from quorate.prove.counting.plan import counting_notes, with_counting
@@ -216,7 +216,7 @@ def _validated(plan: ProofPlan, found: Verdict, declared: ir.Spec, seed: int) ->
     if found.assurance is not Assurance.PROVED and all(p.status is not Status.HOLDS for p in found.properties):
         return found
     if not _exact(declared):
-        validate_network(declared, plan.spec, seed)
+        validate_network(as_written(declared), plan.spec, seed)
     return with_validation(found, validate(plan, seed))
 
 
@@ -342,7 +342,7 @@ def growing(spec: ir.Spec) -> ir.Spec:
     Each kind of proof starts from it. Raises SpecError (Q0221) if a private proof changes what is to be proved.
     """
     check_private_proofs(spec)
-    return spec if _exact(spec) else reload(spec, "set")
+    return as_written(spec) if _exact(spec) else reloaded(spec, "set").written
 
 
 def _exact(spec: ir.Spec) -> bool:

@@ -23,6 +23,12 @@ class Operations:
         each = self._each(whole)
         return ir.SetOf((each,), None, _field(each, "key"), type=t.Set(_entry(whole).key), span=span)
 
+    def total(self, bag: ir.Expr, initial: ir.Expr, span: Span) -> ir.Expr:
+        """The sum of all values, without a lookup for each."""
+        each, so_far = self._each(bag), ir.Binder("sum", next(self._uids), t.Int(), None, span)
+        more = ir.Binary("+", build.use(so_far), _field(each, "value"), type=t.Int(), span=span)
+        return ir.Fold("sum", (each, so_far), initial, None, more, type=t.Int(), span=span)
+
     def has(self, whole: ir.Expr, key: ir.Expr, span: Span) -> ir.Expr:
         return self._call("has", self._has, span, whole, key)
 

@@ -64,7 +64,11 @@ class Rewriting:
                 return self._map(expr)
             case ir.SetOf() if source := self._keys_of(expr):
                 return operations.keys(of(source), span)
-            case ir.Binary("in", key, keys) if source := self._keys_of(keys):
+            case ir.Fold(
+                "sum", (ir.Binder(domain=keys) as name, _), _, None, ir.Binary(right=ir.At(whole) as term)
+            ) if keys is not None and self._keys_of(keys) == whole and self._is_lookup(term, name):
+                return operations.total(of(whole), of(expr.initial), span)
+            case ir.Binary("in", key, items) if source := self._keys_of(items):
                 return operations.has(of(source), of(key), span)
             case ir.Binary("==", ir.At(whole, key) as left, ir.At() as right) if (
                 left.span == right.span and key == right.key and self._is_sparse(whole.type)

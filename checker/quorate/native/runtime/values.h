@@ -210,6 +210,18 @@ HOT bool set_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsign
            || list_insert(w, at, head, width, room, position, item, start);
 }
 
+/* Like `set_put`, for the entries of a map. A model has many such calls, and most of them add the greatest item. */
+static __attribute__((noinline, unused)) bool
+entry_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
+{
+    unsigned count = (unsigned)load(w, at, head), end = at + head + count * width;
+    if (count >= room || (count > 0 && compare_rows(w, end - width, item, start, width) >= 0))
+        return set_put(w, at, head, width, room, item, start);
+    copy_row(w, end, item, start, width);
+    store(w, at, head, count + 1);
+    return true;
+}
+
 HOT bool bag_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned room, const uint64_t *item, unsigned start)
 {
     return list_insert(w, at, head, width, room, list_seek(w, at, head, width, item, start), item, start);

@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import TypeAlias
 
 from quorate.language import ir
+from quorate.language import types as ty
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.lower.context import Lowering
@@ -99,6 +100,12 @@ def elements(lower: Lowering, domain: ir.Expr, binder: ir.Binder) -> tuple[list[
     match domain:
         case ir.SetOf(binders=(inner,), where=where, item=ir.Local(uid=uid)) if uid == inner.uid and lower.total(where):
             return all_choices(lower, [inner], where), lower.names[uid]
+        case ir.SetOf((ir.Binder(type=ty.Entry()) as entry,), None, ir.FieldOf(_, "key") as key):
+            openings = choices(lower, entry)  # no two entries have the same key
+            let, value = named(lower.value(key), binder.name)
+            if value.is_wide == lower.names[entry.uid].is_wide:  # or the codes of the keys would not be in order
+                return [*openings, *let], value
+            return items(lower.set_value(domain), binder.name)
         case ir.Binary(operator="minus" | "intersect" as operator, left=left, right=right) if lower.total(right):
             openings, value = elements(lower, left, binder)
             test = contains(lower, value, right)

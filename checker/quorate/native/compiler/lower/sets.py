@@ -63,6 +63,9 @@ def set_literal(lower: Lowering, items: list[Lowered]) -> Lowered:
 
 def combined(lower: Lowering, operator: str, left: ir.Expr, right: ir.Expr) -> Lowered:
     """Union, intersection or difference."""
+    match operator, left, right:
+        case "union", ir.SetOf(type=ty.Set(ty.Entry())), ir.If(stored, ir.SetLiteral((entry,)), ir.SetLiteral(())):
+            return _with_entry(lower, left, stored, entry)
     a, b = lower.set_value(left), lower.set_value(right)
     shape = sh.join(a.shape, b.shape)
     assert isinstance(shape, sh.Collection)
@@ -73,6 +76,18 @@ def combined(lower: Lowering, operator: str, left: ir.Expr, right: ir.Expr) -> L
         return _combined_lists(operator, shape, a, b)
     function = {"union": "join_row", "intersect": "meet_row", "minus": "less_row"}[operator]
     return built(shape, "set", lambda row: [c.Do(c.operation(function, row, b.term, sh.bits(shape)))], start=a)
+
+
+def _with_entry(lower: Lowering, others: ir.SetOf, stored: ir.Expr, entry: ir.Expr) -> Lowered:
+    """The update of a sparse map in one pass: the other entries, and the new one if it is `stored`."""
+    openings = all_choices(lower, others.binders, others.where)
+    old, test, new = lower.value(others.item), lower.condition(stored), lower.value(entry)
+    shape = lower.encoding.shapes.set_of(sh.join(old.shape, new.shape))
+
+    def add(row: c.Name, item: Lowered) -> c.Body:
+        return (add_item(row, 0, shape, convert(item, shape.item)),)
+
+    return built(shape, "map", lambda row: (*nested(openings, add(row, old)), c.When(test, add(row, new))))
 
 
 def _combined_lists(operator: str, shape: sh.Collection, a: Lowered, b: Lowered) -> Lowered:

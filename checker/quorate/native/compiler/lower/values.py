@@ -241,6 +241,7 @@ def add_item(to: c.Term, at: c.Term | int, shape: sh.List, item: Lowered, full: 
     if isinstance(shape, sh.Collection) and shape.room is None:
         return c.Put(to, item.code + at, 1, c.TRUE, blank=True)
     function = {sh.Collection: "set_put", sh.Multiset: "bag_put", sh.Line: "queue_put"}[type(shape)]
+    function = "entry_put" if sh.is_sparse_map(shape) else function
     assert shape.room is not None
     row = to if at == 0 else c.Part(to, c.term(at))
     return c.When(c.negated(on_list(function, row, shape, shape.room, item.row)), full)
