@@ -140,15 +140,15 @@ class EventWriter:
         return found
 
     def received(self, done: Done) -> tuple[str, Value] | None:
-        taken = [(b.type.name, value) for b, value in done.taken.choices if isinstance(b.type, ty.Message)]
+        given = done.taken.choices[: len(self.spec.actions[done.taken.action].parameters)]
+        taken = [(b.type.name, value) for b, value in given if isinstance(b.type, ty.Message)]
         return taken[0] if taken and not self.spec.actions[done.taken.action].releases else None
 
     def sent(self, before: State, done: Done) -> Sequence[tuple[str, Value]]:
-        if self.spec.network is None:
-            return ()
-        if self.spec.network.kind != "set":
-            return list(TraceWriter(self.driver, before).sent_by(before, done.taken))
-        return [(self.spec.variables[i].message or "", message) for i, message in done.sent]
+        sets = {m.name for m in self.spec.messages if self.spec.network_of(m.name).kind == "set"}
+        carried = TraceWriter(self.driver, before).sent_by(before, done.taken) if self.spec.has_transit else ()
+        recorded = ((str(self.spec.variables[i].message), message) for i, message in done.sent)
+        return [*(each for each in carried if each[0] not in sets), *(each for each in recorded if each[0] in sets)]
 
     def message(self, kind: str, message: Value, domains: Any) -> Json:
         layout = domains.fields(ty.Message(kind))

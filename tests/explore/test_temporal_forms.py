@@ -101,9 +101,9 @@ def test_induction_on_an_instance_refuses_the_messages_in_transit(network: str) 
             proved(lines)
 
 
-def test_steps_and_duplicating_networks_do_not_know_what_is_in_transit() -> None:
+def test_ghost_updates_and_duplicating_networks_do_not_know_what_is_in_transit() -> None:
     outside = WORK.format(network="fifo") + "define idle = not flying Work\naction wait\n    require idle\n    skip"
-    assert codes_of(outside) == ["Q0422"]
+    assert codes_of(outside + "\nghost calm: Bool = true\nafter wait\n    calm := idle") == ["Q0422"]
     assert set(codes_of(WORK.format(network="lossy, duplicating, reordering"))) == {"Q0422"}
 
 
