@@ -50,7 +50,7 @@ class _Choices:
             case "sequence":
                 return f"Seq[0..2, {item}]", lambda: f"[{some()}]"
             case "map":
-                key, special = self.random.choice([("Node", "n"), ("Bool", "true")])
+                key, special = self.random.choice([("Node", "n"), ("Bool", "true"), ("Set[Node]", "{n}")])
                 return (
                     f"Map[{key}, {item}]",
                     lambda: f"[k{i} in {key} -> if k{i} == {special} then {value()} else {value()}]",

@@ -14,6 +14,8 @@ state busy: Set[Node] = {}
 define low = choose n in Node
 define middle = choose n in Node where n != low
 define high = choose n in Node minus {low, middle}
+define sparse(key in Set[Bool], value in Int) = [k in Set[Bool] -> if k == key then value else 0]
+define coloured(key in Set[Bool]) = [k in Set[Bool] -> if k == key then blue else red]
 
 action assign
     require busy != Node
@@ -44,6 +46,11 @@ invariant Collections
     (choose s in Seq[0..2, Bool] where true in s) == [true]
     (choose s in Seq[Index, Set[Bool]] where {true} in s and {false} in s) == [{false}, {true}]
     (choose m in Map[Node, Bool] where exists n in Node: m[n]) == [n in Node -> n == high]
+
+invariant StoredAsEntries
+    (choose m in {sparse({}, 1), sparse({true}, 2)}) == sparse({true}, 2)
+    (choose m in {sparse({}, 0), sparse({true}, -1), sparse({true}, -2)}) == sparse({true}, -2)
+    (choose m in {coloured({}), coloured({true})}) == coloured({true})
 
 instance small
     Node = 3

@@ -97,8 +97,8 @@ class Evaluator:
                 return partial_operations.sequence([go(each) for each in items], self._longest(expr.type), expr)
             case ir.Extreme():
                 return self._extreme(expr)
-            case ir.First(operand=operand):
-                return first_element.first(expr, go(operand), self.domains)
+            case ir.First():
+                return first_element.first(expr, go, self.domains)
             case ir.Next(operand=operand):
                 return partial_operations.following(go(operand), self.domains.size(operand.type), expr)
             case ir.Previous(operand=operand):

@@ -10,6 +10,7 @@ from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.defaults import default
 from quorate.language.endless import in_use
 from quorate.language.ir import build
 from quorate.language.traverse import everything, reached
@@ -54,6 +55,8 @@ class ValueOrder:
                 fields = ty.fields(self.spec, a.type)
                 pairs = [[ir.FieldOf(x, name, type=of, span=self.span) for x in (a, b)] for name, of in fields]
                 return self._in_turn(pairs, build.truth(False, self.span))
+            case ty.Set(ty.Entry(complete=False) as entry):
+                return self._as_maps(a, b, entry)
             case ty.Set(item):
                 x = self._name(item, build.set_operation("minus", a, b))
                 y = self._name(item, build.set_operation("minus", b, a))
@@ -85,6 +88,29 @@ class ValueOrder:
         same = self._if(self.before(build.use(other), build.use(here)), build.compare(at(a, other), "==", at(b, other)))
         decides = [self.before(at(a, here), at(b, here)), build.quantified("forall", [other], same)]
         return build.quantified("exists", [here], build.all_of(decides))
+
+    def _as_maps(self, a: ir.Expr, b: ir.Expr, entry: ty.Entry) -> ir.Expr:
+        """The order of maps, for their sets of entries. Those with an entry for every key have it as sets."""
+        value, span = ty.erased(entry.value), self.span
+        differing = build.set_operation("union", build.set_operation("minus", a, b), build.set_operation("minus", b, a))
+        here, other = self._name(entry, differing), self._name(entry, differing)
+
+        def key(name: ir.Binder) -> ir.Expr:
+            return ir.FieldOf(build.use(name), "key", type=entry.key, span=span)
+
+        def value_here(whole: ir.Expr) -> ir.Binder:
+            each, absent = self._name(entry, whole), default(value, self.uids, span)
+            matches, own = (
+                build.compare(key(each), "==", key(here)),
+                ir.FieldOf(build.use(each), "value", type=value, span=span),
+            )
+            found = ir.Fold("fold", (each, self._name(value, None)), absent, matches, own, type=value, span=span)
+            return self._name(value, build.set_of(ty.Set(value), [found], span))
+
+        x, y = value_here(a), value_here(b)
+        is_first = build.not_(build.quantified("exists", [other], self.before(key(other), key(here))))
+        is_less = build.quantified("exists", [x, y], self.before(build.use(x), build.use(y)))
+        return build.quantified("exists", [here], build.all_of([is_first, is_less]))
 
     def _place(self, length: ir.Expr) -> ir.Binder:
         """A name for the positions of a sequence of this length."""

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import cmp_to_key, partial
+from itertools import count
 from typing import Any, assert_never
 
 from quorate.interpret.closures import Env, Eval, StateValues
@@ -10,12 +12,13 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.defaults import default
 from quorate.source import Span
 
 
-def first(expr: ir.First, whole: Eval, domains: Domains) -> Eval:
+def first(expr: ir.First, compiled: Callable[[ir.Expr], Eval], domains: Domains) -> Eval:
     """The first element. The set must not be empty."""
-    rank = _rank(domains, expr.type, expr.span)
+    whole, rank = compiled(expr.operand), _rank(compiled, domains, expr.type, expr.span)
 
     def chosen(s: StateValues, e: Env) -> Value:
         elements = whole(s, e)
@@ -26,9 +29,9 @@ def first(expr: ir.First, whole: Eval, domains: Domains) -> Eval:
     return chosen
 
 
-def _rank(domains: Domains, type_: ty.Type, span: Span) -> Callable[[Value], Any]:
+def _rank(compiled: Callable[[ir.Expr], Eval], domains: Domains, type_: ty.Type, span: Span) -> Callable[[Value], Any]:
     """A sort key. Unlike `Domains.key`, it puts smaller sets first, as TLC does."""
-    parts = [_rank(domains, part, span) for part in ty.component_types(type_, domains.spec)]
+    parts = [_rank(compiled, domains, part, span) for part in ty.component_types(type_, domains.spec)]
     match type_:
         case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
             return int
@@ -36,6 +39,10 @@ def _rank(domains: Domains, type_: ty.Type, span: Span) -> Callable[[Value], Any
             return lambda v: [] if v is None else [parts[0](v)]
         case ty.Record() | ty.Message():
             return lambda v: [rank(field) for rank, field in zip(parts, v, strict=True)]
+        case ty.Set(ty.Entry(complete=False) as entry):
+            of_key, of_value = (_rank(compiled, domains, part, span) for part in (entry.key, entry.value))
+            absent = compiled(default(entry.value, count(), span))((), {})
+            return cmp_to_key(partial(_compare_maps, of_key, of_value, absent))
         case ty.Set():
             return lambda v: (len(v), sorted(map(parts[0], v)))
         case ty.Seq():
@@ -47,3 +54,13 @@ def _rank(domains: Domains, type_: ty.Type, span: Span) -> Callable[[Value], Any
             raise TypeError("a set does not contain bags or queues")
         case _:
             assert_never(type_)
+
+
+def _compare_maps(
+    of_key: Callable[[Value], Any], of_value: Callable[[Value], Any], absent: Value, a: Value, b: Value
+) -> int:
+    """The comparison of two sparse maps at the first key where they differ."""
+    if a == b:
+        return 0
+    key = min((key for key, _ in a ^ b), key=of_key)
+    return -1 if of_value(dict(a).get(key, absent)) < of_value(dict(b).get(key, absent)) else 1
