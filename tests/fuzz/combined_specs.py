@@ -49,6 +49,7 @@ class _Writer:
 
     def spec(self) -> str:
         lines = ["spec Random", "sort Node", *["constant liar: Node"] * self.has_liar]
+        lines += self.given(F.SPARSE_MAP, "enum Note = blank, about(node: Node)")
         lines += ["message Ping from Node to Node", *self.given(F.INITIAL_MESSAGES, "message Wake from Node to Node")]
         lines += [*self.network(), *self.rogue(), "role Node", *indented([*self.fields(), *self.steps()])]
         lines += self.outside()
@@ -93,6 +94,7 @@ class _Writer:
         kept = "volatile" if forgets else "durable"
         lines = [f"durable level: 0..2 = {'any' if F.INITIALLY in self.features else 0}", f"{kept} peer: Node? = none"]
         lines += self.given(F.BUFFERED, f"buffered {'level' if F.INITIALLY not in self.features else 'mark'}")
+        lines += self.given(F.SPARSE_MAP, f"{kept} notes: Map[Note, 0..1] = []")
         lines += ["durable mark: Bool = false"] * self.has_mark
         lines += [f"fault {fault}" for fault in FAULTS if fault in self.features]
         return lines + ["fault byzantine where self == liar"] * self.has_liar
@@ -135,6 +137,7 @@ class _Writer:
         write += self.given(F.CHOOSE, self.choice)
         start = self.random.choice([[*write, *sync, send], [*write, send, *sync]])
         hear = ["peer := m.from", *self.random.choice([[], sync, sync]), self.one("level := 2", "level := 2", "skip")]
+        hear[1:1] = self.given(F.SPARSE_MAP, "notes[about(m.from)] := 1")
         ranked = F.LIVENESS in self.features and self.random.random() < 0.8  # only `start` leaves the level 0
         guard = "require level != 0" if ranked else self.one("require peer == none", "require level <= 1")
         lines = self.step("action start", ["require level == 0", *start]) + self.step("on Ping(m)", [guard, *hear])
@@ -158,6 +161,7 @@ class _Writer:
     def properties(self) -> list[str]:
         claims = [self.one("a.level == 2 => a.peer != none", "a.peer != a", "a.level == 2 => b.level != 0")]
         claims.append(self.one("a.peer == b and a.level == 0 => b.peer != a", "a.peer == none or a.level != 0"))
+        claims += self.given(F.SPARSE_MAP, "about(b) in keys(a.notes) => a.notes[about(b)] == 1 and a.peer != none")
         claims += self.given(F.GHOST, self.one("a.peer == b => b in began", "a in began => a.level != 0"))
         claims += self.given(F.SENT, f"{self.one('a.peer == b', 'b.level == 1 and a != b')} => sent Ping from b to a")
         others = "a != b" + " or a == liar" * self.has_liar

@@ -10,6 +10,7 @@ from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
+from quorate.language.sparse_maps.selection import has_sparse_maps
 from quorate.language.specialise import for_instance
 from quorate.language.traverse import everything, subterms
 from quorate.verdict import Census
@@ -43,6 +44,7 @@ class Feature(StrEnum):
     AFTER_ANY = "after any"
     LATE_GUARD = "late guard"
     ASSERT = "assert"
+    SPARSE_MAP = "sparse map"
     CONSTRAINT = "constraint"
     LIMIT = "limit"
     DEADLOCK = "deadlock"
@@ -80,6 +82,7 @@ def of_model(spec: ir.Spec, decl: ir.InstanceDecl, census: Census) -> set[Featur
         Feature.INITIAL_MESSAGES: any(v.initial is None or _has_message(v.initial) for v in messages),
         Feature.AFTER_ANY: len(spec.actions) > 1 and all(action.history for action in spec.actions),
         Feature.LATE_GUARD: any(map(_has_late_guard, written)),
+        Feature.SPARSE_MAP: has_sparse_maps(spec),
         Feature.CONSTRAINT: decl.constraints,
         Feature.LIMIT: any(isinstance(part, Limit) for part in everything(spec.actions)),
     }

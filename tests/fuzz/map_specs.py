@@ -39,6 +39,7 @@ class _Writer:
         self.random = random
         self.keys, self.values = random.choice([*KEYS]), random.choice([*VALUES])
         self.default, self.names = VALUES[self.values][0], 0
+        self.lists_keys = not self.keys.startswith("Map")  # compiled code does not go through all such maps
 
     def one(self, *options: str) -> str:
         return self.random.choice(options)
@@ -60,7 +61,8 @@ class _Writer:
     def map(self, depth: int = 1) -> str:
         k, place = self.name(), self.one(*PLACES)
         inner = self.map(depth - 1) if depth else place
-        test = self.one(f"{k} == {self.key()}", f"{k} != {self.key()}", f"turn == 0 and {k} in {self.some_keys()}")
+        test = self.one(f"{k} == {self.key()}", f"turn == 0 and {k} in {self.some_keys()}")
+        test = self.one(test, test, f"{k} != {self.key()}") if self.lists_keys else test
         return self.one(
             self.one("[]", place),
             f"[{k} in {self.some_keys()} -> {self.one(self.value(), f'{place}[{k}]')}]",
@@ -96,6 +98,7 @@ class _Writer:
         lines += ["record Pair(node: Node, bit: 0..1)", f"record Box(content: {type_})", "state turn: 0..1 = 0"]
         lines += [f"state shared: {type_} = []", "state box: Box = Box([])"]
         ranks = self.one(f"(0..2)?] = [k in {self.keys} -> 1]", "0..2] = []", f"1..2] = [k in {self.keys} -> 1]")
+        ranks = ranks if self.lists_keys else "0..2] = []"
         lines += [f"state rank: Map[{self.keys}, {ranks}", "role Node", f"    durable own: {type_} = []"]
         lines += [f"define key{i}(n in Node): {self.keys} = {key}" for i, key in enumerate(KEYS[self.keys])]
         lines += ["action put(n in Node)", f"    {self.one(*PLACES)}[{self.key()}] := {VALUES[self.values][1]}"]

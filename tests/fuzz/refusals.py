@@ -49,6 +49,7 @@ ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
         **_each("do not support the messages in transit", F.FLYING, F.BAG, F.FIFO, F.LOSSY, F.BREAKING, F.AFTER_SYNC),
     },
     Engine.BOUNDED: {
+        **_each("bounded model checking does not support sparse maps", F.SPARSE_MAP),
         **_unused(F.DEADLOCK, F.LIVENESS, F.FAIR_LOSSY, F.SYMMETRY, F.VIEW),
         **{
             Pair({feature}): "proofs need the network as a monotonic message set"

@@ -7,6 +7,7 @@ from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.defaults import has_default
 from quorate.language.ir import build
 from quorate.source import Span
 
@@ -36,7 +37,7 @@ def within(value: ir.Expr, type_: t.Type, spec: ir.Spec, uids: Iterator[int]) ->
             parts = ((ir.FieldOf(value, f, type=t.erased(of), span=span), of) for f, of in t.fields(spec, type_))
             return tuple(formula for part, of in parts for formula in within(part, of, spec, uids))
         case t.Map(key, item):
-            x = bound(key)
+            x = ir.Binder("x", next(uids), key, None, span, sparse=has_default(item, spec.orders))
             return (build.quantified("forall", (x,), fits(build.at(value, build.use(x)), item)),)
         case t.Set(item):
             x = bound(t.erased(item), value)

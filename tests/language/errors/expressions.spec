@@ -171,9 +171,9 @@ invariant Domains
 #                ^ Q0301: expected `Bool`, got `Node`
     {n for n in Node where n} == {}
 #                          ^ Q0301: expected `Bool`, got `Node`
-    [n in nodes -> 1] == votes
-#         ^^^^^ Q0306: a map must have a value for every key of the type
-#   help: write the type of the keys; for the other keys, give a value with `if … then … else …`
+    keys([n in Node -> n]) == nodes
+#   ^^^^^^^^^^^^^^^^^^^^^^ Q0315: a `Map[Node, Node]` has all its keys, because `Node` has no default value
+#   help: declare the map as `Map[Node, Node?]`
     (max x, y in nodes by 1) == 1
 #           ^ Q0307: `max` binds one name
 #   help: bind one name; to combine several, write `{e for x, y in D}`

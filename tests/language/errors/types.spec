@@ -57,19 +57,13 @@ constant second: 0..third + 1
 constant third: 0..first
 constant fourth: 0..fifth
 constant fifth: 0..9
-constant sixth: Map[Key, Bool]
-#               ^^^^^^^^^^^^^^ Q0311: `Key` cannot be the key type of a map
-#   help: use a sort, order, quorum, enum without fields, `Bool` or range, or a record or option of these
 constant any_number: Set[Int]
 #                    ^^^^^^^^ Q0309: the constant `any_number` cannot hold unbounded integers
 #   help: write a range, such as `0..N`, instead of `Int`
 
-state a: Map[Set[Node], Bool] = any
-#        ^^^^^^^^^^^^^^^^^^^^ Q0311: `Set[Node]` cannot be the key type of a map
-#   help: use a sort, order, quorum, enum without fields, `Bool` or range, or a record or option of these
-state b: Map[Key, Bool] = any
-#        ^^^^^^^^^^^^^^ Q0311: `Key` cannot be the key type of a map
-#   help: use a sort, order, quorum, enum without fields, `Bool` or range, or a record or option of these
+state a: Map[Set[Int], Bool] = any
+#        ^^^^^^^^^^^^^^^^^^^ Q0311: `Set[Int]` cannot be the key type of a map
+#   help: use a range instead of `Int`, and a record or an enum instead of a message
 state c: Seq[1..3, Node] = []
 #            ^^^^ Q0311: `1..3` cannot be the index type of a sequence
 #   help: use an order declared `from zero`, or a range `0..n`

@@ -34,9 +34,6 @@ role Node
 state queue: Seq[0..2, Node] = []
 state at: Place = outside
 state count: 0..2 = 0
-state doors: Map[Place, Bool] = any
-#            ^^^^^^^^^^^^^^^^ Q0311: `Place` cannot be the key type of a map
-#   help: use a sort, order, quorum, enum without fields, `Bool` or range, or a record or option of these
 state pair: Map[0..2, Bool] = any
 
 define untyped(k in Int) = untyped(k - 1)

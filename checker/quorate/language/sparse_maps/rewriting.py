@@ -17,7 +17,7 @@ from quorate.language.defaults import is_default
 from quorate.language.ir import build
 from quorate.language.ranges import within
 from quorate.language.sparse_maps.operations import Operations
-from quorate.language.traverse import free, freshened
+from quorate.language.traverse import free, freshened, subterms
 from quorate.source import Source, Span
 
 _T = TypeVar("_T")
@@ -68,6 +68,8 @@ class Rewriting:
                 "sum", (ir.Binder(domain=keys) as name, _), _, None, ir.Binary(right=ir.At(whole) as term)
             ) if keys is not None and self._keys_of(keys) == whole and self._is_lookup(term, name):
                 return operations.total(of(whole), of(expr.initial), span)
+            case ir.Quantified("forall", (ir.Binder(domain=None, sparse=True) as name,), None, body):
+                return self._in_range(name, body)
             case ir.Binary("in", key, items) if source := self._keys_of(items):
                 return operations.has(of(source), of(key), span)
             case ir.Binary("==", ir.At(whole, key) as left, ir.At() as right) if (
@@ -76,6 +78,15 @@ class Rewriting:
                 return self._checked(left)
             case _:
                 return None
+
+    def _in_range(self, key: ir.Binder, test: ir.Expr) -> ir.Expr | None:
+        """For a formula of `ranges.within` about a sparse map: its keys and their values are in their ranges."""
+        lookup = next((part for part in subterms(test) if self._is_lookup(part, key)), None)
+        if not isinstance(lookup, ir.At):
+            return None
+        key = replace(self.of(key), domain=self.operations.keys(self.of(lookup.operand), test.span))
+        tests = [*self._within(build.use(key), key.type), self.of(test)]
+        return freshened(build.quantified("forall", [key], build.all_of(tests)), self._uids)
 
     def _checked(self, lookup: ir.At) -> ir.Expr:
         """For the generated test `m[k] == m[k]`: true, or undefined if `k` is outside of the key type."""

@@ -136,6 +136,8 @@ class Signature:
         return known
 
     def fields(self, type_: ty.Record | ty.Message) -> tuple[tuple[str, ty.Type], ...]:
+        if isinstance(type_, ty.Entry):
+            raise NotInLogic("bounded model checking does not support sparse maps")
         return self.records[type_.name] if isinstance(type_, ty.Record) else self.messages[type_.name]
 
     # --- symbols
