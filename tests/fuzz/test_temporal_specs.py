@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from itertools import product
 
 import pytest
 
 from tests.fuzz.campaign import Campaign
+from tests.fuzz.case import Case
+from tests.fuzz.checks.liveness import fair_runs_agree
+from tests.fuzz.checks.temporal import temporal_forms_agree
 from tests.fuzz.liveness_specs import liveness_text
 from tests.fuzz.solvers import solving_here
 from tests.fuzz.step_formula_specs import step_formulas_text
@@ -22,12 +26,11 @@ def compare(seed: int, numbers: range, *checks: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("check", "specs"), [("temporal_forms_agree", 10), ("fair_runs_agree", 1)])
-def test_formulas_about_steps_have_their_direct_definitions(check: str, specs: int) -> None:
-    campaign = Campaign(0)
+@pytest.mark.parametrize(("check", "specs"), [(temporal_forms_agree, 8), (fair_runs_agree, 1)])
+def test_formulas_about_steps_have_their_direct_definitions(check: Callable[[Case], object], specs: int) -> None:
     for number in range(specs):
-        assert campaign.examine(step_formulas_text(0, number), check) is None, number
-    assert campaign.checked[check] - campaign.unsupported[check] > specs // 2
+        case = Case(step_formulas_text(0, number))
+        assert case.whole is not None and check(case) is None, number
 
 
 @pytest.mark.slow

@@ -260,6 +260,7 @@ forall n in Node: fair any put(n, _) or Node.on Ping(n, _)
 liveness Settles
     initially total == 0: eventually always (later == [] or total > 0)
     always eventually taken reset
+    assuming forall i in 0..1: always eventually taken (reset where total < old(total) + i)
 
 refinement Counts of counter
     Node.count = [n in Node -> total]
