@@ -211,7 +211,8 @@ def _within(condition: Callable[[StateValues, Env], bool], cut: CutOff) -> Compi
         try:
             inside = condition(s, e)
         except CutOff as end:
-            what = f"`{end.span.text}` goes past the {end.bound} in a constraint with a recursion or a `reach`"
+            where = "in a formula about steps, or in a constraint with a recursion or a `reach`"
+            what = f"`{end.span.text}` goes past the {end.bound} {where}"
             raise Fault("Q0607", f"{what}; check first that there is a greater element", end.span) from None
         if not inside:
             raise CutOff(cut.bound, cut.span)

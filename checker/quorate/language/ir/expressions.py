@@ -194,7 +194,7 @@ class Read(Node):
 
 @frozen
 class Old(Node):
-    """The operand in the state before the step. Occurs only in `step` properties and `after` blocks."""
+    """The operand in the state before the step. Occurs in `step` properties, `after` blocks, and for liveness."""
 
     operand: Expr
 
