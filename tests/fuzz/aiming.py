@@ -22,7 +22,7 @@ CHECKS: Mapping[Engine, str] = {
 FOR_LIVENESS: Mapping[Engine, str] = {**CHECKS, Engine.NATIVE: "fair_runs_agree"}
 """The check that compares each engine with the interpreter."""
 
-LIVE = {F.LIVENESS, F.FAIR_LOSSY}
+LIVE = {F.LIVENESS, F.FAIR_LOSSY, F.RECURRENCE}
 
 MANY_STATES = {F.CRASH, F.STOP, F.BYZANTINE, F.PARTITION, F.LINK, F.BUFFERED, F.AFTER_SYNC, F.INITIAL_MESSAGES}
 """The features that multiply the states."""

@@ -16,7 +16,7 @@ FAULTS = (F.CRASH, F.STOP, F.PARTITION, F.LINK)
 def combined_text(seed: int, number: int) -> str:
     """The text of a spec with one instance, and with about a third of the features."""
     random, chosen = Random(f"combined {seed} {number}"), set[F]()
-    for feature in random.sample([each for each in F if each is not F.VIEW], random.randint(6, 14)):
+    for feature in random.sample([each for each in F if each not in (F.VIEW, F.RECURRENCE)], random.randint(6, 14)):
         chosen |= {feature} if is_allowed({*chosen, feature}) else set()
     return text_with(chosen, random)
 
@@ -29,6 +29,7 @@ def text_with(features: Set[F], random: Random) -> str:
 def _completed(features: set[F], random: Random) -> set[F]:
     """The features, and those that they need."""
     features |= {F.LOSSY, F.LIVENESS} if F.FAIR_LOSSY in features else set()
+    features |= {F.LIVENESS} if F.RECURRENCE in features else set()
     features |= {F.BUFFERED} if F.AFTER_SYNC in features else set()
     if features & {F.BUFFERED, F.SYNC} and F.STOP not in features:
         features.add(F.CRASH)
@@ -189,6 +190,10 @@ class _Writer:
             *calm * self.random.randint(0, 1),
             f"forall a in Node: {form} {self.one('a.level == 2', 'a.peer != none')}",
         ]
+        if F.RECURRENCE in self.features:
+            again = self.one("a.level != 0", "a.level >= old(a.level)", "taken (Node.on Ping(a, m) where m.from != a)")
+            hears.append(f"assuming forall a in Node: always eventually {again}")
+            begins.append("strongly fair any (Node.start(a) where a.level > old(a.level))")
         fair = self.given(F.AFTER_SYNC, "fair Node.send Ping") + self.given(F.PARTITION, "fair heal")
         return self.given(F.LIVENESS, *fair, *begins, "liveness Hears", *indented(hears))
 

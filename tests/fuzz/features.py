@@ -51,6 +51,7 @@ class Feature(StrEnum):
     REFINEMENT = "refinement"
     LIVENESS = "liveness"
     FAIR_LOSSY = "fair lossy"
+    RECURRENCE = "recurrence"  # generated together with parts of steps, and with `old` in liveness
     SYMMETRY = "symmetry"
     VIEW = "view"  # no spec is generated with it; its check adds one
 
@@ -102,6 +103,7 @@ def of_claims(spec: ir.Spec, claims: Collection[Claim]) -> set[Feature]:
         Feature.DEADLOCK: "deadlock" in kinds,
         Feature.REFINEMENT: {each.name for each in spec.refinements} & names,
         Feature.LIVENESS: "liveness" in kinds,
+        Feature.RECURRENCE: any(p.recurring for p in spec.liveness if p.name in names),
         Feature.FAIR_LOSSY: "liveness" in kinds and spec.network is not None and spec.network.fair,
     }
     found = _operations(spec, tuple(p for p in spec.claims if p.name in names))

@@ -36,27 +36,28 @@ ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
     Engine.NATIVE: {},
     Engine.DISK: _each("`--disk` does not work with a view", F.VIEW),
     Engine.REDUCED: {
-        **_unused(F.DEADLOCK, F.LIVENESS, F.FAIR_LOSSY, F.VIEW),
+        **_unused(F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.VIEW),
         **_each("it does not support a `synchronous` network", F.ROUNDS),
         **_each("reads the messages in transit", F.FLYING),
     },
-    Engine.HUNT: _unused(F.VIEW, F.LIVENESS, F.FAIR_LOSSY, F.SYMMETRY),
+    Engine.HUNT: _unused(F.VIEW, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.SYMMETRY),
     Engine.PROVER: {
         **_unused(F.DEADLOCK, F.SYMMETRY, F.CONSTRAINT, F.LIMIT, F.VIEW),
         **_each("proofs of liveness do not support a `fair lossy` network", F.FAIR_LOSSY),
+        **_each("proofs do not support `assuming always eventually`", F.RECURRENCE),
         **_each("proofs of liveness need", F.LIVENESS, F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK),
         **_each("do not support the messages in transit", F.FLYING, F.OWN_NETWORK),
         **_each("do not support the messages in transit", F.FLYING, F.BAG, F.FIFO, F.LOSSY, F.BREAKING, F.AFTER_SYNC),
     },
     Engine.BOUNDED: {
         **_each("bounded model checking does not support sparse maps", F.SPARSE_MAP),
-        **_unused(F.DEADLOCK, F.LIVENESS, F.FAIR_LOSSY, F.SYMMETRY, F.VIEW),
+        **_unused(F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.SYMMETRY, F.VIEW),
         **{
             Pair({feature}): "proofs need the network as a monotonic message set"
             for feature in (F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK)
         },
     },
-    Engine.EXPORT: _unused(F.VIEW, F.DEADLOCK, F.LIVENESS, F.FAIR_LOSSY, F.SYMMETRY),
+    Engine.EXPORT: _unused(F.VIEW, F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.SYMMETRY),
 }
 
 
