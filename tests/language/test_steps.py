@@ -6,8 +6,10 @@ from pathlib import Path
 
 import pytest
 import quorate
+from quorate.formatting.formatter import formatted
 from quorate.lsp.rename import renamable, rename
 from quorate.lsp.workspace import Workspace
+from quorate.source import Source
 from typed import diagnostics, spec
 
 COUNTER = """spec Counter
@@ -131,6 +133,7 @@ def test_an_assertion_can_begin_like_any_expression(rest: str) -> None:
     verdict = checked(counter(f"{UP}; assert{rest}"))
     assert failures(verdict) == [("Q0451", 1)] and verdict.violations[0].place.line == 6
     assert "Failed assertion after 1 step" in quorate.as_text(verdict)
+    assert f"assert{rest}\n" in formatted(Source("test.spec", counter(f"assert{rest}")))
 
 
 @pytest.mark.parametrize(

@@ -35,6 +35,8 @@ def _between(line: Sequence[Lexeme], i: int) -> int:
         return 0
     if (here == "(" and before in _BEFORE_FORMULAS) or (here in ("(", "[") and (i, before) == (1, "view")):
         return int(line[i].span.column != line[i - 1].span.end_column)
+    if (i, before) == (1, "assert") and here in ("(", "["):  # a keyword or a name
+        return int(line[i].span.column != line[i - 1].span.end_column)
     if before == "-" and not _is_binary(line, i - 1):
         return 0
     return 0 if here in ("(", "[") and _ends_operand(line, i - 1) else 1
@@ -42,7 +44,7 @@ def _between(line: Sequence[Lexeme], i: int) -> int:
 
 def _is_binary(line: Sequence[Lexeme], i: int) -> bool:
     """Whether an arithmetic operator is between two operands, unlike the sign of `-1`."""
-    return i > 0 and _ends_operand(line, i - 1)
+    return i > 0 and _ends_operand(line, i - 1) and (i, line[0].text) != (1, "assert")
 
 
 def _ends_operand(line: Sequence[Lexeme], i: int) -> bool:
