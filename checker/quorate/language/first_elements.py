@@ -27,7 +27,7 @@ def ordered_sorts(spec: ir.Spec, *also: object) -> dict[str, Span]:
     for part in reached(spec, (in_use(spec), also)):
         if isinstance(part, ir.First):
             for type_ in ty.types_in(part.type, spec):
-                if isinstance(sort := members.get(type_, type_), ty.Sort):
+                if isinstance(sort := members.get(type_, type_), ty.Sort) and sort.name not in spec.fixed_sizes:
                     found.setdefault(sort.name, part.span)
     return found
 

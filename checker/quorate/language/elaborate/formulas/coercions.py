@@ -58,6 +58,11 @@ def conversion(actual: t.Type, wanted: t.Type, text: str) -> str | None:
             return f"for the set of its members, write `{{x in {text} | true}}`"
         case t.Set() | t.Quorum(), t.Int():
             return f"for the number of its elements, write `size({text})`"
+        case (t.Map(_, t.Seq(t.Range() as own)), t.Map(_, t.Seq(t.Range() as other))) | (
+            t.Set(t.Seq(t.Range() as own)),
+            t.Set(t.Seq(t.Range() as other)),
+        ) if own != other:
+            return "only a single sequence is converted: declare both with the same bound"
         case t.Seq(index), _ if fits(index, wanted):
             return f"for its last position, write `length({text})`"
         case _:
