@@ -130,6 +130,18 @@ GUARDS_WITHOUT_MUTANT = {
     "multi_paxos": {"require not leads"},
     # A server does not answer its own request, and need not send a snapshot where entries are enough.
     "raft": {"require mode != leader", "require m.from != self"},
+    # Most of these select the kind of a message. The tests of terms and offices have mutants in `raft`.
+    "raft_ongaro": {
+        "require office[s] != leader",
+        "require office[s] == candidate and r not in votes_responded[s]",
+        "require office[s] == leader and r != s",
+        "require m.body is ask and m.term <= current_term[m.dest]",
+        "require m.body is vote and is_current(m)",
+        "require m.body is replicate and m.term <= current_term[m.dest]",
+        "require not (is_current(m) and office[m.dest] == leader)",
+        "require m.body is confirm and is_current(m)",
+        "require (m.body is vote or m.body is confirm) and m.term < current_term[m.dest]",
+    },
     "raft_etcd_fixed": {"require m.from != self"},
     "raft_pysyncobj": {"require mode != leader"},
     "raft_pre_vote": {"require mode != leader"},

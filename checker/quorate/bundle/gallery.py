@@ -15,7 +15,7 @@ _GROUPS = {
     "Locks and mutual exclusion": "bakery* chubby* dining_* lock_* peterson* ricart_* spin_* ticket_* token_ring*",
     "Atomic commit": "two_phase_* three_phase_*",
     "Consensus and broadcast": "paxos* fast_paxos* flexible_* multi_paxos* floodset* byzantine_* reliable_* tender*",
-    "Replicated logs": "raft* viewstamped_* zab*",
+    "Replicated logs": "raft* classic/raft* viewstamped_* zab*",
     "Replicated stores": "abd_* cap cap_* chain_* dynamo* gossip_* isr_* primary_backup* sharded_*",
     "Elections and routing": "election* ring_election* learning_switch*",
     "Termination detection": "classic/termination* classic/ewd* classic/echo",

@@ -135,7 +135,7 @@ def encoding_of(instance: Instance, room: int) -> Encoding:
         raise sh.Unsupported("the ranges of integers depend on a constant that the instance leaves open")
     for part in everything(instance.spec):
         if type(part) is ty.Map and not ty.is_flat(part.key, instance.spec):  # not every code is a key
-            raise sh.Unsupported(f"a `{ty.show(part)}` is a constant, or takes every value of its type")
+            raise sh.Unsupported(f"only the interpreter stores a `{ty.show(part)}` that is not sparse")
     shapes = sh.Shapes(domains, room)
     placed = [(v.name, shapes.of(v.type)) for v in instance.spec.variables]
     if len(instance.worlds) > 1:
