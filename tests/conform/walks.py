@@ -36,22 +36,22 @@ class Walk:
     def events(self, plain: bool = False) -> list[Json]:
         """Return the complete trace. With `plain`, it has no ids, so receipts repeat the content of the message."""
         names: dict[tuple[str, Value], list[str]] = {}
-        network = self.writer.spec.network
-        once = network is not None and network.kind != "set"
+        network_of = self.writer.spec.network_of
         found: list[Json] = [self.writer.header(self.steps[0][0])]
         for before, done in self.steps:
             found.append(event := self.writer.event(before, done))
             received = None if plain else self.writer.received(done)
             if received is not None:
                 alike = names[received]
+                once = network_of(received[0]).kind != "set"
                 takes = once and self.writer.spec.actions[done.taken.action].receives
                 name = alike.pop(0) if takes else alike[-1]
                 if not event["action"].startswith("lose "):
                     event["received"] = name
             crashes = self.writer.spec.actions[done.taken.action].kind == "crash"
-            if crashes and network is not None and network.breaking:  # messages from the node or to it are lost
+            if crashes:  # a `breaking` network loses the messages from the node or to it
                 lost = done.taken.choices[0][1]
-                names = {sent: alike for sent, alike in names.items() if lost not in sent[1][-2:]}
+                names = {m: ids for m, ids in names.items() if not (network_of(m[0]).breaking and lost in m[1][-2:])}
             messages = zip(event["sent"], self.writer.sent(before, done), strict=True)
             for number, (message, sent) in enumerate(messages):
                 if not plain:
@@ -140,15 +140,15 @@ class EventWriter:
         return found
 
     def received(self, done: Done) -> tuple[str, Value] | None:
-        taken = [(b.type.name, value) for b, value in done.taken.choices if isinstance(b.type, ty.Message)]
+        given = done.taken.choices[: len(self.spec.actions[done.taken.action].parameters)]
+        taken = [(b.type.name, value) for b, value in given if isinstance(b.type, ty.Message)]
         return taken[0] if taken and not self.spec.actions[done.taken.action].releases else None
 
     def sent(self, before: State, done: Done) -> Sequence[tuple[str, Value]]:
-        if self.spec.network is None:
-            return ()
-        if self.spec.network.kind != "set":
-            return list(TraceWriter(self.driver, before).sent_by(before, done.taken))
-        return [(self.spec.variables[i].message or "", message) for i, message in done.sent]
+        sets = {m.name for m in self.spec.messages if self.spec.network_of(m.name).kind == "set"}
+        carried = TraceWriter(self.driver, before).sent_by(before, done.taken) if self.spec.has_transit else ()
+        recorded = ((str(self.spec.variables[i].message), message) for i, message in done.sent)
+        return [*(each for each in carried if each[0] not in sets), *(each for each in recorded if each[0] in sets)]
 
     def message(self, kind: str, message: Value, domains: Any) -> Json:
         layout = domains.fields(ty.Message(kind))

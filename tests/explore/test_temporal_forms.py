@@ -101,9 +101,9 @@ def test_induction_on_an_instance_refuses_the_messages_in_transit(network: str) 
             proved(lines)
 
 
-def test_steps_and_duplicating_networks_do_not_know_what_is_in_transit() -> None:
+def test_ghost_updates_and_duplicating_networks_do_not_know_what_is_in_transit() -> None:
     outside = WORK.format(network="fifo") + "define idle = not flying Work\naction wait\n    require idle\n    skip"
-    assert codes_of(outside) == ["Q0422"]
+    assert codes_of(outside + "\nghost calm: Bool = true\nafter wait\n    calm := idle") == ["Q0422"]
     assert set(codes_of(WORK.format(network="lossy, duplicating, reordering"))) == {"Q0422"}
 
 
@@ -165,7 +165,6 @@ def test_a_clause_about_no_initial_state_is_vacuous() -> None:
     ("fairness", "claim", "code"),
     [
         ("fair light\n" + CHOICE, "eventually true", "Q0202"),
-        ("fair any light or light", "eventually true", "Q0202"),
         ("forall l in Lamp: fair any light(l) or dim", "eventually true", "Q0423"),
         ("forall l in lit: fair any light(l)", "eventually true", "Q0409"),
         ("", "always eventually taken glow", "Q0201"),

@@ -28,16 +28,20 @@ from tests.fuzz.checks import (
     lifetimes,
     liveness,
     meaning,
+    networks,
     portfolio,
     reduction,
     refinement,
     renaming,
     safety,
+    sparse_maps,
     steering,
     temporal,
     validation,
     variants,
+    views,
 )
+from tests.fuzz.choice_specs import choices_text
 from tests.fuzz.combined_specs import combined_text
 from tests.fuzz.counting_specs import counting_text
 from tests.fuzz.disk_specs import disks_text
@@ -46,11 +50,15 @@ from tests.fuzz.generate import spec_text
 from tests.fuzz.guard_specs import guards_text
 from tests.fuzz.hint_specs import hints_text
 from tests.fuzz.liveness_specs import links_text, liveness_text
+from tests.fuzz.map_specs import maps_text
 from tests.fuzz.mapping_specs import mappings_text
 from tests.fuzz.mutated_specs import mutated_text
+from tests.fuzz.network_specs import networks_text
 from tests.fuzz.partial_specs import arguments_text, extremes_text
 from tests.fuzz.protocol_specs import bounded_text, protocol_text
 from tests.fuzz.refusals import tables
+from tests.fuzz.step_formula_specs import step_formulas_text
+from tests.fuzz.step_specs import rearranged
 from tests.fuzz.temporal_specs import temporal_text
 from tests.fuzz.value_specs import values_text
 
@@ -173,6 +181,25 @@ MUTATED: Mapping[Check, int] = {
     reduction.reductions_agree: 2,
     export.export_agrees: 5,
 }
+VIEWS: Mapping[Check, int] = {
+    views.cleared_views_hide_nothing: 1,
+    views.compiled_views_agree: 1,
+    views.hidden_noise_changes_nothing: 4,
+}
+CHOICES: Mapping[Check, int] = {
+    **PARTIAL,
+    safety.compiled_code_agrees: 1,
+    export.export_agrees: 1,
+    validation.formulas_agree: 3,
+    hunting.hunts_agree: 5,
+}
+MAPS: Mapping[Check, int] = {
+    sparse_maps.total_maps_agree: 1,
+    safety.compiled_code_agrees: 2,
+    safety.proofs_hold: 3,
+    export.export_agrees: 5,
+    hunting.hunts_agree: 7,
+}
 
 KINDS = {
     "safety": (spec_text, SAFETY),
@@ -190,11 +217,19 @@ KINDS = {
     "counting": (counting_text, COUNTING),
     "extremes": (extremes_text, PARTIAL),
     "arguments": (arguments_text, PARTIAL),
+    "choices": (choices_text, CHOICES),
     "mappings": (mappings_text, MAPPINGS),
+    "maps": (maps_text, MAPS),
     "combined": (combined_text, COMBINED),
+    "views": (views.views_text, VIEWS),
     "turns": (portfolio.turns_text, {portfolio.turns_agree: 1}),
     "bounded": (bounded_text, {centre.smaller_centres_agree: 1}),
+    "steps": (rearranged(spec_text), SAFETY),
+    "late-guards": (rearranged(guards_text), {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
+    "late-liveness": (rearranged(liveness_text), LIVENESS),
+    "networks": (networks_text, {networks.longer_forms_agree: 1, **MUTATED}),
     "mutated": (mutated_text, MUTATED),
+    "recurrences": (step_formulas_text, {**TEMPORAL, hunted_liveness.hunted_runs_are_fair: 8}),
     "hunted": (hunted_liveness.hunted_text, {hunted_liveness.hunted_runs_are_fair: 1}),
 }
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th

@@ -16,7 +16,7 @@ FAULTS = (F.CRASH, F.STOP, F.PARTITION, F.LINK)
 def combined_text(seed: int, number: int) -> str:
     """The text of a spec with one instance, and with about a third of the features."""
     random, chosen = Random(f"combined {seed} {number}"), set[F]()
-    for feature in random.sample(list(F), random.randint(6, 14)):
+    for feature in random.sample([each for each in F if each not in (F.VIEW, F.RECURRENCE)], random.randint(6, 14)):
         chosen |= {feature} if is_allowed({*chosen, feature}) else set()
     return text_with(chosen, random)
 
@@ -29,6 +29,7 @@ def text_with(features: Set[F], random: Random) -> str:
 def _completed(features: set[F], random: Random) -> set[F]:
     """The features, and those that they need."""
     features |= {F.LOSSY, F.LIVENESS} if F.FAIR_LOSSY in features else set()
+    features |= {F.LIVENESS} if F.RECURRENCE in features else set()
     features |= {F.BUFFERED} if F.AFTER_SYNC in features else set()
     if features & {F.BUFFERED, F.SYNC} and F.STOP not in features:
         features.add(F.CRASH)
@@ -49,8 +50,10 @@ class _Writer:
 
     def spec(self) -> str:
         lines = ["spec Random", "sort Node", *["constant liar: Node"] * self.has_liar]
+        lines += self.given(F.SPARSE_MAP, "enum Note = blank, about(node: Node)")
         lines += ["message Ping from Node to Node", *self.given(F.INITIAL_MESSAGES, "message Wake from Node to Node")]
         lines += [*self.network(), *self.rogue(), "role Node", *indented([*self.fields(), *self.steps()])]
+        lines += self.outside()
         lines += self.given(F.INITIALLY, f"initially {self.start()}")
         receivers = self.one("a == b", "a != b")
         lines += self.given(
@@ -59,6 +62,9 @@ class _Writer:
         lines += self.given(
             F.GHOST, "ghost began: Set[Node] = {}", "after Node.start(n)", "    began := began union {n}"
         )
+        above = "{a in Node | a.level != 0}"
+        lines += self.given(F.AFTER_ANY, "ghost raised: Set[Node] = {}", "after any", f"    raised := {above}")
+        lines += self.given(F.AFTER_ANY, "step Follows", f"    raised == {above}")
         lines += [*self.properties(), *self.liveness(), "instance small", *indented(self.instance())]
         return "\n".join(lines) + "\n"
 
@@ -67,13 +73,29 @@ class _Writer:
         flags = (
             [*lossy, NETWORKS[kind], *self.given(F.BREAKING, "breaking")] for kind in NETWORKS if kind in self.features
         )
-        return [f"network {', '.join(each)}" for each in flags]
+        lines = [f"network {', '.join(each)}" for each in flags]
+        if F.OWN_NETWORK in self.features:  # some engines need a set for all messages
+            own = NETWORKS[F.SET if F.SET in self.features else self.random.choice([F.SET, F.BAG, F.FIFO])]
+            lines += ["message Bye from Node to Node", f"network {own} for Bye"]
+        return lines
+
+    def outside(self) -> list[str]:
+        """Steps outside of `Node`. They happen late, or repeat the effect of a handler, so they add few states."""
+        late = "    require forall b in Node: b.level == 2"
+        look = ["action overhear(m in flying Ping)", "    require m.to.level == 1", "    m.to.level := 2"]
+        leave = ["state left: Bool = false", "action leave(a in Node)", late, "    require not left"]
+        leave += ["    left := true", "    send Bye from a to each o in Node where o != a"]
+        close = ["single role Db", "    durable closed: Bool = false", "action close", late]
+        close += ["    require not Db.closed", "    Db.closed := true"]
+        close += ["step Closes", "    forall d in Db: old(Db.closed) => d.closed"]
+        return [*self.given(F.PEEK, *look), *self.given(F.OWN_NETWORK, *leave), *self.given(F.SINGLE, *close)]
 
     def fields(self) -> list[str]:
         forgets = F.CRASH in self.features and (not self.features & {F.BUFFERED, F.SYNC} or self.random.random() < 0.5)
         kept = "volatile" if forgets else "durable"
         lines = [f"durable level: 0..2 = {'any' if F.INITIALLY in self.features else 0}", f"{kept} peer: Node? = none"]
         lines += self.given(F.BUFFERED, f"buffered {'level' if F.INITIALLY not in self.features else 'mark'}")
+        lines += self.given(F.SPARSE_MAP, f"{kept} notes: Map[Note, 0..1] = []")
         lines += ["durable mark: Bool = false"] * self.has_mark
         lines += [f"fault {fault}" for fault in FAULTS if fault in self.features]
         return lines + ["fault byzantine where self == liar"] * self.has_liar
@@ -97,6 +119,13 @@ class _Writer:
         """The reduced search uses no symmetry if a constant names the Byzantine node."""
         return {F.BYZANTINE, F.SYMMETRY} <= self.features
 
+    @property
+    def choice(self) -> str:
+        """A choice among nodes, unless their symmetry is wanted."""
+        if F.SYMMETRY in self.features:
+            return "level := choose j in 1..2 where j == 2 or peer == none"
+        return "level := if self == (choose o in Node) then 1 else 2"
+
     def start(self) -> str:
         first = "exists a in Node: a.level == 0 and (forall b in Node where b != a: b.level == {})"
         return self.one(first.format(1), first.format(2), "forall a in Node: a.level == 0")
@@ -104,8 +133,12 @@ class _Writer:
     def steps(self) -> list[str]:
         send = "send Ping to each o in Node where o != self" + " after sync" * (F.AFTER_SYNC in self.features)
         write, sync = ["level := 1", *["mark := true"] * self.has_mark], self.given(F.SYNC, "sync")
+        write += self.given(F.LATE_GUARD, "pick k in 0..2 where k <= level", "require k == level", "level := k")
+        write += self.given(F.ASSERT, "assert level == 1 or peer == self", "assert Begun: peer != self or level > 0")
+        write += self.given(F.CHOOSE, self.choice)
         start = self.random.choice([[*write, *sync, send], [*write, send, *sync]])
         hear = ["peer := m.from", *self.random.choice([[], sync, sync]), self.one("level := 2", "level := 2", "skip")]
+        hear[1:1] = self.given(F.SPARSE_MAP, "notes[about(m.from)] := 1")
         ranked = F.LIVENESS in self.features and self.random.random() < 0.8  # only `start` leaves the level 0
         guard = "require level != 0" if ranked else self.one("require peer == none", "require level <= 1")
         lines = self.step("action start", ["require level == 0", *start]) + self.step("on Ping(m)", [guard, *hear])
@@ -114,6 +147,7 @@ class _Writer:
             F.INITIAL_MESSAGES,
             *self.step("on Wake(m)", ["require level == 1" if ranked else "require level <= 1", wake]),
         )
+        lines += self.given(F.OWN_NETWORK, "on Bye(m)", "    peer := m.from")
         lines += self.step("on Fake(m)", ["require level == 1", "level := 2"]) * self.has_rogue
         lines += self.given(F.FAIR_LOSSY, *self.step("action repeat", ["require level == 1", send]))
         check = self.one(*["peer != none"] * 5, "level == 2")
@@ -128,6 +162,7 @@ class _Writer:
     def properties(self) -> list[str]:
         claims = [self.one("a.level == 2 => a.peer != none", "a.peer != a", "a.level == 2 => b.level != 0")]
         claims.append(self.one("a.peer == b and a.level == 0 => b.peer != a", "a.peer == none or a.level != 0"))
+        claims += self.given(F.SPARSE_MAP, "about(b) in keys(a.notes) => a.notes[about(b)] == 1 and a.peer != none")
         claims += self.given(F.GHOST, self.one("a.peer == b => b in began", "a in began => a.level != 0"))
         claims += self.given(F.SENT, f"{self.one('a.peer == b', 'b.level == 1 and a != b')} => sent Ping from b to a")
         others = "a != b" + " or a == liar" * self.has_liar
@@ -155,6 +190,10 @@ class _Writer:
             *calm * self.random.randint(0, 1),
             f"forall a in Node: {form} {self.one('a.level == 2', 'a.peer != none')}",
         ]
+        if F.RECURRENCE in self.features:
+            again = self.one("a.level != 0", "a.level >= old(a.level)", "taken (Node.on Ping(a, m) where m.from != a)")
+            hears.append(f"assuming forall a in Node: always eventually {again}")
+            begins.append("strongly fair any (Node.start(a) where a.level > old(a.level))")
         fair = self.given(F.AFTER_SYNC, "fair Node.send Ping") + self.given(F.PARTITION, "fair heal")
         return self.given(F.LIVENESS, *fair, *begins, "liveness Hears", *indented(hears))
 

@@ -10,6 +10,7 @@ from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
+from quorate.language.sparse_maps.selection import has_sparse_maps
 from quorate.language.specialise import for_instance
 from quorate.language.traverse import everything, subterms
 from quorate.verdict import Census
@@ -22,6 +23,9 @@ class Feature(StrEnum):
     ROUNDS = "synchronous"
     LOSSY = "lossy"
     BREAKING = "breaking"
+    OWN_NETWORK = "network for"
+    PEEK = "flying in a step"
+    SINGLE = "single role"
     CRASH = "crash"
     STOP = "stop"
     BYZANTINE = "byzantine"
@@ -35,14 +39,21 @@ class Feature(StrEnum):
     SENT = "sent"
     FLYING = "flying"
     PARTIAL = "partial operation"
+    CHOOSE = "choose"
     GHOST = "ghost state"
+    AFTER_ANY = "after any"
+    LATE_GUARD = "late guard"
+    ASSERT = "assert"
+    SPARSE_MAP = "sparse map"
     CONSTRAINT = "constraint"
     LIMIT = "limit"
     DEADLOCK = "deadlock"
     REFINEMENT = "refinement"
     LIVENESS = "liveness"
     FAIR_LOSSY = "fair lossy"
+    RECURRENCE = "recurrence"  # generated together with parts of steps, and with `old` in liveness
     SYMMETRY = "symmetry"
+    VIEW = "view"  # no spec is generated with it; its check adds one
 
 
 class Claim(Protocol):
@@ -64,9 +75,15 @@ def of_model(spec: ir.Spec, decl: ir.InstanceDecl, census: Census) -> set[Featur
     found |= _operations(spec, (written, spec.procedures, decl.constraints))
     analysis, messages = Analysis(spec), [v for v in spec.variables if v.holds_messages]
     present = {
+        Feature.OWN_NETWORK: spec.other_networks,
+        Feature.PEEK: any(_looks_at_message(action) for action in spec.actions if action.qualified in taken),
+        Feature.SINGLE: spec.fixed_sizes,
         Feature.BUFFERED: any(v.kind == "synced" for v in spec.variables),
         Feature.INITIALLY: any(analysis.reads(each).isdisjoint(v.name for v in messages) for each in starts),
         Feature.INITIAL_MESSAGES: any(v.initial is None or _has_message(v.initial) for v in messages),
+        Feature.AFTER_ANY: len(spec.actions) > 1 and all(action.history for action in spec.actions),
+        Feature.LATE_GUARD: any(map(_has_late_guard, written)),
+        Feature.SPARSE_MAP: has_sparse_maps(spec),
         Feature.CONSTRAINT: decl.constraints,
         Feature.LIMIT: any(isinstance(part, Limit) for part in everything(spec.actions)),
     }
@@ -86,10 +103,22 @@ def of_claims(spec: ir.Spec, claims: Collection[Claim]) -> set[Feature]:
         Feature.DEADLOCK: "deadlock" in kinds,
         Feature.REFINEMENT: {each.name for each in spec.refinements} & names,
         Feature.LIVENESS: "liveness" in kinds,
+        Feature.RECURRENCE: any(p.recurring for p in spec.liveness if p.name in names),
         Feature.FAIR_LOSSY: "liveness" in kinds and spec.network is not None and spec.network.fair,
     }
     found = _operations(spec, tuple(p for p in spec.claims if p.name in names))
     return found | {feature for feature, has in present.items() if has}
+
+
+def _has_late_guard(body: tuple[ir.Statement, ...]) -> bool:
+    """Whether a guard or a choice follows an assignment that the spec has written."""
+    first = next((i for i, line in enumerate(body) if isinstance(line, ir.Assign) and ":=" in line.span.text), None)
+    return first is not None and any(isinstance(line, ir.Require | ir.Pick) for line in body[first:])
+
+
+def _looks_at_message(action: ir.ActionDecl) -> bool:
+    is_written = action.role is None and action.kind == "action"
+    return is_written and any(isinstance(binder.domain, ir.BagItems) for binder in action.parameters)
 
 
 def _has_message(value: ir.Expr) -> bool:
@@ -125,8 +154,10 @@ def _operations(spec: ir.Spec, parts: tuple[object, ...]) -> set[Feature]:
             found |= _operations(spec, (analysis.definitions[part.name].body,))
         elif isinstance(part, ir.SentMatch):
             found.add(Feature.SENT)
+        elif isinstance(part, ir.First):
+            found.add(Feature.CHOOSE)
         elif isinstance(part, ir.InTransit):
             found.add(Feature.FLYING)
         elif isinstance(part, ir.Node) and groups.PARTIAL.has_root(part) and not analysis.total(part):
-            found.add(Feature.PARTIAL)
+            found.add(Feature.ASSERT if ir.is_assertion(part) else Feature.PARTIAL)
     return found

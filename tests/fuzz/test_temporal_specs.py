@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from itertools import product
 
 import pytest
 
 from tests.fuzz.campaign import Campaign
+from tests.fuzz.case import Case
+from tests.fuzz.checks.liveness import fair_runs_agree
+from tests.fuzz.checks.temporal import temporal_forms_agree
 from tests.fuzz.liveness_specs import liveness_text
 from tests.fuzz.solvers import solving_here
+from tests.fuzz.step_formula_specs import step_formulas_text
 from tests.fuzz.temporal_specs import temporal_text
 
 
@@ -18,6 +23,14 @@ def compare(seed: int, numbers: range, *checks: str) -> None:
     for number, check in product(numbers, checks):
         assert campaign.examine(temporal_text(seed, number), check) is None, (number, check)
     assert all(campaign.checked[check] - campaign.unsupported[check] >= 2 for check in checks)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("check", "specs"), [(temporal_forms_agree, 8), (fair_runs_agree, 1)])
+def test_formulas_about_steps_have_their_direct_definitions(check: Callable[[Case], object], specs: int) -> None:
+    for number in range(specs):
+        case = Case(step_formulas_text(0, number))
+        assert case.whole is not None and check(case) is None, number
 
 
 @pytest.mark.slow

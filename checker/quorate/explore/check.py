@@ -5,6 +5,7 @@ The interpreter replays each run that an engine reports. A verdict never claims 
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
@@ -19,14 +20,17 @@ from quorate.explore.problem import Goal, Options, Problem, problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.reference import INTERPRETER
 from quorate.explore.unchecked import with_unchecked_deadlock
+from quorate.explore.views import under_view, with_hidden_findings
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
+from quorate.language.first_elements import ordered_sorts
 from quorate.language.liveness import checked_liveness, without_liveness
-from quorate.language.senders import never_lost
+from quorate.language.senders import delivery_notes
+from quorate.language.views import applied_view, hidden_variables
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict
 
@@ -56,7 +60,9 @@ def check(
             # It may still show that there is none, but does not go on for this.
             question = problem(interpreter, replace(options, deadlock=False), whole=whole)
             question = replace(question, deadlock=wanted.deadlock)
+        question = replace(question, view=applied_view(interpreter.spec, decl))
         answer = with_left_out(question, options, lambda: engine.answer(question, options, progress))
+        answer = with_hidden_findings(question, answer)
         if wanted.deadlock and Preserves.DEADLOCKS not in answer.preserves:
             unchecked = f"deadlocks are not checked: the engine `{answer.engine}` does not find them"
             question, answer = replace(question, deadlock=False), replace(answer, notes=(unchecked, *answer.notes))
@@ -65,7 +71,20 @@ def check(
     if wanted.deadlock and not question.deadlock and decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
     remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"
-    return replace(verdict, notes=(*notes(spec, decl), *never_lost(spec), *answer.notes, *remarks, *found.notes))
+    remarks = (*remarks, *_without_symmetry(spec, question))
+    return replace(verdict, notes=(*notes(spec, decl), *delivery_notes(spec), *answer.notes, *remarks, *found.notes))
+
+
+def _without_symmetry(spec: ir.Spec, question: Problem) -> Iterator[str]:
+    """A note for each sort whose elements `choose` distinguishes."""
+    instance = question.interpreter.instance
+    in_search = ordered_sorts(instance.spec, instance.decl)
+    in_liveness = ordered_sorts(spec) if checked_liveness(spec, instance.decl) else {}
+    for name, span in (in_liveness | in_search).items():
+        if instance.worlds[0].domains.sizes[name] > 1:
+            where = "" if name in in_search else " in the check of liveness"
+            why = f"`choose` ({span.source.name}:{span.line}) depends on the order of its elements"
+            yield f"symmetry reduction is not used for `{name}`{where}: {why}"
 
 
 # --- liveness ---------------------------------------------------------------------------------------
@@ -82,6 +101,8 @@ def _liveness_results(
         why = f"the engine `{answer.engine}` does not check liveness"
     elif answer.end is not End.COMPLETE or any(found.subject == FAULT for found in answer.found):
         why = "the search did not cover all states"
+    elif answer.view is not None and answer.view.doubt is not None:
+        why = "the view may hide runs; check it in an instance without `view`"
     else:
         return check_liveness(spec, decl, lambda steps: runs(steps, options, progress, answer), options.budget)
     return LivenessResults(tuple(unknown(p, f"not checked: {why}") for p in wanted))
@@ -145,6 +166,7 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
         reach = replace(reach, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
     results = (*_results(question, answer, reach, unconfirmed), *liveness.properties)
     census = _census(question, answer, reach.assurance is Assurance.EXHAUSTIVE)
+    ignores_view = answer.view is None and hidden_variables(instance.spec, instance.decl.view)
     verdict = Verdict(
         spec=instance.spec.name,
         instance=instance.decl.name,
@@ -158,7 +180,7 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
             results,
             answer.states,
             reach.assurance is Assurance.EXHAUSTIVE,
-            answer.preserves,
+            answer.preserves & ~Preserves.COUNTS if ignores_view else answer.preserves,
             up_to_symmetry=answer.up_to_symmetry,
         ),
         reason=reach.reason,
@@ -177,7 +199,7 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=_doubt(question, unconfirmed))
     if verdict.failures or (verdict.violations and answer.end is End.FOUND and not unconfirmed):
         verdict = replace(verdict, assurance=Assurance.VIOLATED, reason="")
-    return verdict
+    return under_view(verdict, answer)
 
 
 _UNCONFIRMED = "not decided: the run that was found does not fit the declared network and limits"

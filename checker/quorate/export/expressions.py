@@ -20,6 +20,7 @@ from quorate.export.unsupported import unsupported
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis, has_range
+from quorate.language.first_elements import ValueOrder
 from quorate.language.ir import build
 from quorate.language.order_bounds import LAST, OrderBounds
 from quorate.language.traverse import free, subterms
@@ -84,6 +85,8 @@ class TlaExpressions:
                 return Tla("Int")
             case ty.Range(low, high):
                 return infix(self.term(low, TlaScope()), "..", self.term(high, TlaScope()))
+            case ty.Entry(key=key, value=value):
+                return Tla(f"[key: {self.values(key).text}, value: {self.values(value).text}]")
             case ty.Sort(name) | ty.Order(name) | ty.Quorum(name) | ty.Enum(name) | ty.Record(name) | ty.Message(name):
                 return Tla(self.names["type", name])
             case ty.Option(item):
@@ -152,6 +155,9 @@ class TlaExpressions:
                 return self.term(operand, replace(scope, primed=False))
             case ir.Lift(operand=operand):
                 return self.term(operand, scope)
+            case ir.Unwrap(operand=operand) if expr.assertion:
+                holds = self.term(operand.condition, scope) if isinstance(operand, ir.If) else Tla("FALSE")
+                return call("Assert", holds, Tla(f'"the assertion in line {expr.span.line} is false"'))
             case ir.Unwrap(operand=operand):
                 return call("SomeElement" if isinstance(expr.type, ty.Order) else "Some", self.term(operand, scope))
             case ir.FieldOf(operand=operand, field=name):
@@ -189,6 +195,8 @@ class TlaExpressions:
                 return terms.set_of([self.term(item, scope) for item in items])
             case ir.Extreme():
                 return self._extreme(expr, scope)
+            case ir.First():
+                return self._first(expr, scope)
             case ir.Size(operand=operand):
                 return call("Cardinality", self.term(operand, scope))
             case ir.SizeOf(of=of):
@@ -231,6 +239,8 @@ class TlaExpressions:
             case ty.Enum(name):
                 values = next(e.values for e in self.spec.enums if e.name == name)
                 return Tla(f'"{values[expr.value]}"')
+            case ty.Sort(name) if name in self.spec.fixed_sizes:
+                return call("OnlyNode", self.values(expr.type))
             case _:
                 raise unsupported(f"`{expr.span.text}`, an element of a sort,", expr.span)
 
@@ -323,6 +333,23 @@ class TlaExpressions:
         key = Tla(f"LAMBDA {name} : {self.term(expr.key, inner).text}")
         return call("Greatest" if expr.kind == "max" else "Least", candidates, key)
 
+    def _first(self, expr: ir.First, scope: TlaScope) -> Tla:
+        """`choose`, with its order written out. That of TLC depends on where names first occur in its input."""
+        one, other = (ir.Binder(name, next(self.uids), expr.type, None, expr.span) for name in "ab")
+        a, inner = self.bind(one, scope)
+        b, inner = self.bind(other, inner)
+        before = ValueOrder(self.spec, self.uids, expr.span).before(build.use(one), build.use(other))
+        return call(
+            "FirstBy", self.term(expr.operand, scope), Tla(f"LAMBDA {a}, {b} : {self.term(before, inner).text}")
+        )
+
+    def _listing(self, type_: ty.Sort | ty.Quorum | ty.Enum) -> Tla:
+        """The sequence of all values of a type."""
+        if not isinstance(type_, ty.Enum):
+            return Tla(self.names["listing", type_.name])
+        values = next(e.values for e in self.spec.enums if e.name == type_.name)
+        return Tla("<<{}>>".format(", ".join(f'"{value}"' for value in values)))
+
     def _named(self, name: str, scope: TlaScope) -> tuple[str, TlaScope]:
         """A name that the spec does not have, and the scope in which it is visible."""
         name = self.names.local(name, scope.names.values())
@@ -361,6 +388,9 @@ class TlaExpressions:
         return infix(left.atom, {"/": "\\div", "%": "%"}[expr.operator], divisor.atom).atom
 
     def _compared(self, operator: str, type_: ty.Type, left: Tla, right: Tla) -> Tla:
+        if isinstance(type_, ty.Sort | ty.Quorum | ty.Enum):
+            assert operator == "<"
+            return call("ListedBefore", self._listing(type_), left, right)
         if not isinstance(type_, ty.Option) or isinstance(type_.item, ty.Order):
             return infix(left, operator, right)
         less = call("Less", *((left, right) if operator in ("<", ">=") else (right, left)))

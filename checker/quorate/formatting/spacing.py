@@ -18,7 +18,7 @@ _BEFORE_OPERANDS = (
 )
 """Words after which an expression can begin. After any other word, a bracket contains arguments or an index."""
 
-_BEFORE_FORMULAS = words("always initially constraint")
+_BEFORE_FORMULAS = words("any taken always initially constraint")
 """Words that are the name of a function if a parenthesis follows at once, and keywords otherwise."""
 
 
@@ -33,7 +33,9 @@ def _between(line: Sequence[Lexeme], i: int) -> int:
     before, here = line[i - 1].text, line[i].text
     if before in _OPENING or here in _CLOSING or before in (".", "..", "../") or here in words(", : ? . .."):
         return 0
-    if here == "(" and before in _BEFORE_FORMULAS:
+    if (here == "(" and before in _BEFORE_FORMULAS) or (here in ("(", "[") and (i, before) == (1, "view")):
+        return int(line[i].span.column != line[i - 1].span.end_column)
+    if (i, before) == (1, "assert") and here in ("(", "["):  # a keyword or a name
         return int(line[i].span.column != line[i - 1].span.end_column)
     if before == "-" and not _is_binary(line, i - 1):
         return 0
@@ -42,7 +44,7 @@ def _between(line: Sequence[Lexeme], i: int) -> int:
 
 def _is_binary(line: Sequence[Lexeme], i: int) -> bool:
     """Whether an arithmetic operator is between two operands, unlike the sign of `-1`."""
-    return i > 0 and _ends_operand(line, i - 1)
+    return i > 0 and _ends_operand(line, i - 1) and (i, line[0].text) != (1, "assert")
 
 
 def _ends_operand(line: Sequence[Lexeme], i: int) -> bool:

@@ -36,17 +36,17 @@ def rules() -> tuple[TokenRule, ...]:
     operators = BINARY | PREFIX | CONDITIONAL | words("elif where")
     after_operands = BINARY | words("then else where")
     unnamed = words(
-        "assume initially forall fair strongly replace extend require buffered send explicit folded private"
+        "assume initially forall fair strongly replace extend require buffered send explicit folded private single"
     )
     declarations = (starts["item"] | starts["member"]) - unnamed
     lines = frozenset().union(*starts.values(), words("assuming always eventually")) - operators
-    inside = all_keywords() - operators - VALUES - TYPES - words("extend sum fold reach")
+    inside = all_keywords() - operators - VALUES - TYPES - words("extend sum fold reach choose")
     last = words("any deadlock fair hunt lemmas proof step steps symmetry sync")
     return (
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(r"^( +)(proof)( +)(of)(?= +\w)", ("blank", "keyword", "blank", "keyword")),
         TokenRule(
-            rf"^( *)((?:(?:replace|extend) +)?(?:explicit +)?(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
+            rf"^( *)((?:(?:replace|extend) +)?(?:(?:explicit|single) +)?(?:{_any(declarations)}))( +)([A-Za-z]\w*)",
             ("blank", "declaration", "blank", "declared"),
         ),
         TokenRule(rf"^( *)({_any(lines)})(?= *(?:#|$)| +[\w({{-])", ("blank", "keyword")),
@@ -57,7 +57,7 @@ def rules() -> tuple[TokenRule, ...]:
         TokenRule(rf"(?<=\w )({_any(last)})(?= *(?:#|$))", ("keyword",)),
         TokenRule(r"(?<= without )(proof)(?=,)", ("keyword",)),
         TokenRule(r"(?<=\S after )(sync)(?!\w)", ("keyword",)),
-        TokenRule(r"(?<![\w.])(sum|fold|reach)(?= +\w+(?: +in\b|,))", ("keyword",)),
+        TokenRule(r"(?<![\w.])(sum|fold|reach|choose)(?= +\w+(?: +in\b|,))", ("keyword",)),
         TokenRule(r"(?<=\.)(on)(?= +[A-Z])", ("keyword",)),
         TokenRule(r"(?<!\w)([0-9][0-9_]*)", ("number",)),
         TokenRule(r"(?<!\w)([a-z_]\w*)", ("name",)),

@@ -14,7 +14,7 @@ from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.failures import Ranges, probe
-from quorate.language.liveness import formulas
+from quorate.language.liveness import formulas, watched_steps
 from quorate.language.ranges import inhabited
 from quorate.language.traverse import expressions, free, reached, statements, unused_uids
 
@@ -47,8 +47,15 @@ def without_history(
     """
     if why_history_is_kept(spec, constraints):
         return spec
-    history = _History(spec, constraints, errors, fair_runs)
+    names = frozenset(v.name for v in spec.variables if _is_history(spec, v))
+    history = _History(spec, names, constraints, errors, fair_runs)
     return _without_variables(spec, history, history.names - history.needed())
+
+
+def influential(spec: ir.Spec, names: frozenset[str], watched: tuple[ir.Expr, ...]) -> frozenset[str]:
+    """Those of these variables on which a step, an error, a property, a `watched` value or any other variable may
+    depend after the initial state."""
+    return _History(replace(spec, initially=()), names, watched, HistoryErrors.ALL, fair_runs=False).needed()
 
 
 def why_history_is_kept(spec: ir.Spec, constraints: tuple[ir.Expr, ...]) -> str | None:
@@ -57,7 +64,7 @@ def why_history_is_kept(spec: ir.Spec, constraints: tuple[ir.Expr, ...]) -> str 
 
 
 def without_assertions(spec: ir.Spec, but: Collection[str] = ()) -> ir.Spec:
-    """The spec without the `assert`s in its ghost updates, except for those with these names."""
+    """The spec without the named `assert`s in its ghost updates, except for those with these names."""
     dropped = frozenset(p.asserted for p in spec.properties if p.asserted and p.name not in but)
     if not dropped:
         return spec
@@ -117,9 +124,16 @@ class _History:
     are `checked`, these parts include all that can fail.
     """
 
-    def __init__(self, spec: ir.Spec, constraints: Iterable[ir.Expr], errors: HistoryErrors, fair_runs: bool) -> None:
+    def __init__(
+        self,
+        spec: ir.Spec,
+        names: frozenset[str],
+        constraints: Iterable[ir.Expr],
+        errors: HistoryErrors,
+        fair_runs: bool,
+    ) -> None:
         self.errors = errors
-        self.names = frozenset(v.name for v in spec.variables if _is_history(spec, v))
+        self.names = names
         self.sources: dict[str, set[str]] = {name: set() for name in self.names}
         self.locals: dict[int, frozenset[str]] = {}
         self.read: set[str] = set()
@@ -134,9 +148,9 @@ class _History:
                 self.read |= self._reads(clause)
         for formula in (*formulas(spec), *spec.initially, *constraints):
             self.read |= self._reads(formula)
-        taken = {step.action for property_ in spec.liveness for clause in property_.clauses for step in clause.taken}
+        watched = [step for property_ in spec.liveness for step in watched_steps(property_)]
         for action in spec.actions:
-            if action.qualified in taken or (fair_runs and action.fairness is not None):
+            if any(step.is_of(action) for step in watched) or (fair_runs and action.fairness is not None):
                 # it counts only if it changes something, which may be just the sent messages
                 self.read |= {p.variable for p in reached(spec, action.body) if isinstance(p, ir.Assign)} - self._copies
             for binder in action.parameters:
@@ -213,7 +227,8 @@ class _History:
                     self.read |= self._reads(condition) | conditions
                 case ir.Let(binder, value):
                     self.locals[binder.uid] = self._reads(value)
-                    self._evaluate(value if checked else None, conditions)
+                    is_claim = ir.is_assertion(value) and self.errors is not HistoryErrors.OF_SENDS
+                    self._evaluate(value if checked or is_claim else None, conditions)
                 case ir.Pick(binder, where):
                     self._choose(binder)
                     self.read |= conditions
@@ -298,5 +313,5 @@ def _copies(spec: ir.Spec) -> frozenset[str]:
 
 
 def _is_history(spec: ir.Spec, variable: ir.VariableDecl) -> bool:
-    remembered = spec.network is not None and spec.network.kind != "set" and variable.kind == "sent"
+    remembered = variable.kind == "sent" and spec.network_of(variable.message).kind != "set"
     return variable.kind in ("ghost", "queued") or remembered

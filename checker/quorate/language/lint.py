@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analysis import Analysis
+from quorate.language.analysis import Analysis, has_assertions
 from quorate.language.liveness import bound_names, formulas
 from quorate.language.traverse import binders, everything, expressions, statements, subterms
 from quorate.source import Diagnostic, Severity, Span
@@ -27,7 +27,7 @@ def _nothing_to_check(spec: ir.Spec) -> Iterator[Diagnostic]:
     kinds = {p.kind for p in spec.claims}
     if not spec.actions:
         yield _warning("Q0801", f"`{spec.name}` has no actions", spec.span, "add an `action`")
-    if not kinds & {"invariant", "lemma", "step", "liveness"}:
+    if not kinds & {"invariant", "lemma", "step", "liveness"} and not has_assertions(spec):
         yield _warning("Q0802", f"`{spec.name}` has no properties to check", spec.span, "add an `invariant`")
     elif "reachable" not in kinds and not _shows_a_violation(spec):
         hint = "add a `reachable` property: a spec whose actions are never enabled violates no invariant"
@@ -53,11 +53,10 @@ def _hidden_members(spec: ir.Spec) -> Iterator[Diagnostic]:
 
 
 def _merged_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
-    if spec.network is None or spec.network.kind == "set":
-        return
     handled = {action.message for action in spec.actions if action.kind == "on"}
     for action in spec.actions:
-        if action.releases and action.history and action.message not in handled:
+        counts_copies = action.releases and spec.network_of(action.message).kind != "set"
+        if counts_copies and action.history and action.message not in handled:
             message = f"no role handles `{action.message}`, so equal ones that wait for a sync leave in one step"
             hint = f"for a ghost update after each copy, give the receiver a handler `on {action.message}` with `skip`"
             yield _warning("Q0818", message, action.span, hint)
@@ -182,8 +181,8 @@ def _idle_limits(spec: ir.Spec) -> Iterator[Diagnostic]:
 
 
 def _nothing_fair(spec: ir.Spec) -> Iterator[Diagnostic]:
-    if spec.liveness and spec.actions and not any(action.fairness for action in spec.actions):
-        property_ = spec.liveness[0]
+    property_ = next((each for each in spec.liveness if not each.recurring), None)
+    if property_ and spec.actions and not any(action.fairness for action in spec.actions):
         steps = [action.qualified for action in spec.actions if action.kind in ("action", "timeout", "on")]
         examples = " or ".join(f"`fair {name}`" for name in steps[:_MOST_EXAMPLES])
         hint = f"for each step that must be taken if it stays enabled, add a line such as {examples}"
@@ -209,7 +208,7 @@ def _clauses(spec: ir.Spec) -> Iterator[ir.Expr]:
         yield from property_.clauses
     yield from formulas(spec)
     yield from spec.initially
-    yield from (constraint for instance in spec.instances for constraint in instance.constraints)
+    yield from (formula for instance in spec.instances for formula in instance.formulas)
 
 
 def _all_expressions(spec: ir.Spec) -> Iterator[ir.Expr]:

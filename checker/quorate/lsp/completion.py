@@ -20,7 +20,7 @@ _UNKNOWN = "name_at_the_cursor"
 _LETTERS = string.ascii_letters + string.digits + "_"
 _CLOSING = {"(": ")", "[": "]", "{": "}"}
 _FUNCTIONS = (*BUILTIN_FUNCTIONS, *DEFAULT_FUNCTIONS, "synced", "copies")
-_OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying sum fold reach")
+_OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying sum fold reach choose")
 _OPERATORS = (
     BINARY | CONDITIONAL - {"if"} | words("not is where by for from to of each leads taken extends meets any except")
 )
@@ -74,7 +74,7 @@ def _context(source: Source, line: int, before: str) -> tuple[str | None, str]:
     part: str | None = "item"
     for head in heads:
         part = block_part(part, head[0]) if part is not None else None
-    return part, heads[0][-1] if heads and heads[0][0] == "role" else ""
+    return part, heads[0][-1] if heads and heads[0][0] in ("role", "single") else ""
 
 
 def _depth(text: str) -> int:

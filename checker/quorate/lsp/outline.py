@@ -98,6 +98,8 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _named(keyword, item, name, abstract, "property")
         case s.InitiallyItem(_, name):
             return _named(keyword, item, name, name, "property", keyword) if name is not None else None
+        case s.RoleItem(_, name, inner, single=True):
+            return _named(keyword, item, name, name, members=_entries(inner, name.text))
         case s.RoleItem(_, name):
             return _unnamed(keyword, item, name.span, _entries(item.members, name.text))
         case s.HandlerItem():
@@ -106,7 +108,7 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _unnamed(keyword, item, item.name.span)
         case s.AfterItem():
             found = (tree for tree in s.walk(item) if isinstance(tree, s.AssertStatement))
-            asserts = (_named("lemma", tree, tree.name, tree.name, "property") for tree in found)
+            asserts = (_named("lemma", tree, tree.name, tree.name, "property") for tree in found if tree.name)
             return _unnamed(keyword, item, item.target[0].span.to(item.target[-1].span), tuple(asserts)[::-1])
         case s.ProofItem(_, name, step):
             return _unnamed(keyword, item, name.span.to((name, *step)[-1].span))

@@ -24,7 +24,7 @@ from quorate.language import types as ty
 from quorate.language.ghost_start import ghost_start
 from quorate.language.ir import build
 from quorate.prove.failures.premises import exact_premises, satisfies_premises, with_all_sets
-from quorate.prove.known_start import is_start_known
+from quorate.prove.known_start import is_start_known, with_known_steps
 from quorate.prove.liveness.claim import claims
 from quorate.prove.liveness.counterexample import RankingInState
 from quorate.prove.logic import terms as t
@@ -65,7 +65,7 @@ def confirmed(plan: ProofPlan, o: Obligation, model: FiniteModel, check: FiniteC
     decoder = Decoder(plan.spec, plan.evaluator, Structure(model, check.grounder))
     try:
         instance = decoder.instance()
-        interpreter = Interpreter(instance)
+        interpreter = Interpreter(replace(instance, spec=with_known_steps(instance.spec)))
         assumed = [clause for p in plan.spec.properties if p.kind == "assume" for clause in p.clauses]
         state = decoder.state(instance, plan.start if o.initial else plan.state)
         if o.initial and _clauses(plan, o):
@@ -289,7 +289,8 @@ def _at_larger_sizes(plan: ProofPlan, o: Obligation, small: Instance, seconds: f
         if isinstance(c.type, ty.Int)
     )
     for more in range(1, _MORE_ELEMENTS + 1) if small.decl.sizes else ():
-        decl = replace(small.decl, sizes=tuple((name, n + more) for name, n in small.decl.sizes), constants=numbers)
+        sizes = {name: n + more for name, n in small.decl.sizes} | spec.fixed_sizes
+        decl = replace(small.decl, sizes=tuple(sizes.items()), constants=numbers)
         try:
             violated, run = _violation(plan, o, Interpreter(instantiate(spec, decl)), seconds, _MOST_STATES)
         except (SpecError, Fault):
@@ -306,7 +307,7 @@ def _violation(
     plan: ProofPlan, o: Obligation, interpreter: Interpreter, seconds: float, states: int | None = None
 ) -> tuple[bool | None, Trace | None]:
     """Like `classify`, for the instance of an interpreter."""
-    if not is_start_known(plan.spec):
+    if not is_start_known(plan.spec) or with_known_steps(plan.spec) is not plan.spec:
         return None, None
     clauses = _clauses(plan, o)
 
@@ -323,12 +324,8 @@ def _violation(
         raise KeyboardInterrupt
     for hit in answer.found:
         if hit.subject == 0:  # with an abstract network, the run may not exist in the declared one
-            return (None, None) if _is_abstract(plan) else (True, trace_from_states(interpreter, hit.run))
+            return (None, None) if plan.spec.has_abstract_network else (True, trace_from_states(interpreter, hit.run))
     return (False if answer.end is End.COMPLETE and not answer.found else None), None  # an undefined state ends a run
-
-
-def _is_abstract(plan: ProofPlan) -> bool:
-    return plan.spec.network is not None and plan.spec.network.abstract
 
 
 def _objects(plan: ProofPlan, model: FiniteModel, check: FiniteCheck) -> dict[tuple[Sort, int], str]:

@@ -13,6 +13,7 @@ from typing import Literal
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analysis import has_assertions
 from quorate.language.control_paths import Path, paths
 from quorate.language.ghost_start import ghost_start
 from quorate.language.refinement.names import start_of, within_refinement
@@ -20,12 +21,13 @@ from quorate.language.traverse import everything
 from quorate.prove.assumptions import Assumption, Basis
 from quorate.prove.counting.thresholds import Threshold
 from quorate.prove.guidance import ClauseGoal, Guide
+from quorate.prove.known_start import is_step_known
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.definedness import has_value
 from quorate.prove.logic.evaluate import Environment, SymbolicEvaluator
 from quorate.prove.logic.symbols import Stored, Vocabulary
 from quorate.prove.logic.terms import Term
-from quorate.prove.logic.values import SymbolicValue, has_range
+from quorate.prove.logic.values import NotInLogic, SymbolicValue, has_range
 from quorate.prove.quorums import compared_quorums, extensionality, intersections
 from quorate.prove.refusals import Part, Refusal, explained, translating, unprovable
 from quorate.prove.transitions import (
@@ -146,7 +148,7 @@ def plan(
     `wanted` properties need their obligations. Raises SpecError with Q0901 (no property to prove) or Q0902 (an
     unsupported construct in another part).
     """
-    if not stated(spec) and not any(p.kind in ("step", "liveness") for p in spec.claims):
+    if not stated(spec) and not any(p.kind in ("step", "liveness") for p in spec.claims) and not has_assertions(spec):
         hint = "add an `invariant`, a `lemma`, a `step` property or a `liveness` property"
         raise SpecError([Diagnostic("Q0901", "the spec has no property to prove", spec.span, hint)])
     return _Planner(spec, inherited, refusals, wanted).plan()
@@ -199,6 +201,7 @@ class _Planner:
         """The axioms that only the obligations of one property get."""
         self.partial: dict[tuple[str, int], Assumption] = {}
         """For each clause that some state leaves undefined: the fact that it is defined."""
+        self.unknown_steps = {action.qualified for action in spec.actions if not is_step_known(spec, action)}
         self.reads = {id(clause): self.e.analysis.reads(clause) for p in spec.properties for clause in p.clauses}
 
     def plan(self) -> ProofPlan:
@@ -244,6 +247,8 @@ class _Planner:
         if not self.has(path):
             return Transition(path, (), replace(self.here, before=self.here.state), (), self.here)
         with translating(path):
+            if path.action in self.unknown_steps:
+                raise NotInLogic("proofs do not know exactly which messages are in transit")
             return transition(self.e, path, self.state)
 
     # --- facts
@@ -264,6 +269,7 @@ class _Planner:
         for of in dict.fromkeys(part.of for part in everything(self.spec) if isinstance(part, ir.SizeOf)):
             size = t.built_in("size", self.e.signature.sort(of))
             cases = [len(enum.values) for enum in self.spec.enums if ty.Enum(enum.name) == of]
+            cases += [nodes for name, nodes in self.spec.fixed_sizes.items() if ty.Sort(name) == of]
             known = t.eq(size, t.integer(cases[0])) if cases else t.le(t.integer(1), size)
             yield Assumption(f"size of {ty.show(of)}", known)
 

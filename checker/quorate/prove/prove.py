@@ -15,9 +15,9 @@ from quorate.explore.engine import Engine
 from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.endless import endless_orders
-from quorate.language.load import reload
+from quorate.language.load import as_written, reloaded
 from quorate.language.private_proofs import check_private_proofs
-from quorate.language.senders import never_lost
+from quorate.language.senders import delivery_notes
 from quorate.prove.counting.plan import counting_notes, with_counting
 from quorate.prove.cross_check import cross_check
 from quorate.prove.failures.from_lists import reconsidered
@@ -34,7 +34,7 @@ from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.results import Discharged, result
 from quorate.prove.solver.second_solver import files, rechecked
 from quorate.prove.solver.smtlib import Style, Writer
-from quorate.prove.transitions import Untranslatable
+from quorate.prove.transitions import DEFINEDNESS, Untranslatable
 from quorate.prove.vacuity import Vacuity, image_changes, vacuity
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.validate import validate
@@ -54,6 +54,7 @@ from quorate.verdict import (
     Verdict,
     cut_text,
 )
+from quorate.verdict.check import FAILED_ASSERTION
 
 
 @frozen
@@ -124,12 +125,14 @@ def _proof(
             found = with_vacuity(spec, found)
     advice = _ranking_notes(spec, found, options, obligations.refused.keys())
     return replace(
-        found, notes=(*found.notes, *remarks, *known.notes, *_network_notes(spec), *never_lost(spec), *advice)
+        found, notes=(*found.notes, *remarks, *known.notes, *_network_notes(spec), *delivery_notes(spec), *advice)
     ), accepted
 
 
 def _vacuous(spec: ir.Spec, premises: Vacuity) -> set[str]:
     """The properties whose proofs would be vacuous."""
+    if premises.reason and not spec.provable:  # it has only assertions
+        return {DEFINEDNESS}
     return {p.name for p in spec.provable if premises.reason or (p.kind == "liveness" and p.name in premises.idle)}
 
 
@@ -194,7 +197,7 @@ def planned(spec: ir.Spec, inherited: AbstractSet[str] = frozenset(), only: Sequ
             if error.refusal in refusals:
                 raise
             refusals.append(error.refusal)
-    if all(p.name in found.refused for p in spec.provable):
+    if refusals and all(p.name in found.refused for p in spec.provable):
         raise Untranslatable(dict.fromkeys(refusal.why for refusal in refusals))
     return selected(numbered(found), only) if only else numbered(found)
 
@@ -210,10 +213,10 @@ def _cut_short(found: Verdict, cut: Cut) -> Verdict:
 
 def _validated(plan: ProofPlan, found: Verdict, declared: ir.Spec, seed: int) -> Verdict:
     """The verdict, after the interpreter has tested the network and the formulas behind it. Raises FalseProof."""
-    if all(p.status is not Status.HOLDS for p in found.properties):
+    if found.assurance is not Assurance.PROVED and all(p.status is not Status.HOLDS for p in found.properties):
         return found
     if not _exact(declared):
-        validate_network(declared, plan.spec, seed)
+        validate_network(as_written(declared), plan.spec, seed)
     return with_validation(found, validate(plan, seed))
 
 
@@ -226,7 +229,7 @@ def with_validation(found: Verdict, validation: Validation) -> Verdict:
 def _cross_checked(spec: ir.Spec, found: Verdict) -> Verdict:
     """The verdict, after the interpreter has tested the properties that it calls proved. Raises FalseProof."""
     holding = {p.name for p in found.properties if p.status is Status.HOLDS}
-    if not holding:
+    if not holding and found.assurance is not Assurance.PROVED:
         return found
     claims = [p for p in spec.properties if p.name in holding]
     seconds = max(_CROSS_CHECK, min(found.seconds, sum(o.seconds for o in found.obligations)) / 25)
@@ -339,12 +342,12 @@ def growing(spec: ir.Spec) -> ir.Spec:
     Each kind of proof starts from it. Raises SpecError (Q0221) if a private proof changes what is to be proved.
     """
     check_private_proofs(spec)
-    return spec if _exact(spec) else reload(spec, "set")
+    return as_written(spec) if _exact(spec) else reloaded(spec, "set").written
 
 
 def _exact(spec: ir.Spec) -> bool:
     """Whether proofs use the network as it is declared."""
-    return spec.network is None or spec.network.kind == "set"
+    return not spec.has_transit
 
 
 def violated(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tuple[str, PropertyResult], ...]:
@@ -357,12 +360,13 @@ def violated(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tuple[str, 
         if options.budget.is_late:
             break
         try:
-            answer = check(spec, replace(decl, engine=None), options, engine=engine)
+            answer = check(spec, replace(decl, engine=None, view=None), options, engine=engine)
         except SpecError:
             continue  # `check` reports errors of instances; proofs do not depend on them
         if answer.cut == "interrupted":
             raise KeyboardInterrupt
-        false = tuple((decl.name, p) for p in answer.violations if p.name in provable and p.trace is not None)
+        claimed = (p for p in answer.violations if p.name in provable or p.code == FAILED_ASSERTION)
+        false = tuple((decl.name, p) for p in claimed if p.trace is not None)
         if false:
             return false
     return ()
@@ -377,6 +381,7 @@ def _violated(
         or PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span), message="no proof was attempted")
         for p in spec.provable
     )
+    properties += tuple(p for p in results.values() if p not in properties)  # a failed assertion
     return Verdict(
         spec.name,
         false[0][0],

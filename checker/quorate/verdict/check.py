@@ -12,6 +12,9 @@ from quorate.verdict.trace import Clause, Place, Trace
 ERROR_NAMES = {"undefined": "Undefined", "range": "Range"}
 """For each kind of operation that fails, the name of its result."""
 
+FAILED_ASSERTION = "Q0451"
+"""The code of the undefined operation that a false `assert` is."""
+
 
 @frozen
 class PropertyResult:
@@ -112,6 +115,9 @@ class Verdict:
     `size_limit` says how the assumptions of a proof keep a sort or an order tiny, if they do.
     A proof that calls a property proved has a `validation`.
 
+    `view` is the line of the instance by which the search has merged states. With `assumes_view`, it may hide
+    behaviour: each claim about all states rests on this `assumption`, and runs may not be shortest.
+
     If several engines took turns, there are `contributions`. Then `engine`, `census` and `seed` are those of the search
     that covered all states, or else of one that found a violation, or else of the plain search.
     """
@@ -136,6 +142,13 @@ class Verdict:
     size_limit: str = ""
     validation: Validation | None = None
     contributions: tuple[Contribution, ...] = ()
+    view: str = ""
+    assumes_view: bool = False
+
+    @property
+    def assumption(self) -> str:
+        """The words that limit each claim about all states, or an empty text."""
+        return f"assuming that `{self.view}` hides nothing" if self.assumes_view else ""
 
     def source(self, result: PropertyResult) -> Contribution:
         """The search that decided a property. For an open one, it is the search that the verdict describes."""
@@ -174,7 +187,7 @@ class Verdict:
             return Outcome.INTERRUPTED
         if self.assurance is Assurance.SELECTED:
             return Outcome.PASSED
-        if not self.properties and not self.obligations:
+        if not self.properties and not self.obligations and self.engine != "prover":  # assertions have no result
             return Outcome.NOTHING
         undecided = any(p.status is Status.UNKNOWN for p in self.properties)
         # Random walks leave properties that hold undecided.

@@ -118,8 +118,6 @@ invariant Arithmetic
 #   ^^^^^ Q0301: expected `Set`, got `Int`
 #   help: for numbers, use `+`, `-` and `*`
 #                                        ^ Q0301: expected `Node`, got `Int`
-#                                                            ^^^^ Q0209: `Node` is a type, not a value
-#   help: for the set of all its values, write `{x in Node | true}`
 
 invariant Logic
     not count and colour or nodes => best
@@ -173,9 +171,9 @@ invariant Domains
 #                ^ Q0301: expected `Bool`, got `Node`
     {n for n in Node where n} == {}
 #                          ^ Q0301: expected `Bool`, got `Node`
-    [n in nodes -> 1] == votes
-#         ^^^^^ Q0306: a map must have a value for every key of the type
-#   help: write the type of the keys; for the other keys, give a value with `if … then … else …`
+    keys([n in Node -> n]) == nodes
+#   ^^^^^^^^^^^^^^^^^^^^^^ Q0315: a `Map[Node, Node]` has all its keys, because `Node` has no default value
+#   help: declare the map as `Map[Node, Node?]`
     (max x, y in nodes by 1) == 1
 #           ^ Q0307: `max` binds one name
 #   help: bind one name; to combine several, write `{e for x, y in D}`

@@ -151,7 +151,7 @@ class Surveyor:
         found.started = found.earlier.started or bool(trace.header.start)
         self._resolver = EventResolver(spec, trace, ValueReader(spec, names), found.earlier.down, found.earlier.running)
         found.down, found.running = self._resolver.down, self._resolver.running
-        breaking = spec.network is not None and spec.network.breaking
+        breaking = {network.breaking for network in spec.networks} == {True}  # any other message can outlive a crash
         self._breaks = Breaks() if breaking and not found.ordered else None
         self._receives = [received_by([action]) for action in spec.actions]
         self._unsent: dict[str, set[str]] = {}  # by the id of a needed message that was not sent before: its kinds
@@ -299,6 +299,7 @@ def _nodes(spec: ir.Spec, header: Header, renaming: Renaming) -> ElementNames:
     sorts, orders = {s.name for s in spec.sorts}, {o.name for o in spec.orders}
     ends = {ty.show(end) for message in spec.messages for end in (message.sender, message.receiver) if end is not None}
     names = ElementNames(nodes=renaming.nodes, of_nodes=frozenset({*ends, *(role.name for role in spec.roles)}))
+    names.single = frozenset(spec.fixed_sizes)
     for sort, nodes in header.nodes.items():
         if sort not in sorts | orders:
             hint = did_you_mean(sort, sorts | orders)
@@ -367,6 +368,8 @@ def instance(
     sizes = []
     for sort in spec.sorts:
         known = names.setdefault(sort.name, [])
+        if sort.single and not known:
+            known.append(sort.name)
         known += _unnamed(known, slack.get(sort.name, 0) or (not known))
         sizes.append((sort.name, len(known)))
     for order in spec.orders:

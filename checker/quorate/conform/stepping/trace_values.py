@@ -49,6 +49,7 @@ class ElementNames:
     numbers: dict[str, set[int]] = field(default_factory=dict)
     axes: Mapping[str, Axis] = field(default_factory=dict)
     rigid: Callable[[str], str | None] = lambda order: "the header lists them"
+    single: frozenset[str] = frozenset()  # the roles with one node, which can have any name
 
     def in_spec(self, sort: str, name: Json) -> Json:
         """The name of an element after the translation by the map file."""
@@ -72,6 +73,9 @@ class ElementNames:
         if name not in known and sort in self.closed:
             hint = did_you_mean(str(name), map(str, known)) or f"the header lists {', '.join(map(str, known))}"
             raise InvalidValue(f"`{name}` is not an element of {sort}", hint)
+        if name not in known and known and sort in self.single:
+            hint = f"use one name for it: the trace also calls it `{next(iter(known))}`"
+            raise InvalidValue(f"`{name}` would be a second node of the single role {sort}", hint)
         return known.setdefault(name, len(known))
 
     def see(self, order: str, number: int) -> int:
@@ -142,6 +146,8 @@ class ValueReader:
                 return self._in_range(type_, _integer(raw, type_))
             case ty.Enum(name):
                 return self._enumerator(name, raw)
+            case ty.Set(ty.Entry() as entry):
+                return self._entries(entry, [] if raw == {} else _of(raw, list, type_))
             case ty.Set(item):
                 return frozenset([self.value(item, each) for each in _of(raw, list, type_)])
             case ty.Quorum(name):
@@ -252,6 +258,19 @@ class ValueReader:
             values[self.place_of(key, place)] = value
         return tuple(values)
 
+    def _entries(self, entry: ty.Entry, raw: list[Json]) -> Value:
+        """A sparse map, from objects with a `key` and a `value`."""
+        self._fields.setdefault(entry, entry.fields)
+        given = dict(self._record(entry, each) for each in raw)
+        if self.domains is None:
+            return frozenset()
+        if len(given) < len(raw):
+            raise InvalidValue(f"{_shown(raw)} has two values for one key")
+        if not entry.complete:
+            return frozenset(each for each in given.items() if each[1] != self.blank(entry.value))
+        keys = self.domains.values(entry.key, self.spec.span)
+        return frozenset((key, given[key] if key in given else self.blank(entry.value)) for key in keys)
+
     def blank(self, type_: ty.Type) -> Value:
         """The same as the function `blank`, with the domains of the trace."""
         if type_ not in self._blank:
@@ -277,6 +296,8 @@ def blank(domains: Domains, type_: ty.Type) -> Value:
             return 0
         case ty.Option():
             return None
+        case ty.Set(ty.Entry(key=key, value=item, complete=True)):
+            return frozenset((each, blank(domains, item)) for each in domains.values(key, domains.spec.span))
         case ty.Set():
             return frozenset()
         case ty.Seq():

@@ -8,6 +8,7 @@ from quorate.interpret.replay import text
 from quorate.language import ir
 from quorate.language.elaborate.system.rounds import NEXT_ROUND
 from quorate.language.round_ends import FAULTS_END
+from quorate.source import Span
 
 
 def fair_actions(spec: ir.Spec, property_: ir.Liveness) -> list[ir.ActionDecl]:
@@ -28,23 +29,36 @@ def assumptions(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequence[ir.
             verb = "relies" if len(names) == 1 else "rely"
             yield f"{listed(names)} {verb} on fairness, for each choice of the parameters: {fair}"
     handlers = [action for _, actions in holding for action in actions if action.kind == "on" and action.is_fair_alone]
-    kinds = listed(dict.fromkeys(str(action.message) for action in handlers), "or") if handlers else ""
-    if handlers and spec.network is not None and spec.network.fair:
-        yield from _of_fair_links(spec.network, handlers, kinds)
-    elif handlers and spec.network is not None and spec.network.kind == "set":
-        yield (
-            f"fair handlers assume more than the network promises: no {kinds} is lost, and each arrives again and "
-            "again, even if it is sent only once"
-        )
+    for network in spec.networks:
+        if own := [action for action in handlers if spec.network_of(action.message) is network]:
+            yield from _of_handlers(network, own)
     if any(action.qualified == NEXT_ROUND for _, actions in holding for action in actions):
         yield "a round that can end again and again does end"
     if any(action.qualified == FAULTS_END for _, actions in holding for action in actions):
         yield "only finitely many faults happen while the messages of one round are delivered"
     for_one_node = {action.qualified for action in spec.actions if action.kind == "lose" and action.role is not None}
     for property_, _ in holding:
-        parts = [f"`{' '.join(text(formula.span).split())}`" for formula in property_.assumed]
+        parts = [_quoted(formula.span) for formula in (*property_.assumed, *property_.assumed_of_steps)]
         if parts := [*parts, *(f"no {name}" for name in property_.excluded if name not in for_one_node)]:
             yield f"{property_.name} assumes, from some point on: {listed(parts)}"
+        if property_.recurring:
+            yield f"{property_.name} assumes {listed(_quoted(each.span) for each in property_.recurring)}"
+
+
+def _quoted(span: Span) -> str:
+    return f"`{' '.join(text(span).split())}`"
+
+
+def _of_handlers(network: ir.Network, handlers: Sequence[ir.ActionDecl]) -> Iterator[str]:
+    """What these fair handlers assume about their network."""
+    kinds = listed(dict.fromkeys(str(action.message) for action in handlers), "or")
+    if network.fair:
+        yield from _of_fair_links(network, handlers, kinds)
+    elif network.kind == "set":
+        yield (
+            f"fair handlers assume more than the network promises: no {kinds} is lost, and each arrives again and "
+            "again, even if it is sent only once"
+        )
 
 
 def _of_fair_links(network: ir.Network, handlers: Sequence[ir.ActionDecl], kinds: str) -> Iterator[str]:
@@ -60,7 +74,7 @@ def _of_fair_links(network: ir.Network, handlers: Sequence[ir.ActionDecl], kinds
 
 def _group(action: ir.ActionDecl) -> str:
     if action.fairness is not None and action.fairness.choice is not None:
-        return f"`{' '.join(text(action.fairness.span).split())}`"
+        return _quoted(action.fairness.span)
     names = ", ".join(binder.name for binder in action.parameters)
     return f"{action.qualified}({names})" if names else action.qualified
 

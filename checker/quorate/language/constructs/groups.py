@@ -17,6 +17,7 @@ TYPES = (
     | named((ir.Sort, ir.Order, ir.Quorum, ir.Enum, ir.Record), "name")
     | named((ir.Option, ir.Set), "item")
     | named(ir.Map, "key value")
+    | named(ir.Entry, "name key value complete")
     | named(ir.Seq, "index item")
 )
 
@@ -38,6 +39,7 @@ treat all elements of a sort alike."""
 
 PARTIAL = (
     named((ir.Unwrap, ir.Next, ir.Previous, ir.Subsets), "operand")
+    | named(ir.Unwrap, ignored="assertion")
     | named(ir.At, "operand key")
     | named(ir.WithAt, "operand key value")
     | named(ir.SeqLiteral, "items")
@@ -50,7 +52,7 @@ PARTIAL = (
 """Like `TOTAL`, but undefined for some operands. Only `Next` and those that make a sequence can disable a step."""
 
 CONTROL = (
-    named(ir.Binder, "name uid type domain")
+    named(ir.Binder, "name uid type domain sparse")
     | named(ir.Local, "name uid")
     | named(ir.Read, "name")
     | named(ir.Old, "operand")
@@ -69,7 +71,10 @@ CONTROL = (
 )
 """Expressions that bind or read names, or decide which of their operands are evaluated."""
 
-EXPRESSIONS = TYPES | TOTAL | PARTIAL | CONTROL
+CHOOSE = named(ir.First, "operand")
+"""Like `PARTIAL`, but it uses the order of elements, also of those of a sort (`first_elements.ordered_sorts`)."""
+
+EXPRESSIONS = TYPES | TOTAL | PARTIAL | CHOOSE | CONTROL
 
 STATEMENTS = (
     named(ir.Require, "condition")
@@ -87,7 +92,7 @@ DECLARATIONS = (
     named(ir.Spec, "sorts orders quorums enums records roles constants variables initially")
     | named(ir.Spec, "actions procedures definitions properties", ignored="source bases instances")
     | named(ir.Spec, ignored="liveness refinements proofs step_proofs rankings folded")
-    | named(ir.SortDecl)
+    | named(ir.SortDecl, "single")
     | named(ir.OrderDecl, "from_zero")
     | named(ir.QuorumDecl, "of meets")
     | named(ir.EnumDecl, "values")
@@ -100,7 +105,7 @@ DECLARATIONS = (
     | named(ir.DefinitionDecl, "parameters type body")
     | named(ir.Property, "clauses asserted", kind="invariant lemma step reachable terminal assume", ignored="explicit")
     | named(ir.InstanceDecl, "sizes quorums constants limits constraints")
-    | named(ir.InstanceDecl, ignored="expected only implied_deadlock allow_deadlock engine")
+    | named(ir.InstanceDecl, ignored="expected only implied_deadlock allow_deadlock engine view")
     | named(ir.Majorities)
     | named(ir.OfSize, "size")
     | named(ir.Listed, "members")
@@ -112,10 +117,10 @@ CORE = EXPRESSIONS | STATEMENTS | DECLARATIONS
 """A spec without messages, faults and liveness."""
 
 SENT = (
-    named(ir.Spec, "messages network")
+    named(ir.Spec, "messages network other_networks")
     | named(ir.MessageDecl, "fields sender receiver")
     | named(ir.Message, "name")
-    | named(ir.Network, "lossy breaking abstract", kind="set", ignored="fair")
+    | named(ir.Network, "lossy breaking abstract messages", kind="set", ignored="fair")
     | named(ir.VariableDecl, "message", kind="sent")
     | named(ir.ActionDecl, "message", kind="on lose")
     | named(ir.SentMatch, "messages fields")
@@ -150,12 +155,13 @@ DISKS = named(ir.VariableDecl, "copy_of", kind="synced queued") | named(ir.Actio
 
 LIVENESS = (
     named(ir.Spec, "liveness")
-    | named(ir.Liveness, "clauses assumed excluded")
-    | named(ir.LeadsTo, "binders premise goal initially taken", form="eventually, eventually always, always")
-    | named(ir.StepMatch, "action where")
+    | named(ir.Liveness, "clauses assumed excluded assumed_of_steps recurring")
+    | named(ir.Recurrence, "binders goal taken")
+    | named(ir.LeadsTo, "binders premise goal initially taken trigger", form="eventually, eventually always, always")
+    | named(ir.StepMatch, "action where condition")
     | named(ir.ActionDecl, "fairness")
-    | named(ir.Fairness, "where choice also_weak", strength="weak strong")
-    | named(ir.FairChoice, "actions parameters")
+    | named(ir.Fairness, "where choice also_weak outcome more of_recurrence", strength="weak strong")
+    | named(ir.FairChoice, "actions parameters number")
     | named(ir.Network, "fair")
     | named(ir.VariableDecl, kind="observer")
 )

@@ -15,6 +15,7 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.name_resolution import fields_of
 from quorate.language.elaborate.properties import DEADLOCK
 from quorate.language.elaborate.type_trees import constant_integer
+from quorate.language.elaborate.views import view
 from quorate.language.element_names import position, prefixes
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
@@ -54,6 +55,7 @@ class _Lines:
     allow_deadlock: bool = False
     engine: ir.EngineName | None = None
     constraints: list[ir.Expr] = field(default_factory=list)
+    view: ir.View | None = None
     places: dict[str, Span] = field(default_factory=dict)
 
 
@@ -84,6 +86,7 @@ class _Instance:
             lines.engine,
             tuple(lines.constraints),
             (lines.only or []).count(DEADLOCK) == lines.unnamed > 0,
+            lines.view,
         )
 
     def _line(self, line: s.InstanceLine) -> None:
@@ -130,6 +133,9 @@ class _Instance:
                 lines.engine = self._engine(name)
             case s.ConstraintLine(_, condition):
                 lines.constraints.append(self._constraint(condition))
+            case s.ViewLine() | s.ViewWithoutLine():
+                self._once(s.Word(line.span, "view"), "is written")
+                lines.view = view(line, self.expressions)
             case _:
                 assert_never(line)
 
@@ -167,6 +173,9 @@ class _Instance:
                 if not isinstance(value, s.Number) or value.value == 0:
                     message = f"the size of `{name.text}` must be a number greater than 0"
                     self.report.error("Q0212", message, value.span, f"write, for example, `{name.text} = 3`")
+                if symbol.single and value.value != 1:
+                    message = f"`{name.text}` is a single role, so it cannot have {value.value} nodes"
+                    self.report.error("Q0440", message, value.span, "delete this line")
                 self.lines.sizes[name.text] = value.value
             case TypeName(t.Quorum(family)):
                 self._quorum(name)
@@ -278,6 +287,8 @@ class _Instance:
                     self.expressions.arity(name, [n for n, _ in fields], len(arguments), span)
                 parts = tuple(self._value(a, wanted) for a, (_, wanted) in zip(arguments, fields, strict=True))
                 return ir.Construct(type=type_, span=span, fields=parts)
+            case s.Name(_, text), t.Sort(sort) if text == sort:  # the node of a single role
+                pass
             case s.MapImage(), t.Map():
                 pass
             case _, t.Map() | t.Seq() | t.Quorum() | t.Sort() | t.Order():

@@ -26,6 +26,7 @@ from quorate.language.elaborate.context import (
     TypeName,
 )
 from quorate.language.elaborate.declarations import Declarations
+from quorate.language.elaborate.every_step import with_updates
 from quorate.language.elaborate.formulas import name_resolution
 from quorate.language.elaborate.formulas.binders import self_binder
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS
@@ -40,7 +41,7 @@ from quorate.language.elaborate.statements import Bodies, BodyKind
 from quorate.language.elaborate.steps import Steps
 from quorate.language.elaborate.system.disks import Disks
 from quorate.language.elaborate.system.initial_states import InitialStates, has_any, matches
-from quorate.language.elaborate.system.messages import only_in_properties
+from quorate.language.elaborate.system.messages import report_misplaced_peeks
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.node_faults import is_sound
 from quorate.language.elaborate.system.old_connections import OldConnections
@@ -50,6 +51,7 @@ from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.type_trees import storable, type_of
 from quorate.language.ir import build
 from quorate.language.name_uses import NameUses
+from quorate.language.peeks import with_sent_for_flying
 from quorate.language.refinement.elaboration import Refinements
 from quorate.language.syntax import tree as s
 from quorate.source import Diagnostic, Fix, SpecError
@@ -154,6 +156,7 @@ class _Elaborator:
         # last, because these steps change the links that any formula uses, also a constraint
         generated = (*Networking(self.symbols).losses(), *Rounds(self.symbols).steps(), *self.partitions.steps())
         self.actions = self.liveness.resolve((*self.steps.actions, *generated))
+        self.actions = tuple(with_updates(self.symbols, action, self.steps.after_any) for action in self.actions)
         diagnostics = _once_each(
             sorted(dict.fromkeys(self.report.diagnostics), key=lambda diagnostic: diagnostic.order)
         )
@@ -161,7 +164,10 @@ class _Elaborator:
         if diagnostics or self.symbols.broken or self.report.abandoned or head is None:
             return None, diagnostics
         spec = self.refinements.completed(self._spec(head.name, instances))
-        only_in_properties(self.symbols, spec)
+        if self.symbols.reads_transit:
+            report_misplaced_peeks(self.symbols, spec)
+            spec = with_sent_for_flying(spec) if spec.has_abstract_network else spec
+        assertions.never_disable(self.symbols, spec)
         return None if self.report.diagnostics else spec, tuple(self.report.diagnostics)
 
     def _spec(self, name: s.Word, instances: tuple[ir.InstanceDecl, ...]) -> ir.Spec:
@@ -180,11 +186,12 @@ class _Elaborator:
             records=tuple(symbols.records.values()),
             messages=tuple(symbols.messages.values()),
             network=symbols.network,
+            other_networks=symbols.other_networks,
             roles=tuple(ir.RoleDecl(r.name, r.item.name.span, r.type) for r in symbols.roles.values()),
             constants=tuple(self.declarations.constants),
             variables=(
                 *(variable.decl for variable in self.variables),
-                *(assertions.variable(tree) for item in self.file.items for tree in assertions.within(item)),
+                *(assertions.variable(word) for item in self.file.items for word, _ in assertions.within(item)),
                 *Disks(symbols).variables(variable.decl for variable in self.variables),
                 *network,
                 *rounds.variables(),

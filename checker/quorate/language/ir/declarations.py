@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import field
+from dataclasses import field, replace
 from typing import Literal, TypeAlias, get_args
 
 from quorate.language.ir.expressions import Binder, Expr, Type
@@ -19,7 +19,9 @@ class Declared:
 
 @frozen
 class SortDecl(Declared):
-    pass
+    """The declaration of a sort. That of a `single` role has one element, which is a `Const`."""
+
+    single: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
 
 
 @frozen
@@ -79,7 +81,7 @@ class MessageDecl(Declared):
 
 @frozen
 class Network:
-    """The properties of the network.
+    """The properties of a network. It carries the kinds in `messages`, or if there are none, all other kinds.
 
     * `kind` is `set`: a message can be received at any time, any number of times, or never. `bag`: each message is
       received at most once, in any order. `fifo`: messages from one node to another are received in order. `round`: the
@@ -98,6 +100,7 @@ class Network:
     synchronous: bool = False
     abstract: bool = field(compare=False, default=False)
     fair: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
+    messages: tuple[str, ...] = field(repr=False, default=())
 
 
 @frozen
@@ -155,10 +158,12 @@ class FairChoice:
     """Several actions, by qualified name, whose steps count as one for fairness: any of them is enough.
 
     They do so for each value of some parameters. `parameters` has their positions in the action that has this value.
+    `number` distinguishes choices between the same actions.
     """
 
     actions: tuple[str, ...]
     parameters: tuple[int, ...]
+    number: int = field(repr=False, default=0)  # not part of the identity of a search on disk
 
 
 @frozen
@@ -173,6 +178,9 @@ class Fairness:
     the state before the step; it may be undefined if the guards are false.
 
     `also_weak`: in addition, the action is weakly fair without `where`, because a synchronous round waits for it.
+
+    `more` has further conditions on the action, each of a choice. In a choice, only the steps that satisfy `outcome`
+    count, which is a formula with `Old`. `of_recurrence` marks the actions that `language.recurrences` adds.
     """
 
     strength: Literal["weak", "strong"]
@@ -180,6 +188,9 @@ class Fairness:
     span: Span = field(compare=False, repr=False)
     choice: FairChoice | None = None
     also_weak: bool = field(repr=False, default=False)  # not part of the identity of a search on disk
+    outcome: Expr | None = field(repr=False, default=None)
+    more: tuple[Fairness, ...] = field(repr=False, default=())
+    of_recurrence: bool = field(repr=False, default=False)
 
 
 @frozen
@@ -230,6 +241,11 @@ class ActionDecl(Declared):
     def prevents_deadlock(self) -> bool:
         """Whether a state in which the step is enabled is not a deadlock. Faults may never happen, so they do not."""
         return self.kind in ("action", "timeout", "on", "heal")
+
+    @property
+    def fairness_conditions(self) -> tuple[Fairness, ...]:
+        """Its `fairness` as single conditions."""
+        return () if self.fairness is None else (replace(self.fairness, more=()), *self.fairness.more)
 
     @property
     def is_fair_alone(self) -> bool:
@@ -291,10 +307,17 @@ class Property(Declared):
 
 @frozen
 class StepMatch:
-    """The steps of an action that change the state, and whose parameters satisfy `where`, which reads no state."""
+    """The steps of an action that change the state, and whose parameters satisfy `where`, which reads no state.
 
-    action: str
+    If `action` is None, these are steps of all actions. They also satisfy `condition`, a formula with `Old`.
+    """
+
+    action: str | None
     where: Expr
+    condition: Expr | None = None
+
+    def is_of(self, action: ActionDecl) -> bool:
+        return self.action in (None, action.qualified)
 
 
 @frozen
@@ -305,8 +328,10 @@ class LeadsTo:
     `true`. The domains of the binders do not depend on the state.
 
     In the `form` `eventually always`, the goal is true forever from some point on. In the form `always`, it is true in
-    each state of each run, fair or not. A step in `taken` counts as reaching the goal. The clause says nothing about
-    runs in whose first state `initially` is false.
+    each state of each run, fair or not. A step in `taken` counts as reaching the goal, and in these two forms as
+    missing it. The clause says nothing about runs in whose first state `initially` is false.
+
+    With a `trigger`, the premise is true only directly after such a step.
     """
 
     binders: tuple[Binder, ...]
@@ -316,6 +341,20 @@ class LeadsTo:
     form: Literal["eventually", "eventually always", "always"] = "eventually"
     initially: Expr | None = None
     taken: tuple[StepMatch, ...] = ()
+    trigger: tuple[StepMatch, ...] = ()
+
+
+@frozen
+class Recurrence:
+    """For each choice of the binders: infinitely often, `goal` is true or a step in `taken` happens.
+
+    The domains of the binders do not depend on the state. With such steps, neither does the goal.
+    """
+
+    binders: tuple[Binder, ...]
+    goal: Expr
+    taken: tuple[StepMatch, ...]
+    span: Span = field(compare=False, repr=False)
 
 
 @frozen
@@ -324,11 +363,16 @@ class Liveness(Declared):
 
     A run satisfies them if from some point on, all formulas in `assumed` are true, and no action in `excluded` is taken
     (by qualified name). A premise can be true before that point. No formula reads ghost state.
+
+    From that point on, the formulas in `assumed_of_steps`, which have `Old`, are true of each step that changes the
+    state. The run also satisfies all of `recurring`.
     """
 
     clauses: tuple[LeadsTo, ...]
     assumed: tuple[Expr, ...] = ()
     excluded: tuple[str, ...] = ()
+    assumed_of_steps: tuple[Expr, ...] = ()
+    recurring: tuple[Recurrence, ...] = ()
 
     @property
     def kind(self) -> Literal["liveness"]:
@@ -495,6 +539,15 @@ EngineChoice: TypeAlias = Literal[EngineName, "bmc"]
 
 
 @frozen
+class View:
+    """A search may count two states as one if they differ only in `hidden` variables, and have the same `values`."""
+
+    hidden: tuple[str, ...]
+    values: tuple[Expr, ...]
+    span: Span = field(compare=False, repr=False)
+
+
+@frozen
 class InstanceDecl(Declared):
     """Sizes of sorts and orders, quorum families, values of constants, limits and expectations.
 
@@ -514,6 +567,12 @@ class InstanceDecl(Declared):
     engine: EngineName | None = field(repr=False, default=None)  # not part of the identity of a search on disk
     constraints: tuple[Expr, ...] = ()
     implied_deadlock: bool = field(repr=False, default=False)  # `only` has it because of `check without lemmas` alone
+    view: View | None = field(repr=False, default=None)  # it changes no run; only `explore.check` applies it
+
+    @property
+    def formulas(self) -> tuple[Expr, ...]:
+        """The expressions of the instance that read the state."""
+        return (*self.constraints, *(self.view.values if self.view else ()))
 
     @property
     def names_deadlock(self) -> bool:
@@ -602,6 +661,30 @@ class Spec(Declared):
     refinements: tuple[Refinement, ...] = field(default=(), repr=False)
     initially: tuple[Expr, ...] = field(default=(), repr=False)
     folded: tuple[str, ...] = field(default=(), repr=False)  # definitions whose bodies a `Proof` must ask for
+    other_networks: tuple[Network, ...] = field(default=(), repr=False)  # for some kinds; `network` is the default
+
+    @property
+    def networks(self) -> tuple[Network, ...]:
+        return () if self.network is None else (self.network, *self.other_networks)
+
+    def network_of(self, kind: str | None) -> Network:
+        """The network that carries a kind of messages."""
+        assert self.network is not None and kind is not None
+        return next((each for each in self.other_networks if kind in each.messages), self.network)
+
+    @property
+    def has_transit(self) -> bool:
+        """Whether some network has messages in transit, and not only the set of all sent ones."""
+        return any(network.kind != "set" for network in self.networks)
+
+    @property
+    def has_abstract_network(self) -> bool:
+        return any(network.abstract for network in self.networks)
+
+    @property
+    def fixed_sizes(self) -> dict[str, int]:
+        """The sizes that all instances have: one node for each single role."""
+        return {sort.name: 1 for sort in self.sorts if sort.single}
 
     @property
     def claims(self) -> tuple[Property | Liveness, ...]:

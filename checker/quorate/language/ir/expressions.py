@@ -66,6 +66,23 @@ class Record:
 
 
 @frozen
+class Entry(Record):
+    """A key with its value: a record without a declaration. A set of entries is a map (`language.sparse_maps`).
+
+    The set has no entries with the default value, unless it is `complete`: then it has one for each key.
+    """
+
+    name: str = "map entry"
+    key: Type = field(kw_only=True)
+    value: Type = field(kw_only=True)
+    complete: bool = field(kw_only=True)
+
+    @property
+    def fields(self) -> tuple[tuple[str, Type], ...]:
+        return ("key", self.key), ("value", self.value)
+
+
+@frozen
 class Message:
     """A message of one kind: its declared fields, then `from` and `to` where the kind has them."""
 
@@ -137,6 +154,7 @@ class Binder:
     """A name bound by a parameter, quantifier, comprehension, let or pick; `uid` is unique in the spec.
 
     `domain` is a set, a quorum, or None for all values of `type`. It may use earlier binders.
+    `sparse`: the name is the key of a map, and the keys with the default value can be skipped.
     """
 
     name: str
@@ -144,6 +162,7 @@ class Binder:
     type: Type
     domain: Expr | None
     span: Span = field(compare=False, repr=False)
+    sparse: bool = field(default=False, compare=False, repr=False)
 
 
 @frozen
@@ -175,7 +194,7 @@ class Read(Node):
 
 @frozen
 class Old(Node):
-    """The operand in the state before the step. Occurs only in `step` properties and `after` blocks."""
+    """The operand in the state before the step. Occurs in `step` properties, `after` blocks, and for liveness."""
 
     operand: Expr
 
@@ -189,9 +208,18 @@ class Lift(Node):
 
 @frozen
 class Unwrap(Node):
-    """The value in an option. Partial: undefined for none."""
+    """The value in an option. Partial: undefined for none.
+
+    If it stands for an `assert`, then `assertion` has the name or the text by which reports refer to that.
+    """
 
     operand: Expr
+    assertion: str = field(default="", repr=False)  # not part of the identity of a search on disk
+
+
+def is_assertion(expr: Expr) -> bool:
+    """Whether the expression stands for an `assert`: it is true, or undefined if the assertion fails."""
+    return isinstance(expr, Unwrap) and bool(expr.assertion)
 
 
 @frozen
@@ -341,6 +369,13 @@ class Extreme(Node):
 
 
 @frozen
+class First(Node):
+    """The first element of a set in the order of `first_elements`: `choose`. Partial: the set is not empty."""
+
+    operand: Expr
+
+
+@frozen
 class Next(Node):
     """The next element of an order. After the last element, the step is disabled, and counted in an instance.
 
@@ -410,7 +445,10 @@ class Suffix(Node):
 
 @frozen
 class Concat(Node):
-    """The items of one sequence, then those of another. After the last position, it behaves like `Append`."""
+    """The items of one sequence, then those of another. After the last position, it behaves like `Append`.
+
+    The positions of `right` can be another range, so `[] + s` converts a sequence.
+    """
 
     left: Expr
     right: Expr
@@ -592,6 +630,6 @@ Expr: TypeAlias = (
     Const | NoneValue | Local | Read | Old | Lift | Unwrap | FieldOf | Construct | WithField | At | WithAt | Call
     | Not | And | Or | Binary | If | Quantified | SetOf | MapOf | SetLiteral | SeqLiteral | Extreme | Next | Previous
     | Size | SizeOf | Length | Append | Prefix | Suffix | Concat | SentMatch
-    | Divide | Interval | Subsets | Fold | Closure | Recursive | Recur
+    | Divide | Interval | Subsets | Fold | Closure | Recursive | Recur | First
     | BagWith | BagWithAll | BagWithout | BagItems | InTransit | Heads | Enqueue | Dequeue | QueueLength | Empty
 )  # fmt: skip

@@ -296,7 +296,7 @@ class _Merging:
         known = self.items[position] if position is not None else None
         base = known if isinstance(known, s.RoleItem) else replace(role, members=())
         members = _merged(base.members, role.members, self.extension, self.problems)
-        whole = replace(base, members=cast(tuple[s.RoleDeclaration, ...], members))
+        whole = replace(base, single=base.single or role.single, members=cast(tuple[s.RoleDeclaration, ...], members))
         if position is None:
             self.items.append(whole)
             return
@@ -369,7 +369,7 @@ class _Merging:
             self.taken[wanted] = span
             self._warn_of_loss(new, [self.items[i] for i in positions], span)
             self.items[positions[0]] = self._standing_alone(new) if isinstance(new, s.RoleItem) else new
-            if isinstance(new, s.AfterItem | s.GuardItem):  # all blocks of the action, or all guards of the role
+            if isinstance(new, s.AfterItem | s.GuardItem | s.FairChoiceItem):  # these can occur several times
                 self.items = [item for i, item in enumerate(self.items) if i not in positions[1:]]
 
     def _standing_alone(self, role: s.RoleItem) -> s.RoleItem:
@@ -465,8 +465,8 @@ def key(item: AnyDeclaration) -> Key:
             return "property", name.text
         case s.PropertyItem(_, kind):
             return (kind,)
-        case s.NetworkItem():
-            return ("network",)
+        case s.NetworkItem(_, _, messages):
+            return ("network line", "network", "for", messages[0].text) if messages else ("network",)
         case s.FoldedItem(_, names):
             return "folded line", names[0].text
         case s.PrivateProofItem():

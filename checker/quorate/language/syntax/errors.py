@@ -31,11 +31,11 @@ _KEYWORDS = {
     "item": words(
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
         define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend
-        initially refinement explicit folded private"""
+        initially refinement explicit folded private single"""
     ),
     "member": words("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
     "statement": words("fair strongly require let pick send sync if elif else skip assert"),
-    "instance_line": words("check allow expect constraint engine"),
+    "instance_line": words("check allow expect constraint view engine"),
     "premise_line": words("from unfolding induction decreases while least by"),
 }
 _PLACES = {
@@ -296,7 +296,7 @@ def _reserved(failure: Failure) -> Diagnostic | None:
 
 # Tokens that may follow an expression, the most informative first.
 _CLOSING = (":", "then", "else", "|", "->", ")", "]", "}", "=", ":=", "_NL")
-_BINDERS = words("sum fold reach")  # names, unless a binding follows
+_BINDERS = words("sum fold reach choose")  # names, unless a binding follows
 _FIRST_WORDS = words("explicit folded private assert unfolding induction")  # names, unless they start the line
 # The syntax of each construct, by its first word.
 _SHAPES = {
@@ -321,6 +321,7 @@ _SHAPES = {
     "fault": "`fault stop`, or `fault stop where self in faulty`",
     "buffered": "`buffered log, last`, with durable fields of the role",
     "sync": "`sync`, or `sync log` for a buffered field",
+    "single": "`single role Db`, with its members on indented lines below",
     "role": "`role Acceptor`, with its members on indented lines below",
     "on": "`on Prepare(m)`, with statements on indented lines below",
     "action": "`action propose(b in Ballot, v in Value)`, with statements on indented lines below",
@@ -348,7 +349,7 @@ _SHAPES = {
     "private": "`private proof`, alone",
     "unfolding": "`unfolding lacks, misses`",
     "induction": "`induction on t`",
-    "assert": "`assert Name: condition` in an `after` block; the guard of a step is `require condition`",
+    "assert": "`assert condition` or `assert Name: condition`; the guard of a step is `require condition`",
     "instance": "`instance small`, with lines such as `Acceptor = 3` below",
     "require": "`require promised < m.ballot`",
     "let": "`let x = value`",
@@ -358,6 +359,7 @@ _SHAPES = {
     "initially": "`initially x <= y` or `initially send Token to first`; in `liveness`, `initially P: eventually Q`",
     "refinement": "`refinement Implements of abstract_file`, with lines such as `x = value` below",
     "constraint": "`constraint length(queue) <= 2`",
+    "view": "`view produced - consumed` or `view without count, Server.history`",
     "engine": "`engine native`",
     "check": "`check Agreement, Validity`",
     "allow": "`allow deadlock`",
@@ -368,6 +370,7 @@ _SHAPES = {
     "min": "`min x in S by x.key`",
     "sum": "`sum x in S: value`",
     "fold": "`fold x in sequence from total = 0: total + x`",
+    "choose": "`choose x in S where condition`",
     "reach": "`reach x in {first} by neighbours[x]`",
     "sent": "`sent Promise(b, _) from a`",
     "{": "`{a, b}`, `{x in S | condition}` or `{value for x in S where condition}`",

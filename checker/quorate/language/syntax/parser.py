@@ -193,7 +193,7 @@ def _units(lines: Iterable[LogicalLine], start: str) -> list[Unit]:
 def _keyword(line: LogicalLine) -> str:
     """The keyword of the declaration in a line."""
     texts = [lexeme.text for lexeme in line.lexemes[:3]]
-    return next((text for text in texts if text not in ("replace", "explicit")), texts[0])
+    return next((text for text in texts if text not in ("replace", "explicit", "single")), texts[0])
 
 
 def _is_if(unit: Unit) -> bool:
@@ -378,7 +378,7 @@ class _Grammar:
                 if keyword not in choices:
                     field = before == "." or (before in ("(", ",") and following.text == ":")
                     keyword = keyword if leaf.text in _RESERVED and not field else "NAME"
-                elif "NAME" in choices and is_name(before, [each.leaf for each in symbols[position : position + 5]]):
+                elif "NAME" in choices and is_name(before, (symbols[i].leaf for i in range(position, len(symbols)))):
                     keyword = "NAME"
                 return Leaf(keyword, leaf.text, leaf.span)
             case "number":

@@ -13,6 +13,9 @@ from quorate.language.syntax import tree as s
 from quorate.language.syntax.inherited_proofs import private_from
 from quorate.source import Span
 
+ACTION_ANY = "action any"
+"""The name under which a place sees an action `any`, which decides what `after any` means."""
+
 
 @dataclass
 class VisibleNames:
@@ -46,7 +49,8 @@ def declared(items: Iterable[s.Tree]) -> Iterator[tuple[str, s.Word]]:
         match item:
             case s.ReplaceItem(_, new):
                 yield from declared([new])
-            case s.RoleItem(_, role, members):
+            case s.RoleItem(_, role, members, single):
+                yield from [(role.text, role)] if single else []
                 yield from ((f"{role.text}.{name}", word) for name, word in declared(members))
             case s.FaultItem(_, kind) if kind.text == "stop":
                 yield "stopped", kind
@@ -55,6 +59,8 @@ def declared(items: Iterable[s.Tree]) -> Iterator[tuple[str, s.Word]]:
                 yield from ((f"{message.text}.{each.name.text}", each.name) for each in fields)
                 if receiver is not None:
                     yield f"{message.text}.to", receiver
+            case s.ActionItem(_, "action" | "timeout", s.Word(_, "any") as name):
+                yield ACTION_ANY, name
             case s.EnumItem():
                 yield from ((word.text, word) for word in (item.name, *item.values))
             case (

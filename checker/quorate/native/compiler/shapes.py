@@ -257,6 +257,11 @@ def length_bits(shape: Sequence | List) -> int:
     return most.bit_length()
 
 
+def is_sparse_map(shape: Shape) -> bool:
+    """Whether the shape is that of a set of `ir.Entry`."""
+    return isinstance(shape, Collection) and isinstance(shape.item, Tuple) and shape.item.type.name == ty.Entry.name
+
+
 def is_dense(shape: Shape) -> bool:
     """Whether every code below `codes` represents a value."""
     match shape:
@@ -296,7 +301,8 @@ class Shapes:
             case ty.Record() | ty.Message():
                 fields, union = self.domains.fields(type_), ty.union(self.domains.spec, type_)
                 cases = ty.case_layouts(union) if union else ()
-                return Tuple(type_, tuple((name, self.of(item)) for name, item in fields), cases)
+                named = ty.Record(type_.name) if isinstance(type_, ty.Entry) else type_  # without its ranges
+                return Tuple(named, tuple((name, self.of(item)) for name, item in fields), cases)
             case ty.Map(key, value):
                 return Mapping(self.of(key), self.of(value))
             case ty.Set(item):

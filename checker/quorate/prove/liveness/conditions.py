@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from quorate.language import ir
 from quorate.language.endless import endless_orders
+from quorate.language.liveness import watched_steps
 from quorate.prove.liveness.claim import Claim
 from quorate.prove.liveness.finiteness import Finiteness
 from quorate.prove.liveness.orders import missing_maxima
@@ -18,19 +19,22 @@ def obstacle(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]
 
 
 def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Claim]) -> Iterator[str]:
-    claim, network = known.get(property_.name), plan.spec.network
+    claim = known.get(property_.name)
+    if property_.recurring:
+        yield "proofs do not support `assuming always eventually`; `quorate check` decides it for an instance"
+    for step in watched_steps(property_):
+        construct = "`old` in liveness" if step.action is None else "`taken`"
+        yield f"proofs do not support {construct}; `quorate check` decides it for an instance"
     for clause in property_.clauses:
-        if clause.taken:
-            yield "proofs do not support `taken`; `quorate check` decides it for an instance"
         if clause.initially is not None and (clause.premise is not None or clause.form == "always"):
             yield "proofs support `initially` only before `eventually`; `quorate check` decides it for an instance"
     if claim is None:
         yield "it has no `proof` with `decreases`; `--suggest` looks for a ranking"
         return
-    if network is not None and network.fair:
+    if any(network.fair for network in plan.spec.networks):
         # In the monotonic message set, a fair handler would also receive a message that was sent once and lost.
         yield "proofs of liveness do not support a `fair lossy` network; `quorate check` decides it for an instance"
-    if network is not None and (network.kind != "set" or network.abstract):
+    if plan.spec.has_transit or plan.spec.has_abstract_network:
         # A fair run of the declared network need not be a fair run of the monotonic message set.
         yield "proofs of liveness need `network lossy, duplicating, reordering`"
     finiteness = Finiteness(plan.spec, endless_orders(plan.spec))

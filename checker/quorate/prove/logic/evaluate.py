@@ -19,6 +19,7 @@ from quorate.language.ir import Binder, Expr
 from quorate.language.traverse import everything
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import Chosen, choice
+from quorate.prove.logic.first_element import first as first_element
 from quorate.prove.logic.symbols import Element, Sort, Stored, Vocabulary
 from quorate.prove.logic.terms import Rank, Term
 from quorate.prove.logic.values import (
@@ -81,6 +82,7 @@ class SymbolicEvaluator:
     def vocabulary(self) -> Vocabulary:
         orders: dict[Sort, bool] = {ty.Order(o.name): o.from_zero for o in self.spec.orders}
         enums: dict[Sort, int] = {ty.Enum(e.name): len(e.values) for e in self.spec.enums}
+        enums |= {ty.Sort(name): size for name, size in self.spec.fixed_sizes.items()}
         return Vocabulary(orders, enums, frozenset(map(ty.Order, self.stepped)), frozenset(self.constants))
 
     # --- truth
@@ -194,6 +196,8 @@ class SymbolicEvaluator:
                 raise repetition(expr)
             case ir.Extreme():
                 return self.extreme(expr, env)[0]
+            case ir.First():
+                return first_element(self.signature, expr.type, self.contains(expr.operand, env))
             case ir.Next():
                 operand = self.scalar(expr.operand, env)
                 return t.built_in("next", operand.sort, operand)
@@ -223,6 +227,8 @@ class SymbolicEvaluator:
                 return t.truth(bool(expr.value))
             case ty.Order() if expr.value == 0:
                 return t.built_in("zero", expr.type)
+            case ty.Sort(name) if name in self.spec.fixed_sizes:
+                return t.app(Element(0, expr.type), (), expr.type)
             case ty.Enum():
                 return t.app(Element(int(expr.value), expr.type), (), expr.type)
             case ty.Int() | ty.Range():
