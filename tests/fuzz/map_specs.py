@@ -78,6 +78,7 @@ class _Writer:
             f"{self.key()} not in keys({place})",
             f"{place} {self.one('==', '!=')} {self.map(0)}",
             f"(forall {k} in {self.some_keys()}: {place}[{k}] != {self.value()})",
+            f"({self.one('forall', 'exists')} {k} in {self.keys} where {place}[{k}] != {self.default}: rank[{k}] == 1)",
             f"(sum {k} in keys({place}): {term}) < 2",
             f"rank[{self.key()}] == 1",
         )

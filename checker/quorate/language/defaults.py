@@ -42,7 +42,7 @@ def default(type_: t.Type, uids: Iterator[int], span: Span) -> ir.Expr:
         case t.Seq():
             return ir.SeqLiteral((), type=type_, span=span)
         case t.Map(key, value):
-            binder = ir.Binder("key", next(uids), key, None, span, sparse=True)
+            binder = ir.Binder("key", next(uids), key, None, span)
             return ir.MapOf(binder, default(value, uids, span), type=type_, span=span)
         case _:
             return ir.Const(False if type_ == t.Bool() else 0, type=type_, span=span)

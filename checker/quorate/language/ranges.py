@@ -7,7 +7,7 @@ from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.defaults import has_default
+from quorate.language.defaults import default, has_default
 from quorate.language.ir import build
 from quorate.source import Span
 
@@ -37,8 +37,14 @@ def within(value: ir.Expr, type_: t.Type, spec: ir.Spec, uids: Iterator[int]) ->
             parts = ((ir.FieldOf(value, f, type=t.erased(of), span=span), of) for f, of in t.fields(spec, type_))
             return tuple(formula for part, of in parts for formula in within(part, of, spec, uids))
         case t.Map(key, item):
-            x = ir.Binder("x", next(uids), key, None, span, sparse=has_default(item, spec.orders))
-            return (build.quantified("forall", (x,), fits(build.at(value, build.use(x)), item)),)
+            x = bound(key)
+            entry = build.at(value, build.use(x))
+            if not t.component_types(key, spec) or not has_default(item, spec.orders):
+                return (build.quantified("forall", (x,), fits(entry, item)),)
+            # The map may be sparse. In this form, a search goes only through its entries.
+            stored = build.compare(entry, "!=", default(item, uids, span))
+            entries = ir.Quantified("forall", (x,), stored, fits(entry, item), type=t.Bool(), span=span)
+            return entries, *within(default(item, uids, span), item, spec, uids)
         case t.Set(item):
             x = bound(t.erased(item), value)
             return (build.quantified("forall", (x,), fits(build.use(x), item)),)

@@ -154,7 +154,7 @@ class Binder:
     """A name bound by a parameter, quantifier, comprehension, let or pick; `uid` is unique in the spec.
 
     `domain` is a set, a quorum, or None for all values of `type`. It may use earlier binders.
-    `sparse`: the name is the key of a map, and the keys with the default value can be skipped.
+    `sparse`: the name is the key of a map that has the default value at most keys. This affects only its storage.
     """
 
     name: str

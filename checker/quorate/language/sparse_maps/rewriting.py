@@ -17,7 +17,7 @@ from quorate.language.defaults import is_default
 from quorate.language.ir import build
 from quorate.language.ranges import within
 from quorate.language.sparse_maps.operations import Operations
-from quorate.language.traverse import free, freshened, subterms
+from quorate.language.traverse import free, freshened
 from quorate.source import Source, Span
 
 _T = TypeVar("_T")
@@ -28,6 +28,7 @@ class Rewriting:
 
     def __init__(self, spec: ir.Spec, stored: Mapping[t.Type, bool], uids: Iterator[int]) -> None:
         self._stored, self._uids = stored, uids
+        self._keys = {each.key for each in stored if isinstance(each, t.Map)}
         self.operations = Operations(uids)
         self._spec = replace(spec, records=self.of(spec.records))
 
@@ -68,33 +69,41 @@ class Rewriting:
                 "sum", (ir.Binder(domain=keys) as name, _), _, None, ir.Binary(right=ir.At(whole) as term)
             ) if keys is not None and self._keys_of(keys) == whole and self._is_lookup(term, name):
                 return operations.total(of(whole), of(expr.initial), span)
-            case ir.Quantified("forall", (ir.Binder(domain=None, sparse=True) as name,), None, body):
-                return self._in_range(name, body)
+            case ir.Quantified(_, (ir.Binder(domain=None) as name,)) if name.type in self._keys:
+                return self._quantified(expr, name)
             case ir.Binary("in", key, items) if source := self._keys_of(items):
                 return operations.has(of(source), of(key), span)
             case ir.Binary("==", ir.At(whole, key) as left, ir.At() as right) if (
                 left.span == right.span and key == right.key and self._is_sparse(whole.type)
             ):
-                return self._checked(left)
+                return self._checked(left, right)
             case _:
                 return None
 
-    def _in_range(self, key: ir.Binder, test: ir.Expr) -> ir.Expr | None:
-        """For a formula of `ranges.within` about a sparse map: its keys and their values are in their ranges."""
-        lookup = next((part for part in subterms(test) if self._is_lookup(part, key)), None)
-        if not isinstance(lookup, ir.At):
+    def _quantified(self, expr: ir.Quantified, key: ir.Binder) -> ir.Expr | None:
+        """A quantifier over a key type, if it has candidates."""
+        match expr:
+            case ir.Quantified("forall", _, None, ir.If(condition, _, ir.Const(True))):
+                candidates = self._not_false(condition, key)
+            case ir.Quantified("forall", _, None):
+                return None
+            case _:
+                candidates = self._not_false(expr.where or expr.body, key)
+        if not candidates:
             return None
-        key = replace(self.of(key), domain=self.operations.keys(self.of(lookup.operand), test.span))
-        tests = [*self._within(build.use(key), key.type), self.of(test)]
-        return freshened(build.quantified("forall", [key], build.all_of(tests)), self._uids)
+        key = replace(self.of(key), domain=freshened(_union(candidates), self._uids))
+        return replace(expr, binders=(key,), where=self.of(expr.where), body=self.of(expr.body))
 
-    def _checked(self, lookup: ir.At) -> ir.Expr:
-        """For the generated test `m[k] == m[k]`: true, or undefined if `k` is outside of the key type."""
-        type_, span = self.of(lookup.operand.type), lookup.span
+    def _checked(self, left: ir.At, right: ir.At) -> ir.Expr:
+        """The generated test `m[k] == m[k]`, which is undefined if `k` is outside of the key type."""
+        type_, span = self.of(left.operand.type), left.span
         assert isinstance(type_, t.Set) and isinstance(type_.item, t.Entry)
-        found, missing = self.of(lookup), build.unwrapped(ir.NoneValue(type=t.Option(type_.item), span=span))
-        inside = [build.compare(found, "==", found), *self._within(self.of(lookup.key), type_.item.key)]
-        return freshened(build.any_of([build.all_of(inside), build.compare(missing, "==", missing)]), self._uids)
+        same = build.compare(self.of(left), "==", self.of(right))
+        if not (inside := self._within(self.of(left.key), type_.item.key)):
+            return same
+        missing = build.unwrapped(ir.NoneValue(type=t.Option(type_.item), span=span))
+        undefined = build.compare(missing, "==", missing)
+        return freshened(ir.If(build.all_of(inside), same, undefined, type=t.Bool(), span=span), self._uids)
 
     def _within(self, key: ir.Expr, type_: t.Type) -> tuple[ir.Expr, ...]:
         return within(key, type_, self._spec, self._uids)

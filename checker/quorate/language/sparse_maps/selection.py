@@ -10,7 +10,7 @@ from quorate.language import types as t
 from quorate.language.analysis import Analysis
 from quorate.language.defaults import has_default
 from quorate.language.sparse_maps.rewriting import Rewriting
-from quorate.language.traverse import binders, bottom_up, everything, freshened, unused_uids
+from quorate.language.traverse import bottom_up, everything, freshened, unused_uids
 
 
 def with_sparse_maps(spec: ir.Spec) -> ir.Spec:
@@ -58,8 +58,7 @@ def _wanted(spec: ir.Spec) -> dict[t.Type, bool]:
     maps = {part for part in everything(spec) if type(part) is t.Map and isinstance(part.key, _COMPOUND)}
     if not maps:
         return {}
-    comprehensions = (part for part in everything(spec) if isinstance(part, ir.MapOf | ir.SetOf))
-    partial = {binder.type for each in comprehensions for binder in binders(each) if binder.sparse}
+    partial = {part.type for part in everything(spec) if isinstance(part, ir.Binder) and part.sparse}
     without_default = {t.erased(each) for each in maps if not has_default(each.value, spec.orders)}
 
     def is_complete(type_: t.Type) -> bool:

@@ -89,4 +89,6 @@ def _absent(ex: Expressions, type_: t.Map, span: Span) -> ir.Expr:
         message = f"a `{t.show(type_)}` has all its keys, because `{t.show(type_.value)}` has no default value"
         hint = f"declare the map as `{t.show(t.Map(type_.key, t.Option(type_.value)))}`"
         ex.report.error("Q0315", message, span, hint)
-    return default(type_.value, ex.symbols.uids, span)
+    return (
+        empty(ex, type_.value, span) if isinstance(type_.value, t.Map) else default(type_.value, ex.symbols.uids, span)
+    )
