@@ -31,17 +31,24 @@ ROOM = (8, 4, 3, 2, 2, 0, 0, 0, 0)
 """For each attempt to close a gap, how many such features a spec may get. With 0, it gets no further feature at all."""
 
 
+def required_gaps(accounts: Accounts, engine: Engine) -> list[Pair]:
+    """The gaps without those of recurrences, each of which compiles one more search. Only campaigns fill these."""
+    return [pair for pair in gaps(accounts, engine) if F.RECURRENCE not in pair]
+
+
 def aimed(accounts: Accounts, seed: int) -> Iterator[tuple[str, list[str]]]:
     """Specs and their checks, until each gap is closed or has had all its attempts. The caller keeps the accounts."""
     random = Random(f"aimed {seed}")
     for engine, viewed in (*((each, False) for each in CHECKS), (Engine.NATIVE, True)):
-        wanted = (pair for pair in gaps(accounts, engine) if (F.VIEW in pair) is viewed)
+        wanted = (pair for pair in required_gaps(accounts, engine) if (F.VIEW in pair) is viewed)
         for gap in sorted(wanted, key=lambda pair: bool(pair & LIVE)):
             for room in (room for room in ROOM if room <= _most(engine, gap)):
                 if accounts.decided[engine][gap]:
                     break
-                features = _around(gap, engine, gaps(accounts, engine), room, random)
-                helped = (each for each in CHECKS if each is engine or _helps(features, gaps(accounts, each), each))
+                features = _around(gap, engine, required_gaps(accounts, engine), room, random)
+                helped = (
+                    each for each in CHECKS if each is engine or _helps(features, required_gaps(accounts, each), each)
+                )
                 yield text_with(features, random), [check_of(each, features) for each in helped]
 
 

@@ -57,7 +57,7 @@ from tests.fuzz.network_specs import networks_text
 from tests.fuzz.partial_specs import arguments_text, extremes_text
 from tests.fuzz.protocol_specs import bounded_text, protocol_text
 from tests.fuzz.refusals import tables
-from tests.fuzz.step_formula_specs import step_formulas_text
+from tests.fuzz.step_formula_specs import paired_text, step_formulas_text
 from tests.fuzz.step_specs import rearranged
 from tests.fuzz.temporal_specs import temporal_text
 from tests.fuzz.value_specs import values_text
@@ -229,6 +229,7 @@ KINDS = {
     "late-liveness": (rearranged(liveness_text), LIVENESS),
     "networks": (networks_text, {networks.longer_forms_agree: 1, **MUTATED}),
     "mutated": (mutated_text, MUTATED),
+    "recurrence-pairs": (paired_text, {liveness.fair_runs_agree: 1}),
     "recurrences": (step_formulas_text, {**TEMPORAL, hunted_liveness.hunted_runs_are_fair: 8}),
     "hunted": (hunted_liveness.hunted_text, {hunted_liveness.hunted_runs_are_fair: 1}),
 }

@@ -4,11 +4,18 @@ from __future__ import annotations
 
 from random import Random
 
+from tests.fuzz.combined_specs import text_with
+from tests.fuzz.features import Feature
 from tests.fuzz.temporal_specs import TemporalWriter
 
 
 def step_formulas_text(seed: int, number: int) -> str:
     return _Writer(Random(f"step formulas {seed} {number}")).with_liveness(properties=3, nodes=("1", "2"))
+
+
+def paired_text(seed: int, number: int) -> str:
+    """A protocol with a recurrence, and with each other feature in turn."""
+    return text_with({Feature.RECURRENCE, [*Feature][number % len(Feature)]}, Random(f"paired {seed} {number}"))
 
 
 class _Writer(TemporalWriter):

@@ -13,14 +13,14 @@ from quorate.engines import has_compiler
 from quorate.source import SpecError
 
 from tests.fuzz.accounts import Engine, Excused, Pair, Skipped, named
-from tests.fuzz.aiming import CHECKS, aimed, check_of
+from tests.fuzz.aiming import CHECKS, aimed, check_of, required_gaps
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.case import Case
 from tests.fuzz.combined_specs import NETWORKS, text_with
 from tests.fuzz.features import Feature as F
 from tests.fuzz.features import of_claims
 from tests.fuzz.mutated_specs import mutated_text, originals
-from tests.fuzz.refusals import ENGINES, LANGUAGE, UNUSED, gaps, is_allowed, reasons
+from tests.fuzz.refusals import ENGINES, LANGUAGE, UNUSED, is_allowed, reasons
 from tests.fuzz.solvers import solving_here
 
 needs_compiler = pytest.mark.skipif(not has_compiler(), reason="no C compiler")
@@ -44,7 +44,7 @@ def test_each_engine_decides_each_pair(seed: int) -> None:
     for spec, checks in aimed(campaign.accounts, seed):
         found = campaign.compare_text(spec, checks)
         assert found is None, f"{found[0].said}\nin:\n{spec}"
-    missing = [f"{engine}: {named(pair)}" for engine in Engine for pair in gaps(campaign.accounts, engine)]
+    missing = [f"{engine}: {named(pair)}" for engine in Engine for pair in required_gaps(campaign.accounts, engine)]
     assert not missing, "\n".join(["never decided:", *missing, *campaign.accounts.omissions()])
     decided = campaign.accounts.decided
     assert [(each, named(pair)) for each in Engine for pair in decided[each] if not is_allowed(pair, each)] == []
@@ -56,7 +56,7 @@ def test_the_language_refuses_the_listed_pairs(pair: Pair) -> None:
         Case(text(*pair))
 
 
-REFUSED = [(engine, pair) for engine in CHECKS for pair in ENGINES[engine] if F.VIEW not in pair]
+REFUSED = [(engine, pair) for engine in CHECKS for pair in ENGINES[engine] if not pair & {F.VIEW, F.RECURRENCE}]
 
 
 @pytest.mark.slow
