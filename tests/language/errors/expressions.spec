@@ -246,7 +246,7 @@ invariant Places
 invariant Earlier
     old(count) == count
 #   ^^^^^^^^^^ Q0407: `old` is not allowed here
-#   help: use `old(…)` only in `step` properties and `after` blocks; for a definition `d`, write `old(d)` there
+#   help: use `old(…)` in `step`, `after` and liveness formulas; for a definition `d`, write `old(d)` there
 
 step Earlier2
     old(old(count)) == old(count) and old(chosen2(count))

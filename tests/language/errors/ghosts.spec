@@ -162,4 +162,4 @@ assume
 invariant Fine
     forall n in Node: has_had(n) => n.history == {} and old(had) == {}
 #                                                       ^^^^^^^^ Q0407: `old` is not allowed here
-#   help: use `old(…)` only in `step` properties and `after` blocks; for a definition `d`, write `old(d)` there
+#   help: use `old(…)` in `step`, `after` and liveness formulas; for a definition `d`, write `old(d)` there

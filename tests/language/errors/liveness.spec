@@ -87,7 +87,7 @@ liveness Served
 #   ^ Q0201: unknown name `n`
     initially old(turn) == zero: eventually true
 #             ^^^^^^^^^ Q0407: `old` is not allowed here
-#   help: use `old(…)` only in `step` properties and `after` blocks; for a definition `d`, write `old(d)` there
+#   help: use `old(…)` in `step`, `after` and liveness formulas; for a definition `d`, write `old(d)` there
     turn == zero leads to taken == zero
 #                         ^^^^^ Q0404: a liveness property and its proof cannot depend on ghost state
 #   help: use a `state` variable, or a field of a role; only lemmas can read ghost state

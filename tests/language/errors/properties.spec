@@ -23,7 +23,7 @@ assume
 assume Positive
     N > 0 and old(N) == N
 #             ^^^^^^ Q0407: `old` is not allowed here
-#   help: use `old(…)` only in `step` properties and `after` blocks; for a definition `d`, write `old(d)` there
+#   help: use `old(…)` in `step`, `after` and liveness formulas; for a definition `d`, write `old(d)` there
 
 invariant Safe
     1

@@ -250,7 +250,7 @@ def _updated(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> 
 
 def _old(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     if not scope.old:
-        hint = "use `old(…)` only in `step` properties and `after` blocks; for a definition `d`, write `old(d)` there"
+        hint = "use `old(…)` in `step`, `after` and liveness formulas; for a definition `d`, write `old(d)` there"
         ex.report.error("Q0407", "`old` is not allowed here", use.span, hint)
     if scope.inside_old:
         ex.report.error("Q0407", "`old` cannot be nested", use.span, "delete the inner `old`")
