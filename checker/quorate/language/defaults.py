@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -20,8 +21,10 @@ def has_default(type_: t.Type, orders: Iterable[ir.OrderDecl]) -> bool:
             return any(order.name == name and order.from_zero for order in orders)
         case t.Map(_, value):
             return has_default(value, orders)
-        case _:
+        case t.Sort() | t.Quorum() | t.Enum() | t.Record() | t.Message() | t.Bag() | t.Queue():
             return False
+        case _:
+            assert_never(type_)
 
 
 def _is_negative(bound: ir.Expr) -> bool:
@@ -34,7 +37,8 @@ def _is_negative(bound: ir.Expr) -> bool:
 
 def default(type_: t.Type, uids: Iterator[int], span: Span) -> ir.Expr:
     """`false`, 0, `zero`, `none` or an empty collection, for a type that has a default."""
-    match type_ := t.erased(type_):
+    type_ = t.erased(type_)
+    match type_:
         case t.Option():
             return ir.NoneValue(type=type_, span=span)
         case t.Set():
@@ -44,8 +48,12 @@ def default(type_: t.Type, uids: Iterator[int], span: Span) -> ir.Expr:
         case t.Map(key, value):
             binder = ir.Binder("key", next(uids), key, None, span)
             return ir.MapOf(binder, default(value, uids, span), type=type_, span=span)
-        case _:
+        case t.Bool() | t.Int() | t.Range() | t.Order():
             return ir.Const(False if type_ == t.Bool() else 0, type=type_, span=span)
+        case t.Sort() | t.Quorum() | t.Enum() | t.Record() | t.Message() | t.Bag() | t.Queue():
+            raise TypeError(f"{t.show(type_)} has no default")
+        case _:
+            assert_never(type_)
 
 
 def is_default(expr: ir.Expr) -> bool:

@@ -42,7 +42,7 @@ class Rewriting:
         if isinstance(part, t.Map) and self._is_stored(part):
             entry = t.Entry(key=self.of(part.key), value=self.of(part.value), complete=not self._is_sparse(part))
             return t.Set(entry)
-        if isinstance(part, Span | Source | type) or not is_dataclass(part):
+        if not is_dataclass(part) or isinstance(part, Span | Source | type):
             return part
         special = self._expression(cast(ir.Expr, part)) if isinstance(part, ir.Node) else None
         return special or replace(part, **{f.name: self._of(getattr(part, f.name)) for f in fields(part)})

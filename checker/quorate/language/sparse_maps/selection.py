@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -96,5 +97,9 @@ def _as_written(type_: t.Type) -> t.Type:
             return t.Map(_as_written(key), _as_written(value))
         case t.Option(item) | t.Set(item) | t.Seq(_, item):
             return replace(type_, item=_as_written(item))
-        case _:
+        case t.Bool() | t.Int() | t.Range() | t.Sort() | t.Order() | t.Quorum() | t.Enum():
             return type_
+        case t.Record() | t.Message() | t.Bag() | t.Queue():
+            return type_
+        case _:
+            assert_never(type_)
