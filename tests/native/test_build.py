@@ -19,6 +19,7 @@ from quorate.explore.problem import Options
 from quorate.native import build, engine
 from quorate.native.build import Compilation, Compiler, Work
 from quorate.native.library import Search
+from quorate.support.budget import Budget, Stopped
 
 from tests.explore.exploring import first, spec_of
 from tests.native.agreeing import question_of, summarise
@@ -63,6 +64,12 @@ def test_a_cancelled_compilation_leaves_no_process(driver: Path) -> None:
     assert runs(process) and not compilation.done
     compilation.close()
     assert ends(process)
+
+
+def test_the_time_limit_ends_a_slow_compiler(driver, monkeypatch):
+    monkeypatch.setattr(build, "LEAST_SECONDS", 0.0)
+    with pytest.raises(Stopped):
+        build.build(WORK, Budget(0.0))
 
 
 def test_an_interrupted_compiler_leaves_no_process(driver: Path) -> None:

@@ -17,8 +17,10 @@ from contextlib import closing, suppress
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
+from subprocess import TimeoutExpired
 
 from quorate.support import processes
+from quorate.support.budget import UNLIMITED, Budget, Stopped
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, source_digest
 from quorate.support.frozen import frozen
@@ -28,6 +30,7 @@ SOURCES = Path(__file__).parent / "runtime"
 RUNTIME, BREADTH_FIRST, FAIR_RUNS, WALKER = "runtime.c", "breadth_first.c", "liveness/fair_runs.c", "walker.c"
 FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w", "-finline-functions-called-once")
 TUNED = "-march=native"
+LEAST_SECONDS = 10.0  # for the compiler, whatever the time limit is: the next run then finds the library in the cache
 _FOR_ZIG = "-fno-sanitize=undefined"  # for `-Og`, zig would build its sanitizer first, which takes 40 s
 
 
@@ -111,12 +114,12 @@ def kept(work: Work) -> ctypes.CDLL | None:
         return None
 
 
-def build(work: Work) -> ctypes.CDLL:
-    """Compile a program, unless its library is cached, and load it. Raises BuildError."""
+def build(work: Work, budget: Budget = UNLIMITED) -> ctypes.CDLL:
+    """Compile a program, unless its library is cached, and load it. Raises BuildError, and Stopped."""
     if (found := kept(work)) is not None:
         return found
     with closing(Compilation(work)) as compilation:
-        return compilation.result()
+        return compilation.result(budget)
 
 
 class Compilation:
@@ -159,10 +162,14 @@ class Compilation:
                 return False
         return code is not None
 
-    def result(self) -> ctypes.CDLL:
-        """The library, after waiting for the compiler. Raises BuildError."""
+    def result(self, budget: Budget = UNLIMITED) -> ctypes.CDLL:
+        """The library, after waiting for the compiler. Raises BuildError, and Stopped."""
         while not self.done:
-            self._process.wait()
+            left = budget.seconds_left
+            try:
+                self._process.wait(None if left is None else max(left, LEAST_SECONDS))
+            except TimeoutExpired:
+                raise Stopped("time", budget) from None
         if code := self._process.returncode:
             failure = _first_error((self._place / "errors").read_text(errors="replace"), code)
             raise BuildError(f"the C compiler rejected the generated program: {failure}")

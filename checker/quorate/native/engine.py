@@ -26,7 +26,7 @@ from quorate.native.kernels import TooManyItems, compiling, rooms
 from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
 from quorate.native.symmetric_runs import unfold
 from quorate.support import machine
-from quorate.support.budget import STOPS, Stopwatch, cause_of
+from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
 from quorate.support.machine import memory_used
 
 ALLOWED = Allowlist(
@@ -92,7 +92,7 @@ def explore(
             with compiling():
                 program = generate(problem, room, symmetry)
                 work = Work(program.text, ("HASH_COMPACT",) if options.hash_compact else (), THOROUGH)
-                library, better = libraries(work)
+                library, better = libraries(work, options.budget)
         except STOPS as stop:
             return replace(nothing(problem, End.by(stop)), seconds=clock.seconds)
         watch = SearchWatch(progress, clock, better, options.may_optimise)
@@ -104,12 +104,12 @@ def explore(
     raise TooManyItems
 
 
-def libraries(work: Work) -> tuple[Library, Work | None]:
+def libraries(work: Work, budget: Budget = UNLIMITED) -> tuple[Library, Work | None]:
     """The library to start with, and the work to compile an optimised one, unless it is cached already."""
     found = kept(work)
     if found is not None:
         return Library(found), None
-    return Library(build(replace(work, level=QUICK))), work
+    return Library(build(replace(work, level=QUICK), budget)), work
 
 
 @dataclass
