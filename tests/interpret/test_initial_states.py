@@ -35,6 +35,8 @@ def initial(text: str) -> list[tuple]:
         ("Set[0..50]", "x subset {1, 2, 3}", 8),
         ("Set[0..50]", "x == {} or x == {1} or {1} == x", 2),
         ("Set[0..50]", "exists i in 0..4: x == {i, 50}", 5),
+        ("Seq[0..30, Node]", "x == [] or exists n in Node: x == [n, n]", 4),
+        ("Map[Node, Seq[0..30, Node]]", "exists n in Node: forall m in Node: x[m] == [n, m]", 3),
         ("Map[Node, Set[0..50]]", "forall n in Node: size(x[n]) < 2 and x[n] subset {4, 5}", 27),
     ],
 )

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
 
@@ -37,6 +38,7 @@ from quorate.interpret.initial_steps import (
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
+from quorate.language.constructs import groups
 from quorate.language.traverse import children, free, unused_uids
 from quorate.support.frozen import frozen
 
@@ -110,10 +112,7 @@ class InitialPredicate:
                 case ir.If(condition, then, otherwise) if self.is_fixed(condition):
                     return self.split(then if self.value(condition, names) else otherwise, names, calls)
                 case ir.Call(name, arguments) if name not in calls and all(map(self.is_fixed, arguments)):
-                    definition = self.analysis.definitions[name]
-                    pairs = zip(definition.parameters, arguments, strict=True)
-                    inner = {binder.uid: self.value(argument, names) for binder, argument in pairs}
-                    return self.split(definition.body, inner, calls | {name})
+                    return self.split(*self._unfolded(formula, names), calls | {name})
         except Fault:
             pass  # an earlier conjunct may prevent the evaluation
         return [Conjunct(formula, names)]
@@ -121,13 +120,37 @@ class InitialPredicate:
     def _alternatives(self, conjunct: Conjunct) -> list[Conjunct] | None:
         """The parts of a disjunction, if they can be solved separately."""
         match conjunct.formula:
-            case ir.Or(items=items) if self.analysis.total(conjunct.formula):
+            case ir.Or(items=items) if self._is_defined(conjunct.formula, conjunct.names):
                 return [Conjunct(item, conjunct.names) for item in items]
             case ir.Quantified("exists", binders, where, body) if self._has_fixed_domains(binders):
-                if self.analysis.total(conjunct.formula):
+                if self._is_defined(conjunct.formula, conjunct.names):
                     body = body if where is None else ir.And((where, body), type=body.type, span=body.span)
                     return [Conjunct(body, inner) for inner in self._bindings(binders, conjunct.names)]
         return None
+
+    def _is_defined(self, expr: ir.Expr, names: Env) -> bool:
+        """Whether the expression is defined for all unknown values. Its parts that read none are evaluated."""
+        if self.analysis.total(expr) or self.place(expr, names) is not None:
+            return True
+        with suppress(Fault):
+            match expr:
+                case _ if self.is_fixed(expr):
+                    self.value(expr, names)
+                    return True
+                case ir.Quantified(_, binders, where, body) if self._has_fixed_domains(binders):
+                    cases = itertools.product(filter(None, (where, body)), self._bindings(binders, names))
+                    return all(itertools.starmap(self._is_defined, cases))
+                case ir.Call(arguments=arguments) if all(map(self.is_fixed, arguments)):
+                    return self._is_defined(*self._unfolded(expr, names))
+                case _ if isinstance(expr, ir.And | ir.Or | ir.If | ir.Binary) or groups.TOTAL.has_root(expr):
+                    return all(self._is_defined(part, names) for part in children(expr))
+        return False
+
+    def _unfolded(self, call: ir.Call, names: Env) -> tuple[ir.Expr, Env]:
+        """The body of a definition whose arguments are fixed, with their values."""
+        definition = self.analysis.definitions[call.name]
+        pairs = zip(definition.parameters, call.arguments, strict=True)
+        return definition.body, {binder.uid: self.value(argument, names) for binder, argument in pairs}
 
     def is_fixed(self, expr: ir.Expr) -> bool:
         return self.analysis.reads(expr).isdisjoint(self.unknown)

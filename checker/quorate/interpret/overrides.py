@@ -94,7 +94,7 @@ class _Reader:
             self.quorums[name] = ir.OfSize(ir.Const(type=ty.Int(), span=self.spec.span, value=size))
 
     def _constant(self, constant: ir.ConstantDecl, text: str) -> None:
-        if any(isinstance(part, ty.Map | ty.Set | ty.Record) for part in ty.types_in(constant.type)):
+        if any(isinstance(part, ty.Map | ty.Set | ty.Seq | ty.Record) for part in ty.types_in(constant.type)):
             self._compound(constant.name, text)
             return
         value = self._value(constant, constant.type, text)

@@ -259,7 +259,7 @@ class _Instance:
                 return self._value(tree, type_)
 
     def _value(self, tree: s.ExprTree, type_: t.Type) -> ir.Expr:
-        """A literal, an enumerator, `none`, an element, or a record or set of these."""
+        """A literal, an enumerator, `none`, an element, or a record, set or sequence of these."""
         span = tree.span
         match tree, type_:
             case s.Name(text="none"), t.Option():
@@ -273,6 +273,8 @@ class _Instance:
             case s.SetDisplay(_, items), t.Set(item):
                 values = tuple(self._value(i, item) for i in items)
                 return ir.SetLiteral(type=type_, span=span, items=values)
+            case s.SeqDisplay(_, items), t.Seq(_, item):
+                return ir.SeqLiteral(tuple(self._value(i, item) for i in items), type=type_, span=span)
             case s.Apply(_, word, arguments), t.Record() if (
                 isinstance(case := self.symbols.lookup(word), EnumValue) and case.type == type_
             ):
@@ -315,7 +317,9 @@ class _Instance:
                 hint = "use one of " + ", ".join(f"`{value}`" for value in self.symbols.enums[name].values)
             case t.Map(key, _):
                 hint = f"list a value for each `{t.show(key)}`: `[… -> …, … -> …]`"
-            case t.Seq() | t.Quorum():
+            case t.Seq():
+                hint = "list its items: `[…, …]`"
+            case t.Quorum():
                 hint = "delete the line: then all values that satisfy the assumptions are explored"
             case _:
                 hint = "write a literal, an element, or a record or set of these"
