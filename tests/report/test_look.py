@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hypothesis import given
 from hypothesis import strategies as st
-from quorate.report.text.style import Look, flow, printable, table, wrap
+from quorate.report.text.style import Look, flow, printable, sentence, table, wrap
 
 words = st.text(st.characters(codec="ascii", categories=("L", "N", "P")), min_size=1, max_size=30)
 
@@ -15,6 +15,11 @@ def test_wrapping_keeps_the_text_within_the_width(text: str, width: int, indent:
     assert all(len(line) <= width for line in lines)
     assert "".join("".join(lines).split()) == "".join(text.split())
     assert all(line.startswith(" " * indent) for line in lines[1:])
+
+
+def test_an_answer_that_is_longer_than_a_line_is_shown_once():
+    text = "holds, assuming that a long view hides nothing: all 3 states"
+    assert sentence((text, "warn"), Look(width=30)).split() == text.split()
 
 
 @given(st.lists(words, min_size=1, max_size=8), st.integers(40, 80))

@@ -193,6 +193,11 @@ def _on_graph(
 def vacuity(runs: FairRuns, property_: ir.Liveness) -> str:
     """Why the property says nothing about these runs, or an empty text."""
     if all(clause.premise is not None and not runs.begins(clause) for clause in property_.clauses):
+        if all(
+            clause.binders and isinstance(clause.premise, ir.Const) and clause.premise.value
+            for clause in property_.clauses
+        ):
+            return "vacuous: its `forall` has no element"
         return "vacuous: the left side of `leads to` is never true"
     restricted = property_.assumed or property_.excluded
     if restricted and all(runs.find(Question(property_, None, within)) is None for within in (False, True)):

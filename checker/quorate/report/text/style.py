@@ -137,7 +137,7 @@ def sentence(cell: Cell, look: Look) -> str:
     text, tone = cell
     head, _, rest = text.partition(":")
     pieces = wrap(f"{head}:{rest}", look.width, indent=2)
-    pieces[0] = look.paint(f"{head}:", tone) + pieces[0][len(head) + 1 :]
+    pieces[0] = look.paint(pieces[0][: len(head) + 1], tone) + pieces[0][len(head) + 1 :]
     return "\n".join(pieces)
 
 
