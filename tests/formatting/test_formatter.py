@@ -61,13 +61,16 @@ def _shifts(top: LogicalLine, random: Random) -> list[tuple[int, int]]:
     return [(n, shift) for n in range(top.lexemes[-1].span.line + 1, top.last.lexemes[-1].span.line + 1)]
 
 
+SPACE_MATTERS = ("always", "initially", "constraint", "any", "taken", "view", "assert")  # a keyword, or a call
+
+
 def _disturbed_row(text: str, lexemes: list[Lexeme], random: Random) -> str:
     row, end = "", 0
     for before, lexeme in zip([None, *lexemes], lexemes, strict=False):
         start = lexeme.span.column - 1
         gap = text[end:start]
         if before is not None and len(gap) < 2 and "symbol" in (before.kind, lexeme.kind):
-            gap = gap if before.text in ("always", "initially", "constraint") else random.choice(("", " "))
+            gap = gap if before.text in SPACE_MATTERS else random.choice(("", " "))
         row += gap + lexeme.text
         end = start + len(lexeme.text)
     return row + text[end:]
