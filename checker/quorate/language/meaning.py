@@ -55,7 +55,7 @@ def _parts(spec: ir.Spec) -> dict[str, tuple[object, ...]]:
     unused: dict[tuple[type, str], object] = {(ir.Call, d.name): d for d in spec.definitions}
     unused |= {(ty.Record, r.name): r for r in spec.records} | {(ty.Enum, e.name): e for e in spec.enums}
     unused |= {(ir.Read, v.name): v for v in spec.variables if v.name in ghosts}
-    todo: list[object] = list(found.values())
+    todo: list[object] = [*found.values(), *(_updates(action.history, set(), set()) for action in spec.actions)]
     while todo:
         for part in everything(todo.pop()):
             if (key := (type(part), getattr(part, "name", ""))) in unused:
@@ -85,13 +85,13 @@ def _is_true(formula: ir.Expr) -> bool:
 
 
 def _updates(body: tuple[ir.Statement, ...], ghosts: AbstractSet[str], used: set[int]) -> tuple[ir.Statement, ...]:
-    """The statements that compute these ghost variables. `used` collects the names that they need."""
+    """The unnamed assertions, and the statements that compute these ghosts. `used` collects the names they need."""
     kept: list[ir.Statement] = []
     for statement in reversed(body):
         match statement:
             case ir.Assign(variable) if variable not in ghosts:
                 continue
-            case ir.Let(binder) if binder.uid not in used:
+            case ir.Let(binder, value) if binder.uid not in used and not ir.is_assertion(value):
                 continue
             case ir.Choice(branches, otherwise, span):
                 inner = tuple((test, _updates(part, ghosts, used)) for test, part in branches)

@@ -294,11 +294,11 @@ def _misplaced(files: Sequence[s.File]) -> Iterator[Diagnostic]:
     left_out = _left_out(file)
     anew = left_out & _needed(files) if left_out else set()
 
-    def error(message: str, tree: s.Tree) -> Diagnostic:
+    def error(message: str, tree: s.Tree, hint: str = "move it above `private proof`") -> Diagnostic:
         line = tree.span.source.line(tree.span.line)
         span = replace(tree.span, end_line=tree.span.line, end_column=len(line) + 1)
         note = ("the proof begins here", file.items[start].span)
-        return Diagnostic("Q0221", message, span, "move it above `private proof`", (note,))
+        return Diagnostic("Q0221", message, span, hint, (note,))
 
     for role, tree in _members(file.items[start + 1 :]):
         new = _new(tree)
@@ -310,6 +310,9 @@ def _misplaced(files: Sequence[s.File]) -> Iterator[Diagnostic]:
         elif tree is not new and (taken := _place_taken(role, new)) in fixed:
             yield error(f"a private proof cannot replace {taken}", tree)
             continue
+        for each in _unnamed_assertions(new):
+            hint = "write `assert Name: …` to make it a lemma, or move it above `private proof`"
+            yield error("an assertion in a private proof needs a name", each, hint)
         if title in anew:
             yield error(f"a private proof cannot declare `{title}` anew: the protocol or a property uses it", tree)
         for place, name in changes:
@@ -340,7 +343,7 @@ def _place_taken(role: str, tree: s.Tree) -> str | None:
 
 
 def without_proof(file: s.File) -> s.File:
-    """The file without lemmas, assertions, proofs and instances."""
+    """The file without lemmas, named assertions, proofs and instances."""
     items = tuple(item for item in file.items if not isinstance(item, s.FoldedItem | s.InstanceItem))
     return _Removal(frozenset(), frozenset(), kept=frozenset()).file(replace(file, items=items))
 
@@ -381,6 +384,9 @@ def _needed(files: Sequence[s.File]) -> set[str]:
         if title is None:
             words |= set() if _is_about_proofs(tree) else _words(tree)
         elif isinstance(tree, s.AfterItem):
+            for each in _unnamed_assertions(tree):
+                words |= _words(each) | _context(tree)
+                found.add(title)
             for each, names in _assignments(tree, ghosts):
                 for name in names:
                     uses[name] |= _words(each) | _context(tree)
@@ -398,6 +404,14 @@ def _assignments(tree: s.Tree, ghosts: _Ghosts) -> Iterator[tuple[s.Tree, frozen
     if isinstance(tree, s.AfterItem):
         statements = (each for each in s.walk(tree) if isinstance(each, s.AssignStatement))
         yield from ((each, _assigned(each.target, tree, ghosts)) for each in statements)
+
+
+def _unnamed_assertions(tree: s.Tree) -> Iterator[s.Tree]:
+    """The assertions of an `after` block that are not lemmas. `assert(e)` is parsed as a call."""
+    for each in s.walk(tree) if isinstance(tree, s.AfterItem) else ():
+        match each:
+            case s.AssertStatement(_, None) | s.CallStatement(_, s.Word(_, "assert")):
+                yield each
 
 
 def _context(block: s.AfterItem) -> set[str]:
