@@ -116,8 +116,8 @@ class _Writer:
 
     @property
     def has_rogue(self) -> bool:
-        """The reduced search uses no symmetry if a constant names the Byzantine node."""
-        return {F.BYZANTINE, F.SYMMETRY} <= self.features
+        """The reduced search uses no symmetry if a constant names the Byzantine node. No step sees queued lies."""
+        return F.BYZANTINE in self.features and (F.SYMMETRY in self.features or {F.PEEK, F.FIFO} <= self.features)
 
     @property
     def choice(self) -> str:

@@ -7,6 +7,7 @@ proofs and the reduced search refuse them.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.language import ir
@@ -17,10 +18,23 @@ from quorate.language.traverse import reached, unused_uids
 
 def peeked(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[str]:
     """The bags and queues that a step reads with `flying` or `copies`."""
-    if action.role is not None:
-        return frozenset()
-    stores = (part.store for part in reached(spec, (action.parameters, action.body)) if isinstance(part, ir.InTransit))
-    return frozenset(store.name for store in stores if isinstance(store, ir.Read))
+    return frozenset(peek.store.name for peek in _peeks(spec, action) if isinstance(peek.store, ir.Read))
+
+
+def _peeks(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[ir.InTransit]:
+    if action.role is None:
+        yield from (part for part in reached(spec, (action.parameters, action.body)) if isinstance(part, ir.InTransit))
+
+
+def peeks_at_repeated_lies(spec: ir.Spec, kind: str) -> Iterator[ir.InTransit]:
+    """The reads of a kind of lies by which a step may notice that no two equal ones are in transit.
+
+    In a bag, the second lie can be sent as soon as the first is gone. A step that only needs some message to be in
+    transit is then enabled as before, and the moment between them enables no further step. In a queue, the second lie
+    would get behind other messages.
+    """
+    rest = spec if spec.network_of(kind).kind == "fifo" else with_sent_for_flying(spec)
+    return (peek for action in rest.actions for peek in _peeks(rest, action) if peek.type == t.Bag(t.Message(kind)))
 
 
 def with_sent_for_flying(spec: ir.Spec) -> ir.Spec:

@@ -20,6 +20,7 @@ from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.totality import total
 from quorate.language.ir import build
+from quorate.language.peeks import peeks_at_repeated_lies
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.idioms import unused_names
 from quorate.language.traverse import reached
@@ -94,12 +95,17 @@ def copies(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
 
 
 def report_misplaced_peeks(symbols: Symbols, spec: ir.Spec) -> None:
-    """Report faults and ghost updates that read a bag or the queues. The guard of a lie is generated."""
+    """Report faults and ghost updates that read a bag or the queues, and steps for which a search has too few lies."""
     faults = [action.body for action in spec.actions if action.kind in ("crash", "stop", "partition")]
     for what, parts in (("a fault", faults), ("a ghost update", [action.history for action in spec.actions])):
         for span in dict.fromkeys(part.span for part in reached(spec, parts) if isinstance(part, ir.InTransit)):
             hint = "use it in a property, or in an action outside of roles"
             symbols.report.add("Q0422", f"{what} cannot depend on the messages in transit", span, hint)
+    for kind, fault in {a.message: a.span for a in spec.actions if a.kind == "lie" and a.message}.items():
+        for span in dict.fromkeys(peek.span for peek in peeks_at_repeated_lies(spec, kind)):
+            message = f"this step may depend on a second equal lie `{kind}` in transit, which is never explored"
+            hint = f"use `sent {kind}`; in a `reordering` network, a step can also require that one is `flying`"
+            symbols.report.add("Q0422", message, span, hint, ("Byzantine nodes are declared here", fault))
 
 
 def sent(ex: Expressions, tree: s.Sent, scope: Scope) -> ir.Expr:
