@@ -18,6 +18,7 @@ from quorate.conform.read.events import Event, Header, open_trace
 from quorate.conform.read.formats import adapter_for
 from quorate.conform.resolve.events import crashes_at_restart
 from quorate.conform.resolve.map_file import Renaming
+from quorate.conform.stepping.action_bodies import later_assertions
 from quorate.conform.stepping.foldable import Foldable
 from quorate.interpret.instance import MOST_ELEMENTS
 from quorate.language import ir
@@ -72,7 +73,7 @@ def conform(
         message = f"the trace belongs to the spec `{trace.header.spec}`, not to `{spec.name}`"
         hint = f"pass the file of the spec `{trace.header.spec}`"
         raise SpecError([Diagnostic("Q1005", message, hint=hint)])
-    spec = without_properties(spec)
+    written, spec = spec, without_properties(spec)
     _check_ordered(spec, trace.header)
     job = PieceJob(
         spec,
@@ -88,7 +89,16 @@ def conform(
     )
     answer = _as_a_whole(job) or _in_pieces(job, announce)
     notes = (*answer.notes, *(note for each in trace.translations.values() for note in each.notes()))
-    return replace(answer, notes=notes, seconds=budget.clock.seconds)
+    return replace(answer, notes=(*notes, *_unchecked(written, spec)), seconds=budget.clock.seconds)
+
+
+def _unchecked(written: ir.Spec, spec: ir.Spec) -> Iterator[str]:
+    """A note for each assertion that was removed with the ghost state."""
+    before, kept = (
+        [(a.qualified, s.span) for a in each.actions for s in later_assertions(a)] for each in (written, spec)
+    )
+    for span in dict.fromkeys(span for action, span in before if (action, span) not in kept):
+        yield f"the assertion at {span.source.name}:{span.line} was not checked: it needs ghost state or `sent`"
 
 
 def _check_ordered(spec: ir.Spec, header: Header) -> None:

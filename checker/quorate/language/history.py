@@ -22,7 +22,7 @@ from quorate.language.traverse import expressions, free, reached, statements, un
 class HistoryErrors(Enum):
     """The undefined operations and values out of range that remain when a history variable is removed."""
 
-    OF_SENDS = auto()  # only undefined operations in messages
+    OF_SENDS = auto()  # only undefined operations in messages, and no variable stays for an assertion
     UNSTORED = auto()  # also those in ghost updates, unless they depend on a removed variable
     ALL = auto()  # a variable is removed only if no error can depend on it
 
@@ -100,7 +100,7 @@ def _without_variables(spec: ir.Spec, history: _History, dropped: frozenset[str]
     def without(action: ir.ActionDecl) -> ir.ActionDecl:
         checked = history.errors is not HistoryErrors.OF_SENDS
         updates = history.without(action.history, dropped, checked)
-        updates = _needed(updates, set(), lambda value: checked and not analysis.total(value))
+        updates = _needed(updates, set(), lambda value: history.stays(value, checked))
         return replace(action, body=history.without(action.body, dropped, True), history=updates)
 
     open_ = [v for v in spec.variables if v.name in dropped and v.initial is None]
@@ -244,10 +244,14 @@ class _History:
         if expr is not None and not self._analysis.total(expr):
             self.read |= self._reads(expr) | conditions
 
+    def stays(self, value: ir.Expr, checked: bool) -> bool:
+        """Whether a value is evaluated even if nothing uses it."""
+        return not self._analysis.total(value) if checked else ir.is_assertion(value)
+
     def _is_idle(self, choice: ir.Choice, checked: bool) -> bool:
         """Whether the branches only bind names, and nothing in them can fail."""
         return all(
-            isinstance(part, ir.Choice | ir.Let) and (not checked or all(map(self._analysis.total, expressions(part))))
+            isinstance(part, ir.Choice | ir.Let) and not any(self.stays(each, checked) for each in expressions(part))
             for part in statements((choice,))
         )
 

@@ -99,6 +99,7 @@ class MessageMatcher:
         self.consumes = self.driver.spec.has_transit
         kinds = self.transit.kinds
         self.forgetful = {k: i for k, i in self._unread().items() if kinds[k] == "set" and k not in unseen}
+        self._looking = {i for i, action in enumerate(self.driver.spec.actions) if self._looks(action)}
         self.cut = False
         self.open_ids: set[str] = set()
         self._contents: dict[str, tuple[Copy, ...]] = {}
@@ -147,6 +148,8 @@ class MessageMatcher:
             copies = hypothesis.copies(resolved.received)
             if copies is not None:
                 fits, takes = self._any_to(resolved, candidate, kind), self._takes(candidate.action)
+                if candidate.action in self._looking:
+                    copies = tuple(copy for copy in copies if copy[2] != GONE)
                 there = [m for k, m, place in copies if k == kind and (place == 0 or not takes)]
                 return distinct(m for m in there if fits.fits(m))
             if resolved.received in self.survey.sent or kind in self.all_sent:
@@ -168,6 +171,16 @@ class MessageMatcher:
         """Whether the action removes the message that it receives from the network."""
         step = self.driver.spec.actions[action]
         return step.message in self.matcher.carried and step.handles
+
+    def _looks(self, action: ir.ActionDecl) -> bool:
+        """Whether the action chooses its message among those in transit, and leaves it there."""
+        match None if action.receives else message_parameter(action):
+            case ir.Binder(type=ty.Message(kind), domain=domain) if domain and kind in self.matcher.carried:
+                spec = self.driver.spec
+                read = Analysis(spec).reads(domain)
+                return spec.variables[self.transit.places[kind]].name in read and f"sent {kind}" not in read
+            case _:
+                return False
 
     def _any_to(self, resolved: ResolvedEvent, candidate: Candidate, kind: str) -> Pattern:
         """The pattern of all messages that the node can receive with this action."""

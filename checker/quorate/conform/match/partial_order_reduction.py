@@ -12,7 +12,7 @@ from quorate.conform.match.trace_instance import EventKind, Survey, kind_of
 from quorate.conform.read.events import EventSource
 from quorate.conform.resolve.actions import message_parameter
 from quorate.conform.resolve.events import ResolvedEvent
-from quorate.conform.stepping.action_bodies import statements
+from quorate.conform.stepping.action_bodies import deciding, later_assertions
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
@@ -91,11 +91,13 @@ class Commuting:
         return found
 
     def _footprint(self, action: ir.ActionDecl) -> Footprint:
-        body = tuple(statements(self._spec, action.body))
+        body = tuple(deciding(self._spec, action))
         writes = {s.variable for s in body if isinstance(s, ir.Assign)}
         domains = [b.domain for b in action.parameters if b.domain is not None]
         reads = {n for e in (*domains, *(e for s in body for e in expressions(s))) for n in self._analysis.reads(e)}
         own = {v.name for v in self._spec.variables if v.role is not None and v.role == action.role}
+        if later_assertions(action):  # they can read the fields of other nodes
+            own.clear()
         message = message_parameter(action)
         named = message is None or (isinstance(message.type, ty.Message) and message.type.name not in self._unnamed)
         if action.kind in ("action", "timeout", "on", "lie") and named:
@@ -113,7 +115,7 @@ def looked_up(spec: ir.Spec, analysis: Analysis, action: ir.ActionDecl, receives
     message = message_parameter(action) if receives else None
     sent = {v.name for v in spec.variables if v.kind == "sent"}
     found = {n for b in action.parameters if b.domain and b is not message for n in analysis.reads(b.domain)}
-    for statement in statements(spec, action.body):
+    for statement in deciding(spec, action):
         match statement:
             case ir.Assign(name, ir.Binary(operator="union", right=new)) if name in sent:
                 found |= analysis.reads(new)

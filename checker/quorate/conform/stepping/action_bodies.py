@@ -16,6 +16,16 @@ def statements(spec: ir.Spec, body: Iterable[ir.Statement]) -> Iterator[ir.State
             yield from statements(spec, next(p.body for p in spec.procedures if p.name == statement.procedure))
 
 
+def later_assertions(action: ir.ActionDecl) -> list[ir.Let]:
+    """The unnamed assertions in the `after` blocks of an action."""
+    return [s for s in traverse.statements(action.history) if isinstance(s, ir.Let) and ir.is_assertion(s.value)]
+
+
+def deciding(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[ir.Statement]:
+    """The statements that decide whether an event is a step of the action."""
+    return statements(spec, (*action.body, *action.history) if later_assertions(action) else action.body)
+
+
 def picks(spec: ir.Spec, body: Iterable[ir.Statement]) -> Iterator[ir.Binder]:
     """The binders of all `pick` statements in a body."""
     yield from (statement.binder for statement in statements(spec, body) if isinstance(statement, ir.Pick))

@@ -12,7 +12,7 @@ from functools import cached_property
 from itertools import count
 from typing import TypeAlias
 
-from quorate.conform.stepping.action_bodies import statements
+from quorate.conform.stepping.action_bodies import deciding
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
@@ -99,7 +99,7 @@ class Foldable:
         roots += [clause for each in spec.properties for clause in each.clauses]
         for action in spec.actions:
             roots += [b.domain for b in action.parameters if b.domain is not None]
-            roots += [expr for each in statements(spec, action.body) for expr in expressions(each)]
+            roots += [expr for each in deciding(spec, action) for expr in expressions(each)]
         for root in roots:
             yield from self._of_expression(analysis.inlined(root, uids), {}, False)
 

@@ -1,0 +1,78 @@
+"""Steps that look at a consumed message or at lies, and assertions in the `after` blocks of recorded steps."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+import quorate
+from quorate.conform.conformance import conform
+from quorate.language.load import load_source
+from quorate.source import Source
+from quorate.verdict import Conformance, Conforms
+
+SPEC = """spec S
+sort N
+message M from N to N
+network {}
+ghost g: Bool = false
+role N
+    durable begun: Bool = false
+    action go
+        begun := true
+        send M to self
+    action wait
+        skip
+    on M
+        skip
+{}
+"""
+
+
+def go(name: str) -> dict[str, object]:
+    return {"node": "a", "action": "go", "sent": [{"id": name, "type": "M", "to": "a"}]}
+
+
+def answer(directory: Path, text: str, *events: object) -> Conformance:
+    path = directory / "trace.ndjson"
+    path.write_text("".join(json.dumps(each) + "\n" for each in ({"trace": 1}, *events)), encoding="utf-8")
+    return conform(load_source(Source("s.spec", text)).spec, [str(path)])
+
+
+@pytest.mark.parametrize("network", ["fifo", "reordering"])
+@pytest.mark.parametrize(
+    ("domain", "name", "fits"), [("flying", "1", False), ("flying", "3", True), ("sent", "1", True)]
+)
+def test_a_consumed_message_is_not_in_transit(tmp_path: Path, network: str, domain: str, name: str, fits: bool) -> None:
+    text = SPEC.format(network, f"action look(m in {domain} M)\n    skip")
+    take, look = {"node": "a", "action": "on M", "received": "1"}, {"node": "a", "action": "look", "received": name}
+    assert answer(tmp_path, text, *map(go, "123"), take, look).answer is (Conforms.YES if fits else Conforms.NO)
+
+
+def test_an_assertion_is_checked_or_named(tmp_path: Path) -> None:
+    text = SPEC.format("fifo", "after N.go\n    if begun\n        g := true\n        assert not {}")
+    assert answer(tmp_path, text.format("begun"), go("1")).answer is Conforms.NO
+    assert "s.spec:18 was not checked" in answer(tmp_path, text.format("g"), go("1")).notes[0]
+
+
+def test_an_assertion_about_other_nodes_decides_the_order(tmp_path: Path) -> None:
+    text = SPEC.format("fifo", "after N.wait\n    assert forall n in N: not n.begun")
+    found = answer(tmp_path, text, go("1"), {"node": "b", "action": "wait"})
+    assert found.answer is Conforms.YES and not found.notes
+
+
+@pytest.mark.parametrize(
+    ("network", "look"),
+    [
+        ("fifo", "flying M"),
+        ("reordering", "not flying M"),
+        ("reordering", "copies(flying M) > 1"),
+        ("synchronous", "copies(flying M) > 1"),
+    ],
+)
+def test_no_step_depends_on_the_limit_of_lies(network: str, look: str) -> None:
+    lines = "    fault byzantine where true\naction look\n    require "
+    quorate.loads(SPEC.format("reordering", lines + "flying M"))
+    with pytest.raises(quorate.SpecError, match="second equal lie"):
+        quorate.loads(SPEC.format(network, lines + look))
