@@ -4,6 +4,7 @@ import re
 
 import pytest
 import quorate
+from quorate.language.elaborate.formulas.collections import DEFAULT_FUNCTIONS
 
 from tests.language.test_compose import loaded
 
@@ -102,6 +103,21 @@ def test_a_declaration_that_takes_a_built_in_word_from_a_base_gets_a_warning(tmp
 def test_a_private_proof_cannot_take_a_built_in_word():
     with pytest.raises(quorate.SpecError, match="changes the meaning of this built-in word above `private proof`"):
         quorate.loads(f"{POPS}private proof\n{TAIL}")
+
+
+@pytest.mark.parametrize("word", DEFAULT_FUNCTIONS)
+def test_each_function_that_a_spec_can_declare_gets_the_warning(tmp_path, word):
+    base, own = POPS.replace("tail", word), TAIL.replace("tail", word)
+    (tmp_path / "base.spec").write_text(base)
+    (tmp_path / "one.spec").write_text(f"spec One extends base\n{own}")
+    assert "Q0218" in [each.code for each in quorate.load(tmp_path / "one.spec").warnings]
+    assert "Q0218" not in [each.code for each in quorate.loads(base + own).warnings]
+
+
+@pytest.mark.parametrize("word", ["keys", "merge", "queued", "updated"])
+def test_a_private_definition_of_an_earlier_release_still_loads(word):
+    spec = quorate.loads(f"{POPS}private proof\n{TAIL}".replace("tail", word))
+    assert "Q0218" in [each.code for each in spec.warnings]
 
 
 def test_a_bound_name_any_is_no_open_entry():

@@ -12,7 +12,11 @@ from quorate.language.syntax.inherited_proofs import private_from
 from quorate.language.syntax.visible_names import VisibleNames, declared
 from quorate.source import Diagnostic, Severity, Span
 
-_WORDS = frozenset({"any", "copies", "head", "moved", "reaches", "restart", "subsets", "synced", "tail"})
+_TOLERATED = frozenset({"keys", "merge", "queued", "updated"})
+"""Specs of earlier releases may use these above the private proof that declares them, so that is only a warning.
+`language.private_proofs` refuses the proof if the spec is also valid with the built-in word, and then differs."""
+
+_WORDS = _TOLERATED | {"any", "copies", "head", "moved", "reaches", "restart", "subsets", "synced", "tail"}
 
 
 def captures(files: Sequence[s.File], visible: VisibleNames) -> Iterator[Diagnostic]:
@@ -39,11 +43,12 @@ def captures(files: Sequence[s.File], visible: VisibleNames) -> Iterator[Diagnos
         if not now:
             message = f"`{use.text}` is not inherited, so a base gets the built-in word"
             yield _warning(message, head or use.span, "inherit it, or declare it again", notes)
-        elif name in private:
+        elif name in private and use.text not in _TOLERATED:
             yield Diagnostic("Q0221", f"{message} above `private proof`", words[name].span, "rename it", notes)
         else:
             place = words[name].span if words[name].span.source is last.source else head
-            yield _warning(f"{message} in a base", place or use.span, "rename it", notes)
+            where = "above `private proof`" if name in private else "in a base"
+            yield _warning(f"{message} {where}", place or use.span, "rename it", notes)
 
 
 def _warning(message: str, span: Span, hint: str, notes: tuple[tuple[str, Span], ...]) -> Diagnostic:
@@ -61,7 +66,9 @@ def _uses(items: Iterable[s.Tree], roles: Sequence[str]) -> Iterator[tuple[s.Wor
                     yield word, [word.text, *(f"{role}.{word.text}" for role in _role_of(item))]
                 case s.HandlerItem(_, word) if word.text in _WORDS:
                     yield word, [word.text]
-                case s.Method(_, _, s.Word(text="reaches") as word) | s.Dot(_, _, s.Word(text="moved") as word):
+                case s.Method(_, _, s.Word(text="reaches" | "queued") as word) | s.Dot(
+                    _, _, s.Word(text="moved") as word
+                ):
                     yield from ((word, [f"{role}.{word.text}"]) for role in roles)
 
 
