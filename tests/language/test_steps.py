@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 import quorate
 from quorate.formatting.formatter import formatted
+from quorate.language.meaning import differences
 from quorate.lsp.rename import renamable, rename
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source
@@ -115,6 +116,13 @@ def test_a_late_guard_hides_no_error() -> None:
     assert failures(checked(counter("x := x + 1; require x <= 3"))) == [("Q0609", 3)]
 
 
+def test_a_bound_before_a_false_guard_is_reported() -> None:
+    text = "spec S\norder T from zero\nstate t: T = zero\n"
+    text += "action a\n    t := t.next\n    require false\ninstance i\n    T = "
+    assert "runs that need more than 1 are not covered" in quorate.as_text(checked(text + "1"))
+    assert failures(checked(text + "2")) == [("Deadlock", 0)]
+
+
 @pytest.mark.parametrize("first", ["sync", "save()", "if begun\n            sync"])
 @pytest.mark.parametrize("late", ["pick b in Bool", "wait()"])
 def test_no_guard_follows_a_sync(first: str, late: str) -> None:
@@ -159,6 +167,41 @@ def test_nothing_drops_an_assertion(then: str, line: str) -> None:
 @pytest.mark.parametrize("base", [counter(f"{UP}; assert Low: x < 2"), counter(more="after any; assert x < 2")])
 def test_an_assertion_is_inherited_without_the_proof(tmp_path: Path, base: str) -> None:
     assert failures(extension(tmp_path, base, "spec More extends base without proof")) == [("Q0451", 1)]
+
+
+WATCHED = "define ok = x < 3\nghost g: 0..3 = 0\nafter up; g := x\nafter any; let low = g < 3; assert{}"
+
+
+@pytest.mark.parametrize("head", ["", " without proof"])
+@pytest.mark.parametrize(
+    ("claim", "change"),
+    [
+        (" ok", "replace define ok = true"),
+        ("(ok)", "replace define ok = true"),
+        (" low", "after up\n    g := 0"),
+        (" low", "replace after up\n    skip"),
+        (" x < 3", "replace after any\n    skip"),
+        (" ok", "after up\n    assert x > 0"),
+    ],
+)
+def test_a_private_proof_cannot_change_the_assertions(tmp_path: Path, head: str, claim: str, change: str) -> None:
+    with pytest.raises(quorate.SpecError) as error:
+        extension(tmp_path, counter(more=WATCHED.format(claim)), f"spec M extends base{head}\nprivate proof\n{change}")
+    assert {d.code for d in error.value.diagnostics} == {"Q0221"}
+
+
+@pytest.mark.parametrize("change", [("ok = x < 3", "ok = true"), ("g := x", "g := 0"), ("ok and", "ok or")])
+def test_an_assertion_is_part_of_the_meaning(change: tuple[str, str]) -> None:
+    text = counter(more=WATCHED.format(" ok and low"))
+    assert list(differences(spec(text), spec(text.replace(*change))))
+    assert not list(differences(spec(text), spec(text + "lemma L\n    ok\n")))
+
+
+def test_assertions_alone_are_something_to_check() -> None:
+    text = counter(f"{UP}; assert x > 0").replace("reachable Start\n    x == 0\n", "")
+    verdict = checked(text)
+    assert verdict.outcome is quorate.Outcome.PASSED and "assertions were checked" in quorate.as_text(verdict)
+    assert quorate.loads(text).check(engine="interpreter", depth=1).assurance is quorate.Assurance.BOUNDED
 
 
 def test_the_ghosts_of_an_assertion_are_stored() -> None:

@@ -119,6 +119,7 @@ def everything() -> Verdict:
         size_limit="one node",
         view="view x",
         assumes_view=True,
+        checks_assertions=True,
         validation=Validation(9, 8, 2, ("on M",), 4, 3, 1),
         contributions=(Contribution("hunt", ("P",), census, 5),),
     )  # fmt: skip

@@ -27,6 +27,7 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import NotARun, place, text, trace_from_states
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
+from quorate.language.analysis import has_assertions
 from quorate.language.first_elements import ordered_sorts
 from quorate.language.liveness import checked_liveness, without_liveness
 from quorate.language.senders import delivery_notes
@@ -188,6 +189,7 @@ def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: Liven
         seconds=answer.seconds + liveness.seconds,
         seed=reach.seed,
         cut=reach.cut or liveness.cut,
+        checks_assertions=has_assertions(instance.spec),
     )
     open_ = [result for result in liveness.properties if result.status is Status.UNKNOWN]
     if open_ and verdict.assurance is Assurance.EXHAUSTIVE:

@@ -113,7 +113,8 @@ class Verdict:
     `obligations` and a `graph`. `notes` are additional sentences. `cut` is the reason if the engine was stopped
     early. A `steered` search started from a saved run or passed through waypoints, so its runs may not be shortest.
     `size_limit` says how the assumptions of a proof keep a sort or an order tiny, if they do.
-    A proof that calls a property proved has a `validation`.
+    A proof that calls a property proved has a `validation`. A search `checks_assertions` if the spec has some;
+    only a false one has a result.
 
     `view` is the line of the instance by which the search has merged states. With `assumes_view`, it may hide
     behaviour: each claim about all states rests on this `assumption`, and runs may not be shortest.
@@ -144,6 +145,7 @@ class Verdict:
     contributions: tuple[Contribution, ...] = ()
     view: str = ""
     assumes_view: bool = False
+    checks_assertions: bool = False
 
     @property
     def assumption(self) -> str:
@@ -187,7 +189,7 @@ class Verdict:
             return Outcome.INTERRUPTED
         if self.assurance is Assurance.SELECTED:
             return Outcome.PASSED
-        if not self.properties and not self.obligations and self.engine != "prover":  # assertions have no result
+        if not (self.properties or self.obligations or self.checks_assertions) and self.engine != "prover":
             return Outcome.NOTHING
         undecided = any(p.status is Status.UNKNOWN for p in self.properties)
         # Random walks leave properties that hold undecided.

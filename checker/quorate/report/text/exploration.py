@@ -59,11 +59,16 @@ def instance(verdict: Verdict) -> str:
 def answer(verdict: Verdict) -> Cell:
     """The answer and its scope on one line, and its tone."""
     text, tone = _answer(verdict)
-    if not verdict.assumes_view or all(p.status not in (Status.HOLDS, Status.UNREACHED) for p in verdict.properties):
+    is_universal = any(p.status in (Status.HOLDS, Status.UNREACHED) for p in verdict.properties)
+    if not verdict.assumes_view or not (is_universal or _assertions_hold(verdict)):
         return text, tone
     if verdict.assurance is not Assurance.EXHAUSTIVE or verdict.violations or tone == "bad":
         text += _assuming(verdict)  # a "holds" has it at the front
     return text, "bad" if tone == "bad" else "warn"
+
+
+def _assertions_hold(verdict: Verdict) -> bool:
+    return verdict.checks_assertions and verdict.assurance is Assurance.EXHAUSTIVE
 
 
 def _assuming(verdict: Verdict) -> str:
@@ -78,7 +83,7 @@ def _answer(verdict: Verdict) -> Cell:
         return f"violated: {_listed(verdict.failures)}{longer}", "bad"
     if unmet := [e for e in verdict.expectations if e.met is False]:
         return f"not as expected: {'; '.join(map(_expectation, unmet))}", "bad"
-    if not verdict.properties:
+    if not verdict.properties and not verdict.checks_assertions:
         return f"nothing to check: the spec has no properties; {_states(verdict)}", "warn"
     violated = any(result.status is Status.VIOLATED for result in verdict.violations)
     found = f"{'violated ' if violated else ''}as expected: {_listed(verdict.violations)}"
@@ -403,6 +408,8 @@ def _actions(verdict: Verdict, look: Look) -> str:
 
 def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
     """Remarks that qualify the verdict: bounds that were reached, vacuous implications, and expectations."""
+    if _assertions_hold(verdict):
+        yield from _remark("the assertions were checked in each step", look, "plain")
     stopped = verdict.assurance is Assurance.VIOLATED  # bounds do not invalidate a counterexample
     for name, states in verdict.census.bounds:
         if states and not stopped:
