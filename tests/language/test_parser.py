@@ -478,6 +478,8 @@ def test_the_position_of_each_node_covers_its_text(path: Path) -> None:
             whole = expression(text)
             assert whole == node or (isinstance(whole, s.Unary) and whole.operand == node)  # `x not in a..b`
             seen += 1
+        elif isinstance(node, s.RangeType) and "[" in text:  # only the bounds of a domain can be any expression
+            assert item(f"define d(i in {text}) = a").parameters[0].domain == node
         elif isinstance(node, s.RangeType | s.OptionType | s.GenericType | s.NamedType):
             assert item(f"constant c: {text}").type == node
         elif isinstance(node, s.Binding):
@@ -488,7 +490,7 @@ def test_the_position_of_each_node_covers_its_text(path: Path) -> None:
 EXPRESSIONS = (
     s.Number, s.Dot, s.Apply, s.Method, s.Subscript, s.Slice, s.Unary, s.BinaryOperation, s.Connective, s.Comparison,
     s.Conditional, s.Quantifier, s.SetFilter, s.SetImage, s.MapImage, s.SetDisplay, s.SeqDisplay, s.Extremum, s.Sent,
-    s.SentDomain, s.Suffix, s.Is, s.SeqImage, s.Sum, s.Fold, s.Reach,
+    s.SentDomain, s.Suffix, s.Is, s.SeqImage, s.Sum, s.Fold, s.Reach, s.Choose,
 )  # fmt: skip
 
 
