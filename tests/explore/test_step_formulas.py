@@ -111,3 +111,9 @@ def test_taken_can_still_be_a_definition() -> None:
 def test_a_proof_steps_aside_for_only_this_property(lines: str) -> None:
     verdict = proof_of(f"spec T{claiming(lines)}proof L\n    decreases {{i in 0..2 | i < n}}\ninvariant I\n    n < 3\n")
     assert "proofs do not support" in result(verdict, "L").message and result(verdict, "I").status is Status.HOLDS
+
+
+def test_the_advice_does_not_ask_for_a_part_that_the_loop_takes():
+    flip = "state n: 0..1 = 0\naction flip\n    fair\n    n := 1 - n\nfair any (flip where n > old(n))\n"
+    found = result(verdict_of(claiming("eventually always n == 0", flip)), "L")
+    assert found.status is Status.VIOLATED and "strongly" not in found.message

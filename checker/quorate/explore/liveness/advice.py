@@ -18,7 +18,8 @@ _FAULTS = ("crash", "stop", "lie", "lose", "partition")
 
 def advice(interpreter: Interpreter, loop: Loop) -> str:
     """One sentence without a full stop, or an empty text."""
-    taken = loop.taken
+    edges = zip(loop.enabled, loop.states[1:], strict=False)  # a run names only one of the copies of a step
+    taken = {group for found, after in edges for step, group in found.steps if step.state == after}
     stops = len(loop.states) == 1
     steps = [(step, group) for found in loop.enabled for step, group in found.steps]
     added = {n for n, a in enumerate(interpreter.spec.actions) if a.qualified == FAULTS_END or is_added(a)}
