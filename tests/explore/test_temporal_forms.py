@@ -164,7 +164,7 @@ def test_a_clause_about_no_initial_state_is_vacuous() -> None:
 @pytest.mark.parametrize(
     ("fairness", "claim", "code"),
     [
-        ("fair light\n" + CHOICE, "eventually true", "Q0202"),
+        (CHOICE + "\nfair light\nfair light", "eventually true", "Q0202"),
         ("forall l in Lamp: fair any light(l) or dim", "eventually true", "Q0423"),
         ("forall l in lit: fair any light(l)", "eventually true", "Q0409"),
         ("", "always eventually taken glow", "Q0201"),
