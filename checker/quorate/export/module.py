@@ -18,6 +18,7 @@ from quorate.export.terms import AND, Row, Tla, after, call, indented, infix, ju
 from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.constraints import on_states, on_steps, or_unchanged
 from quorate.language.ir import build
 from quorate.language.traverse import everything
 from quorate.language.views import hidden_variables
@@ -32,7 +33,8 @@ class Module:
 
     def __init__(self, spec: ir.Spec, names: Names, instances: Sequence[Instance], deadlock: bool) -> None:
         self.spec, self.names, self.deadlock = spec, names, deadlock
-        self.open, self.constraints = instances[0].open, instances[0].decl.constraints
+        self.open, self.constraints = instances[0].open, on_states(instances[0].decl.constraints)
+        self.step_constraints = on_steps(instances[0].decl.constraints)
         self.view, self.view_name = instances[0].decl.view, names.local("StateView", ())
         self.hidden = hidden_variables(spec, self.view)
         self.has_faults = not all(action.prevents_deadlock for action in spec.actions)
@@ -173,6 +175,9 @@ class Module:
         yield from self.initial()
         if self.constraints:
             yield from ("", *defined("Constraint", self.expressions.lines(build.all_of(self.constraints), TlaScope())))
+        if self.step_constraints:
+            allowed = or_unchanged(build.all_of(self.step_constraints), self.spec.variables)
+            yield from ("", *defined("StepConstraint", self.expressions.lines(allowed, TlaScope(primed=True))))
         if (count := self.actions.message_count()) is not None:
             yield from ("", *defined("MessageCount", self.expressions.lines(count, TlaScope())))
         yield from self.steps()

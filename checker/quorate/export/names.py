@@ -39,6 +39,7 @@ STANDARD = words(
 
 OWN = words(
     "Init Next Spec Fairness TypeOK Terminated AtBound Unreached PastBound MessageCount vars fair_vars None Constraint "
+    "StepConstraint "
     "NoDeadlock"
 )
 """The names that exported modules define themselves."""

@@ -14,6 +14,7 @@ from quorate.export.unsupported import unsupported
 from quorate.interpret.instance import Instance, instantiate
 from quorate.language import ir
 from quorate.language.analysis import Analysis
+from quorate.language.constraints import on_states
 from quorate.language.endless import endless_orders
 from quorate.language.fair_loss import for_fair_runs, has_more_steps
 from quorate.language.liveness import without_liveness
@@ -110,7 +111,7 @@ def _exported(spec: ir.Spec, group: Sequence[Instance], suffix: str) -> Exported
 def _only_within_bounds(module: Module) -> Iterator[Diagnostic]:
     """A warning if TLC does not see all runs that can violate a liveness property."""
     live = [each for each in module.spec.liveness if any(clause.form != "always" for clause in each.clauses)]
-    if live and (module.bounded or module.constraints or endless_orders(module.spec)):
+    if live and (module.bounded or module.constraints or module.step_constraints or endless_orders(module.spec)):
         message = (
             f"TLC checks {', '.join(f'`{each.name}`' for each in live)} only on the runs that stay within the bounds "
             "of the instance, so it can miss a livelock"
@@ -138,7 +139,9 @@ def _without_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
                 yield statement
 
     actions = tuple(replace(a, body=tuple(new for old in a.body for new in without(old))) for a in spec.actions)
-    return replace(spec, actions=actions, initially=spec.initially[: -len(decl.constraints)])
+    return replace(
+        spec, actions=actions, initially=spec.initially[: len(spec.initially) - len(on_states(decl.constraints))]
+    )
 
 
 def _common(spec: ir.Spec, specialised: Sequence[ir.Spec]) -> ir.Spec:

@@ -25,7 +25,7 @@ from quorate.interpret.initial_states import InitialPredicate
 from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language.analysis import Analysis
-from quorate.language.constraints import beyond
+from quorate.language.constraints import beyond, on_states
 from quorate.language.endless import node_orders
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
@@ -219,9 +219,9 @@ class Interpreter:
         return self.machine(state).is_initial(state)
 
     def is_within_constraints(self, state: State) -> bool:
-        """Whether all constraints of the instance are defined and true in the state."""
+        """Whether all constraints on states are defined and true in the state."""
         try:
-            return self.holds(self.instance.decl.constraints, state)
+            return self.holds(on_states(self.instance.decl.constraints), state)
         except Fault:
             return False
 

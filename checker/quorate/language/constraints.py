@@ -2,11 +2,30 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
 
 from quorate.bounds import Constraint
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.ir import build
+from quorate.language.liveness import is_about_steps
+
+
+def on_states(constraints: tuple[ir.Expr, ...]) -> tuple[ir.Expr, ...]:
+    return tuple(each for each in constraints if not is_about_steps(each))
+
+
+def on_steps(constraints: tuple[ir.Expr, ...]) -> tuple[ir.Expr, ...]:
+    return tuple(filter(is_about_steps, constraints))
+
+
+def or_unchanged(constraint: ir.Expr, variables: Iterable[ir.VariableDecl]) -> ir.Expr:
+    """A constraint on steps does not cut one that changes nothing, which would then count as enabled for fairness."""
+    span = constraint.span
+    reads = (ir.Read(v.name, type=t.erased(v.type), span=span) for v in variables if v.kind not in ("ghost", "limit"))
+    same = [build.compare(now, "==", ir.Old(now, type=now.type, span=span)) for now in reads]
+    return ir.Or((build.all_of(same or [build.truth(True, span)]), constraint), type=t.Bool(), span=span)
 
 
 def beyond(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec | None:
@@ -17,7 +36,7 @@ def beyond(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec | None:
     if not decl.constraints:
         return None
     declared = (formula for formula in spec.initially if all(formula is not each for each in decl.constraints))
-    initially = (*declared, _not_all(decl.constraints))
+    initially = (*declared, _not_all(on_states(decl.constraints) or (build.truth(True, decl.span),)))
     return replace(spec, actions=tuple(map(_leaving, spec.actions)), initially=initially)
 
 

@@ -13,6 +13,7 @@ from quorate.bounds import Constraint, Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
+from quorate.language.constraints import on_states, on_steps, or_unchanged
 from quorate.language.elaborate.system.old_connections import for_one_crash
 from quorate.language.history import HistoryErrors, without_assertions, without_history
 from quorate.language.liveness import without_liveness
@@ -52,7 +53,7 @@ def with_bounds(spec: ir.Spec, instance: ir.InstanceDecl, *, changes_only: bool 
 
 
 def with_constraints(spec: ir.Spec, constraints: tuple[ir.Expr, ...]) -> ir.Spec:
-    """The spec without the initial states in which a constraint is false. Steps into such states are cut."""
+    """The spec without the initial states in which a constraint is false. Steps that violate one are cut."""
     if not constraints:
         return spec
     analysis, uids = Analysis(spec), unused_uids((spec, constraints))
@@ -63,9 +64,15 @@ def with_constraints(spec: ir.Spec, constraints: tuple[ir.Expr, ...]) -> ir.Spec
 
     def constrained(action: ir.ActionDecl) -> ir.ActionDecl:
         changed = written(spec, action)
-        return replace(action, body=(*action.body, *(within(c) for c in constraints if analysis.reads(c) & changed)))
+        tests = [each for each in on_states(constraints) if analysis.reads(each) & changed]
+        tests += [
+            or_unchanged(each, (v for v in spec.variables if v.name in changed)) for each in on_steps(constraints)
+        ]
+        return replace(action, body=(*action.body, *map(within, tests)))
 
-    return replace(spec, actions=tuple(map(constrained, spec.actions)), initially=(*spec.initially, *constraints))
+    return replace(
+        spec, actions=tuple(map(constrained, spec.actions)), initially=(*spec.initially, *on_states(constraints))
+    )
 
 
 def written(spec: ir.Spec, action: ir.ActionDecl) -> set[str]:

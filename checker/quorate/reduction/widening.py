@@ -16,6 +16,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.analysis import Analysis
+from quorate.language.constraints import on_steps
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.history import HistoryErrors
@@ -47,6 +48,8 @@ def widened(problem: Problem) -> Problem:
     spec = problem.interpreter.spec
     if spec.network is not None and spec.network.synchronous:
         raise Unavailable("it does not support a `synchronous` network")
+    if on_steps(problem.interpreter.instance.decl.constraints):
+        raise Unavailable("it does not support a constraint with `old` or `taken`")
     require(ALLOWED, problem)
     if not differences(problem):
         return problem

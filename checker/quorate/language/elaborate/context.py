@@ -448,6 +448,7 @@ class Scope:
     reads: Reads = field(default_factory=Reads)
     old: bool = False
     inside_old: bool = False
+    taken: Callable[[s.Taken, Scope], ir.Expr] | None = None  # elaborates `taken`, where it is a formula
     copies: int = 1
     recursive: OpenDefinition | None = None
 

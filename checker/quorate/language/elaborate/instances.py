@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NoReturn, TypeAlias, assert_never, get_args
 
@@ -27,7 +27,11 @@ LIMITS = ("crashes", "timeouts", "partitions", "messages")
 
 
 def elaborate_instances(
-    items: tuple[s.Declaration, ...], symbols: Symbols, expressions: Expressions, properties: Claims
+    items: tuple[s.Declaration, ...],
+    symbols: Symbols,
+    expressions: Expressions,
+    properties: Claims,
+    of_step: Callable[[], Scope],
 ) -> tuple[ir.InstanceDecl, ...]:
     """All instances of the file, in order. Reports errors."""
     found: dict[str, ir.InstanceDecl] = {}
@@ -37,7 +41,7 @@ def elaborate_instances(
         if item.name.text in found:
             symbols.duplicate(item.name, found[item.name.text].span)
             continue
-        found[item.name.text] = _Instance(item, symbols, expressions, properties).run()
+        found[item.name.text] = _Instance(item, symbols, expressions, properties, of_step).run()
     return tuple(found.values())
 
 
@@ -60,9 +64,16 @@ class _Lines:
 
 
 class _Instance:
-    def __init__(self, item: s.InstanceItem, symbols: Symbols, expressions: Expressions, properties: Claims) -> None:
+    def __init__(
+        self,
+        item: s.InstanceItem,
+        symbols: Symbols,
+        expressions: Expressions,
+        properties: Claims,
+        of_step: Callable[[], Scope],
+    ) -> None:
         self.item, self.symbols, self.expressions, self.properties = item, symbols, expressions, properties
-        self.report = symbols.report
+        self.report, self.of_step = symbols.report, of_step
         self.lines = _Lines()
         known = symbols.names.items()
         self.prefixes = prefixes(n for n, s in known if isinstance(s, TypeName) and isinstance(s.type, t.Sort))
@@ -148,7 +159,7 @@ class _Instance:
         self.symbols.not_among(word, Alternatives(names), "Q0210", f"`{word.text}` is not an engine", hint)
 
     def _constraint(self, tree: s.ExprTree) -> ir.Expr:
-        scope = Scope()
+        scope = self.of_step()
         found = self.expressions.boolean(tree, scope)
         if (ghost := scope.reads.ghost) is not None:
             hint = "use a `state` variable, or a field of a role"

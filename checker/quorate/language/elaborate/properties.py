@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from quorate.language import ir
@@ -22,13 +23,13 @@ class Properties:
     expressions: Expressions
     declared: list[ir.Property] = field(default_factory=list)
 
-    def enter(self) -> None:
+    def enter(self, of_step: Callable[[], Scope]) -> None:
         seen: dict[str, s.Word] = {}
         for item in self.items:
             if isinstance(item, s.PropertyItem | s.LivenessItem) and item.name is not None:
                 self._named(item.name, seen)
             if isinstance(item, s.PropertyItem):
-                self._property(item)
+                self._property(item, of_step() if item.kind == "step" else Scope())
             for name, condition in assertions.within(item):
                 self._named(name, seen)
                 self.declared.append(assertions.lemma(name, condition))
@@ -46,10 +47,9 @@ class Properties:
             self.symbols.reserved(name)
         seen.setdefault(name.text, name)
 
-    def _property(self, item: s.PropertyItem) -> None:
+    def _property(self, item: s.PropertyItem, scope: Scope) -> None:
         report = self.symbols.report
         clauses: list[ir.Expr] = []
-        scope = Scope(old=item.kind == "step")
         for clause in item.clauses:
             with report.recovering():
                 clauses.append(self.expressions.boolean(clause, scope))

@@ -48,12 +48,14 @@ from quorate.language.elaborate.system.old_connections import OldConnections
 from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.partitions import Partitions
 from quorate.language.elaborate.system.rounds import Rounds
+from quorate.language.elaborate.system.taken_formulas import TakenFormulas, has_taken_formulas
 from quorate.language.elaborate.type_trees import storable, type_of
 from quorate.language.ir import build
 from quorate.language.name_uses import NameUses
 from quorate.language.peeks import with_sent_for_flying
 from quorate.language.refinement.elaboration import Refinements
 from quorate.language.syntax import tree as s
+from quorate.language.traverse import unused_uids
 from quorate.source import Diagnostic, Fix, SpecError
 
 
@@ -69,7 +71,8 @@ def elaborate(
     the set of messages in transit. The uses of names are recorded in `uses`. `abstracts` has the abstract spec of each
     refinement, by its name.
     """
-    return _Elaborator(file, network, uses or NameUses(), abstracts or {}).run()
+    draft = _Elaborator(file, network, NameUses(), abstracts or {}).run()[0] if has_taken_formulas(file) else None
+    return _Elaborator(file, network, uses or NameUses(), abstracts or {}, draft).run()
 
 
 def elaborate_expressions(file: s.File, sizes: Mapping[str, int]) -> Callable[[s.ExprTree, t.Type | None], ir.Expr]:
@@ -103,18 +106,30 @@ class _Variable:
 
 class _Elaborator:
     def __init__(
-        self, file: s.File, network: Literal["declared", "set"], uses: NameUses, abstracts: Mapping[str, ir.Spec]
+        self,
+        file: s.File,
+        network: Literal["declared", "set"],
+        uses: NameUses,
+        abstracts: Mapping[str, ir.Spec],
+        draft: ir.Spec | None = None,
     ) -> None:
         self.file = file
         self.report = Diagnostics()
         assert file.sees is not None, "the file is not composed"
         self.symbols = Symbols(
-            self.report, file.broken, file.sees, varying=_varying(file), not_values=_not_values(file), uses=uses
+            self.report,
+            file.broken,
+            file.sees,
+            varying=_varying(file),
+            not_values=_not_values(file),
+            uses=uses,
+            uids=unused_uids(draft),
         )
         self.expressions = Expressions(self.symbols, typed)
         self.bodies = Bodies(self.symbols, self.expressions)
         self.declarations = Declarations(file.items, network == "set", self.symbols, self.expressions)
         self.steps = Steps(file.items, self.symbols, self.expressions, self.bodies)
+        self.taken = TakenFormulas(self.expressions, self.steps, draft)
         self.properties = Properties(file.items, self.symbols, self.expressions)
         self.proofs = Proofs(file.items, self.expressions, self.steps, self.properties)
         self.partitions = Partitions(file.items, self.symbols, self.expressions, self.bodies)
@@ -148,11 +163,11 @@ class _Elaborator:
         self._initially()
         self.steps.enter()
         self.refinements.enter(self.properties, self.liveness)
-        self.properties.enter()
+        self.properties.enter(self._scope_of_step)
         self.proofs.enter()
         self.liveness.enter()
         claims: list[ir.Property | ir.Liveness] = [*self.properties.declared, *self.liveness.declared]
-        instances = elaborate_instances(self.file.items, self.symbols, self.expressions, claims)
+        instances = elaborate_instances(self.file.items, self.symbols, self.expressions, claims, self._scope_of_step)
         # last, because these steps change the links that any formula uses, also a constraint
         generated = (*Networking(self.symbols).losses(), *Rounds(self.symbols).steps(), *self.partitions.steps())
         self.actions = self.liveness.resolve((*self.steps.actions, *generated))
@@ -169,6 +184,9 @@ class _Elaborator:
             spec = with_sent_for_flying(spec) if spec.has_abstract_network else spec
         assertions.never_disable(self.symbols, spec)
         return None if self.report.diagnostics else spec, tuple(self.report.diagnostics)
+
+    def _scope_of_step(self) -> Scope:
+        return Scope(old=True, taken=self.taken.formula)
 
     def _spec(self, name: s.Word, instances: tuple[ir.InstanceDecl, ...]) -> ir.Spec:
         symbols = self.symbols

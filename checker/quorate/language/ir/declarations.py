@@ -554,7 +554,7 @@ class InstanceDecl(Declared):
     A constant that is `OfSize` takes each set of that size in turn. `limits` has the maximum for any of `crashes`,
     `timeouts`, `partitions` and `messages`. `only` has the properties to check, or is None for all. With
     `allow_deadlock`, a state without enabled steps is not an error. A step into a state in which one of the
-    `constraints` is false is cut, like a step past the end of an order.
+    `constraints` is false is cut, like a step past the end of an order. One with `Old` is about the step itself.
     """
 
     sizes: tuple[tuple[str, int], ...]

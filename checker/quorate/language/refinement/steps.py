@@ -44,6 +44,11 @@ def abstract_steps(abstract: Analysis, refusal: Callable[[str, Span], Exception]
                 yield _Relation(abstract, path, refusal).step()
 
 
+def enumerated_step(analysis: Analysis, path: Path, refusal: Callable[[str, Span], Exception]) -> ir.AbstractStep:
+    """A path in which each choice is a `Pick`, so that only the effects read the state after the step."""
+    return _Enumerated(analysis, path, refusal).step()
+
+
 def formula(step: ir.AbstractStep) -> ir.Expr:
     """The condition that the step leads from one state to the other. It first tests the variables that stay."""
     stay = [effect for effect in step.effects if isinstance(effect, ir.Binary) and isinstance(effect.right, ir.Old)]
@@ -199,6 +204,11 @@ class _Relation:
         return not has_range(keys, self.abstract.spec) or (
             binder is not None and binder.type == keys and binder.domain is None
         )
+
+
+class _Enumerated(_Relation):
+    def _solutions(self) -> Iterator[_Solution]:
+        return iter(())
 
 
 def _is_in(chosen: ir.Expr, domain: ir.Expr) -> ir.Expr:

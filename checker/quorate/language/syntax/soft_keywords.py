@@ -30,8 +30,10 @@ def is_name(before: str, rest: Iterator[Leaf]) -> bool:
             return not _formula_follows(symbols)
         case "any" if before == "fair" and texts[0] == "(":
             return texts[2] in (",", ")")
+        case "taken" if texts[0] == "except":
+            return symbols[2].type == "word" and texts[1] not in BINARY
         case "taken" if texts[0] == "(":
-            return texts[2] != "where" and (texts[2] in (",", ")") or not _formula_follows(symbols))
+            return not _is_pattern(chain(symbols[2:], rest))
         case text if text in _BEFORE_NAME or (text == "any" and before == "fair"):
             return not _operand_follows(symbols)
         case text if text in _BEFORE_BINDING:
@@ -56,6 +58,16 @@ def is_name(before: str, rest: Iterator[Leaf]) -> bool:
             return texts[0] in ("=", "<=")
         case _:
             return False
+
+
+def _is_pattern(inside: Iterable[Leaf]) -> bool:
+    """Whether the symbols after a parenthesis are the name of a step, perhaps with arguments, and `where`."""
+    depth = 0
+    for symbol in inside:
+        if depth == 0 and symbol.text in ("where", "in", ")"):  # in an expression, `where` comes after `in`
+            return symbol.text == "where"
+        depth += (symbol.text == "(") - (symbol.text == ")")
+    return False
 
 
 def _is_assignment_or_call(rest: Iterable[Leaf]) -> bool:

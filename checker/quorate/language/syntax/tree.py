@@ -318,10 +318,17 @@ class Sent(Tree):
     flying: bool = False
 
 
+@frozen
+class Taken(Tree):
+    """`taken a(p) or b`: one of these steps happens."""
+
+    steps: tuple[StepPattern, ...]
+
+
 ExprTree: TypeAlias = (
     Number | Name | Dot | Apply | Method | Subscript | Slice | Unary | BinaryOperation | Connective | Comparison
     | Conditional | Quantifier | SetFilter | SetImage | MapImage | SetDisplay | SeqDisplay | Extremum | Wildcard
-    | Sent | SentDomain | Suffix | Is | SeqImage | Sum | Fold | Reach | Choose
+    | Sent | SentDomain | Suffix | Is | SeqImage | Sum | Fold | Reach | Choose | Taken
 )  # fmt: skip
 
 # --- statements -------------------------------------------------------------------------------------
@@ -717,19 +724,12 @@ class PropertyItem(Tree):
 
 
 @frozen
-class Taken(Tree):
-    """`taken a(p) or b`, the goal that one of these steps happens."""
-
-    steps: tuple[StepPattern, ...]
-
-
-@frozen
 class TemporalClause(Tree):
     """`forall bindings where conditions: initially P: premise leads to goal`. Other operators have no premise."""
 
     operator: Literal["leads to", "eventually", "always eventually", "eventually always", "always"]
     premise: ExprTree | None
-    goal: ExprTree | Taken
+    goal: ExprTree
     bindings: tuple[Binding, ...] = ()
     conditions: tuple[ExprTree, ...] = ()
     initially: tuple[ExprTree, ...] = ()

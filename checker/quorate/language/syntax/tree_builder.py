@@ -264,13 +264,13 @@ class Builder(Transformer[Any, Any]):
     def liveness(self, span: Span, name: s.Word, *lines: Any) -> s.LivenessItem:
         return s.LivenessItem(span, name, lines)
 
-    def leads_to(self, span: Span, premise: s.ExprTree, goal: s.ExprTree | s.Taken) -> s.TemporalClause:
+    def leads_to(self, span: Span, premise: s.ExprTree, goal: s.ExprTree) -> s.TemporalClause:
         return s.TemporalClause(span, "leads to", premise, goal)
 
-    def eventually(self, span: Span, goal: s.ExprTree | s.Taken) -> s.TemporalClause:
+    def eventually(self, span: Span, goal: s.ExprTree) -> s.TemporalClause:
         return s.TemporalClause(span, "eventually", None, goal)
 
-    def always_eventually(self, span: Span, goal: s.ExprTree | s.Taken) -> s.TemporalClause:
+    def always_eventually(self, span: Span, goal: s.ExprTree) -> s.TemporalClause:
         return s.TemporalClause(span, "always eventually", None, goal)
 
     def eventually_always(self, span: Span, goal: s.ExprTree) -> s.TemporalClause:

@@ -67,6 +67,11 @@ def typed(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None
             return collections.extremum(ex, tree, scope)
         case s.Choose():
             return collections.choose(ex, tree, scope)
+        case s.Taken(span):
+            if scope.taken is None or scope.inside_old:
+                hint = "use it outside of `old` in a `step` property or a constraint, or as a whole goal of liveness"
+                ex.report.error("Q0434", "`taken` is not allowed here", span, hint)
+            return scope.taken(tree, scope)
         case s.Sent():
             return messages.sent(ex, tree, scope)
         case s.SentDomain(span, word, flying) if wanted == t.Bool():  # as a condition: was any sent?

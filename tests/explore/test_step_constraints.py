@@ -1,0 +1,62 @@
+"""Constraints with `old` and `taken`, and `taken` in step properties."""
+
+from __future__ import annotations
+
+import random
+
+import pytest
+from quorate.verdict import Status
+
+from tests.explore.exploring import codes_of, result, verdict_of
+
+COUNTER = """
+state n: 0..2 = 0
+action up
+    require n < 2
+    n := n + 1
+action reset
+    n := 0
+"""
+
+
+@pytest.mark.parametrize("seed", range(25))
+def test_random_graphs_agree_with_sets_of_edges(seed: int) -> None:
+    chance, pairs = random.Random(seed), [(x, y) for x in range(4) for y in range(4)]
+    edges = {name: set(chance.sample(pairs, 5)) for name in "abc"}
+    text = "state n: 0..3 = 0\n"
+    for name, own in edges.items():
+        guard = " or ".join(f"(n == {x} and k == {y})" for x, y in sorted(own))
+        text += f"action {name}(k in 0..3)\n    require {guard}\n    n := k\n"
+    text += "".join(f"step To{k}\n    not taken b({k}) or (c(j) where j == {k} and n > 0)\n" for k in range(4))
+    verdict = verdict_of(text + "instance i\n    allow deadlock\n    constraint taken a => n > old(n) + 1\n")
+    kept = {(x, y) for own in edges.values() for x, y in own if (x, y) not in edges["a"] or y > x + 1}
+    reached = {0}
+    for _ in range(3):
+        reached |= {y for x, y in kept if x in reached}
+    named = edges["b"] | {(x, y) for x, y in edges["c"] if x > 0}
+    expected = {y for x, y in named if x in reached and x != y}
+    found = {k for k in range(4) if result(verdict, f"To{k}").status is Status.VIOLATED}
+    assert found <= expected
+    assert bool(found) == bool(expected)
+
+
+@pytest.mark.parametrize(("most", "status"), [(0, Status.VIOLATED), (1, Status.HOLDS)])
+def test_a_cut_step_is_enabled_and_checked_but_not_followed(most: int, status: Status) -> None:
+    text = f"{COUNTER}invariant Low\n    n <= {most}\ninstance i\n    constraint n < old(n)\n"
+    assert result(verdict_of(text), "Low").status is status
+
+
+def test_a_step_without_effect_is_not_cut() -> None:
+    text = f"{COUNTER}fair reset\nliveness L\n    eventually n == 1\ninstance i\n    constraint n > old(n)\n"
+    assert result(verdict_of(text), "L").status is Status.VIOLATED
+
+
+def test_taken_is_still_a_name() -> None:
+    text = (
+        f"{COUNTER}define taken(k in 0..3) = k > 0\nstep S\n    taken (n + 1) and (taken up => taken(n))\ninstance i\n"
+    )
+    assert result(verdict_of(text), "S").status is Status.HOLDS
+
+
+def test_taken_is_refused_within_old() -> None:
+    assert list(codes_of(f"{COUNTER}step S\n    old(taken up)\ninstance i\n")) == ["Q0434"]
