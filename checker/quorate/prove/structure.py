@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.instance import Instance, World
@@ -18,7 +19,7 @@ from quorate.prove.logic.choices import candidates, is_representative
 from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.symbols import BuiltIn, Element, Membership, Sort, instance_sorts
 from quorate.prove.logic.terms import Choice, Name, Term
-from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue
+from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, SymbolicValue, as_term, choose
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import Grounder
 from quorate.prove.solver.slots import SlotGrounder
@@ -218,5 +219,37 @@ class Decoder:
                     return OptionV(t.FALSE, self.evaluator.signature.arbitrary(item)), env
                 inside, env = self.encode(domains, item, value, env)
                 return OptionV(t.TRUE, inside), env
+            case ty.Set() | ty.Map() | ty.Seq():
+                whole, env = self.collection(domains, type_, value, env)
+                element = self.evaluator.signature.representative(type_, whole)
+                variable = self.evaluator.signature.fresh(element.sort)
+                return replace(whole, object=variable), {**env, variable.name: self.structure.value(element, env)}
             case _:
                 raise TypeError(f"a key cannot be of type {ty.show(type_)}")
+
+    def collection(
+        self, domains: Domains, type_: ty.Set | ty.Map | ty.Seq, value: Value, env: dict[Name, int]
+    ) -> tuple[SetV | MapV | SeqV, dict[Name, int]]:
+        """Like `encode`, by the contents alone: the structure may have no element for the value."""
+        signature, item = self.evaluator.signature, type_.value if isinstance(type_, ty.Map) else type_.item
+
+        def encoded(of: ty.Type, part: Value) -> SymbolicValue:
+            nonlocal env
+            found, env = self.encode(domains, of, part, env)
+            return found
+
+        items = [encoded(item, part) for part in value]
+        if isinstance(type_, ty.Set):
+            return SetV(lambda x: t.or_(*(signature.equal(item, x, each) for each in items))), env
+        index = type_.key if isinstance(type_, ty.Map) else type_.index
+        places = domains.values(index, self.spec.span) if isinstance(type_, ty.Map) else range(1, len(items) + 1)
+        keys = [encoded(index, place) for place in places]
+
+        def at(x: SymbolicValue) -> SymbolicValue:
+            found = signature.arbitrary(item)
+            for key, each in zip(keys, items, strict=True):
+                found = choose(signature.equal(index, x, key), each, found)
+            return found
+
+        whole = MapV(at) if isinstance(type_, ty.Map) else SeqV(as_term(encoded(index, len(items))), at)
+        return whole, env
