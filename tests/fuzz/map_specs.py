@@ -13,7 +13,18 @@ KEYS = {
     "Set[Node]": ("{}", "{n}", "{o in Node | o != n}"),
     "Seq[0..2, Node]": ("[]", "[n]", "[n, n]"),
     "Map[Set[Node], Bool]": ("[]", "[s in {{n}} -> true]"),
+    "Set[0..1]": ("{}", "{turn}", "{0, 1}"),
+    "Seq[0..1, 0..1]": ("[]", "[turn]"),
 }
+STRAY = {
+    "Note": ("Note", "pong(turn + 1)"),
+    "Pair": ("Pair", "Pair(n, 2 * turn)"),
+    "Note?": ("Note?", "pong(0 - turn)"),
+    "Set[0..1]": ("Set[1..2]", "{turn + 1}"),
+    "Seq[0..1, 0..1]": ("Seq[0..1, 0..2]", "[2 * turn]"),
+}
+"""For key types with ranges: one that differs at most in its ranges, and a value that is not always a key."""
+
 VALUES = {
     "0..2": ("0", "1", "turn + 1"),
     "-1..1": ("0", "-1", "turn"),
@@ -40,6 +51,7 @@ class _Writer:
         self.keys, self.values = random.choice([*KEYS]), random.choice([*VALUES])
         self.default, self.names = VALUES[self.values][0], 0
         self.lists_keys = not self.keys.startswith("Map")  # compiled code does not go through all such maps
+        self.strays = self.keys in STRAY and random.random() < 0.7
 
     def one(self, *options: str) -> str:
         return self.random.choice(options)
@@ -49,13 +61,15 @@ class _Writer:
         return f"k{self.names}"
 
     def key(self) -> str:
+        if self.strays and self.random.random() < 0.15:
+            return "stray(n)"
         return f"key{self.random.randrange(len(KEYS[self.keys]))}(n)"
 
     def value(self) -> str:
         return self.one(*VALUES[self.values], VALUES[self.values][1], f"{self.one(*PLACES)}[{self.key()}]")
 
     def some_keys(self) -> str:
-        own = f"keys({self.one(*PLACES)})"
+        own = f"keys({self.one(*PLACES, *['other'] * self.strays)})"
         return self.one(own, f"{{{self.key()}}}", f"{own} {self.one('union', 'minus')} {{{self.key()}}}")
 
     def map(self, depth: int = 1) -> str:
@@ -93,6 +107,13 @@ class _Writer:
             f"require {self.condition()}\n" + self.one("turn := 1 - turn", f"rank[{self.key()}] := 2"),
         ).splitlines()
 
+    def other_keys(self) -> list[str]:
+        keys, stray = STRAY[self.keys]
+        lines = [f"state other: Map[{keys}, Bool] = []", f"define stray(n in Node): {keys} = {stray}"]
+        lines += ["action mark(n in Node)", "    turn := 1 - turn"]
+        lines += [f"    other[{'key1' if keys == self.keys else 'stray'}(n)] := true"]
+        return [*lines, "invariant Apart", f"    not exists k in {self.keys}: k in keys(other)"]
+
     def spec(self) -> str:
         type_ = f"Map[{self.keys}, {self.values}]"
         lines = ["spec Random", "sort Node", "enum Note = idle, ping(node: Node), pong(bit: 0..1)"]
@@ -103,6 +124,7 @@ class _Writer:
         lines += [f"state rank: Map[{self.keys}, {ranks}", "role Node", f"    durable own: {type_} = []"]
         lines += [f"define key{i}(n in Node): {self.keys} = {key}" for i, key in enumerate(KEYS[self.keys])]
         lines += ["action put(n in Node)", f"    {self.one(*PLACES)}[{self.key()}] := {VALUES[self.values][1]}"]
+        lines += self.other_keys() if self.strays else []
         for i in range(2):
             lines += [f"action a{i}(n in Node)", *indented([*self.statement(), *self.statement()])]
             lines += [f"invariant I{i}", f"    forall n in Node: {self.condition()}"]

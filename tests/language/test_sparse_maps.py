@@ -46,7 +46,10 @@ def test_a_key_type_is_never_enumerated(engine: str) -> None:
 @pytest.mark.parametrize(
     ("line", "kind"),
     [
-        ("bag[pong(2)] := 1", "range"),
+        ("bag[pong(2)] := 1", "undefined"),
+        ("bag[pong(2)] := 0", "undefined"),
+        ("require bag[pong(2)] == 1", "undefined"),
+        ("bag := merge(updated(bag, pong(2), 1), bag)", "undefined"),
         ("bag[pong(1)] := 3", "range"),
         ("bag[pong(1)] := -1", "range"),
         ("bag := [m in {pong(2)} -> 1]", "undefined"),
@@ -55,6 +58,32 @@ def test_a_key_type_is_never_enumerated(engine: str) -> None:
 )
 def test_keys_and_values_stay_in_their_ranges(line: str, kind: str) -> None:
     assert [p.kind for p in checked(f"{BAG}action wrong\n    {line}\n").violations] == [kind]
+
+
+@pytest.mark.parametrize("keys", ["Bool", "Set[Bool]"])
+@pytest.mark.parametrize("values", ["-3..-N", "0..-N"])
+def test_a_constant_can_leave_zero_out_of_a_range(keys: str, values: str) -> None:
+    text = f"spec S\nconstant N: 1..2\nstate m: Map[{keys}, {values}]? = none\naction a\n    m := [k in {keys} -> 0]\n"
+    assert [p.kind for p in checked(f"{text}instance i\n    N = 1\n").violations] == ["range"]
+
+
+@pytest.mark.parametrize("more", ["", "constant whole: Map[Set[0..1], Bool]\nassume whole == []\n"])
+@pytest.mark.parametrize(
+    ("formula", "kind"),
+    [
+        ("exists k in Set[0..1]: k in keys(wide)", "invariant"),
+        ("{3} in keys(m)", "invariant"),
+        ("not m[{3}]", "undefined"),
+        ("exists k in Set[0..1] where updated(m, {3}, true)[k] != false: 3 in k", "undefined"),
+        ("merge(m, updated(m, {3}, true)) == m", "undefined"),
+    ],
+)
+def test_sparse_and_total_maps_have_the_same_keys(more: str, formula: str, kind: str) -> None:
+    text = f"spec S\n{more}state wide: Map[Set[0..3], Bool] = [k in {{{{3}}}} -> true]\n"
+    text += (
+        f"state m: Map[Set[0..1], Bool] = [k in Set[0..1] -> true]\naction a\n    skip\ninvariant I\n    {formula}\n"
+    )
+    assert [p.kind for p in checked(text).violations] == [kind]
 
 
 def test_zero_is_out_of_a_range_without_it() -> None:

@@ -249,6 +249,14 @@ class Domains:
 
     # --- ranges -------------------------------------------------------------------------------------
 
+    def without_default(self, type_: ty.Type) -> ty.Range | None:
+        """The empty range, such as `0..n` for a negative n, that the default value of the type is outside of."""
+        match type_:
+            case ty.Set(ty.Entry(key=key, value=value, complete=False)) | ty.Map(key, value):
+                return self.without_default(value) if self.size(key) else None
+            case _:
+                return type_ if isinstance(type_, ty.Range) and not self.size(type_) else None
+
     def outside(self, type_: ty.Type) -> Callable[[Value], tuple[int, int, int] | None] | None:
         """A function that finds an integer outside its range in a value, as (integer, low, high), or returns None.
 
@@ -264,6 +272,8 @@ class Domains:
             case ty.Record() | ty.Message():
                 parts = [(i, f) for i, (_, t) in enumerate(self.fields(type_)) if (f := self.outside(t)) is not None]
                 return (lambda v: _least(f(v[i]) for i, f in parts)) if parts else None
+            case ty.Set(ty.Entry()) if empty := self.without_default(type_):
+                return lambda _: (0, *self.bounds(empty))
             case ty.Map(_, item) | ty.Set(item) | ty.Seq(_, item):
                 return _in_all(self.outside(item), lambda v: v)
             case ty.Bag(item):

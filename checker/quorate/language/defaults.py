@@ -11,12 +11,12 @@ from quorate.source import Span
 
 
 def has_default(type_: t.Type, orders: Iterable[ir.OrderDecl]) -> bool:
-    """Whether the type has a default in every instance. A range must start with a number that is at most 0."""
+    """Whether the type has a default in every instance in which it has a value."""
     match type_:
         case t.Bool() | t.Int() | t.Option() | t.Set() | t.Seq():
             return True
         case t.Range(low, high):
-            return (is_default(low) or _is_negative(low)) and not _is_negative(high)
+            return not _is_negative(high) if is_default(low) else _is_negative(low) and isinstance(high, ir.Const)
         case t.Order(name):
             return any(order.name == name and order.from_zero for order in orders)
         case t.Map(_, value):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import replace
+from functools import partial
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -13,10 +14,13 @@ from quorate.source import Span
 
 
 class Operations:
-    """Lookups and updates are calls of generated `definitions`, so that each operand is evaluated once."""
+    """Lookups and updates are calls of generated `definitions`, so that each operand is evaluated once.
 
-    def __init__(self, uids: Iterator[int]) -> None:
-        self._uids = uids
+    `within` gives the conditions that a value is in the ranges of a type.
+    """
+
+    def __init__(self, uids: Iterator[int], within: Callable[[ir.Expr, t.Type], tuple[ir.Expr, ...]]) -> None:
+        self._uids, self._within = uids, within
         self.definitions: dict[tuple[str, t.Entry], ir.DefinitionDecl] = {}
 
     def keys(self, whole: ir.Expr, span: Span) -> ir.Expr:
@@ -30,15 +34,17 @@ class Operations:
         return ir.Fold("sum", (each, so_far), initial, None, more, type=t.Int(), span=span)
 
     def has(self, whole: ir.Expr, key: ir.Expr, span: Span) -> ir.Expr:
-        return self._call("has", self._has, span, whole, key)
+        return self._call("has", self._has, _entry(whole), span, entries=whole, key=key)
 
     def at(self, whole: ir.Expr, key: ir.Expr, span: Span) -> ir.Expr:
-        found = self._call("at", self._at, span, whole, key)
         entry = _entry(whole)
+        found = self._call("at", self._at, entry, span, entries=whole, key=self._key(key, entry.key, span))
         return ir.FieldOf(build.unwrapped(found), "value", type=entry.value, span=span) if entry.complete else found
 
     def with_at(self, whole: ir.Expr, key: ir.Expr, value: ir.Expr, span: Span) -> ir.Expr:
-        return self._call("with", self._with_at, span, whole, key, value)
+        entry = _entry(whole)
+        key = self._key(key, entry.key, span)
+        return self._call("with", self._with_at, entry, span, entries=whole, key=key, value=value)
 
     def map_of(self, type_: t.Set, key: ir.Binder, value: ir.Expr, span: Span) -> ir.Expr:
         """The map with these values at the choices for `key`."""
@@ -50,16 +56,29 @@ class Operations:
         each = self._each(entries)
         return build.where(each, self._is_stored(_field(each, "value")))
 
-    def _call(self, name: str, body: Callable[..., ir.Expr], span: Span, *arguments: ir.Expr) -> ir.Expr:
-        entry = _entry(arguments[0])
+    def _key(self, key: ir.Expr, type_: t.Type, span: Span) -> ir.Expr:
+        """The key, which is undefined at `span` if it is outside of the type."""
+        if not self._within(key, type_):
+            return key
+        entry = t.Entry(key=type_, value=t.Bool(), complete=True)  # a wrapper, because options are not nested
+        found = self._call("key", partial(self._if_key, entry), entry, span, key=key)
+        return ir.FieldOf(build.unwrapped(found), "key", type=t.erased(type_), span=span)
+
+    def _if_key(self, entry: t.Entry, key: ir.Expr) -> ir.Expr:
+        option, span = t.Option(entry), key.span
+        some = ir.Lift(ir.Construct((key, build.truth(True, span)), type=entry, span=span), type=option, span=span)
+        fits = build.all_of(self._within(key, entry.key))
+        return ir.If(fits, some, ir.NoneValue(type=option, span=span), type=option, span=span)
+
+    def _call(self, name: str, body: Callable[..., ir.Expr], entry: t.Entry, span: Span, **given: ir.Expr) -> ir.Expr:
         if (name, entry) not in self.definitions:
-            types = [("entries", t.Set(entry)), ("key", t.erased(entry.key)), ("value", entry.value)]
-            parameters = tuple(ir.Binder(n, next(self._uids), of, None, span) for n, of in types[: len(arguments)])
+            types: dict[str, t.Type] = {"entries": t.Set(entry), "key": t.erased(entry.key), "value": entry.value}
+            parameters = tuple(ir.Binder(each, next(self._uids), types[each], None, span) for each in given)
             value = body(*map(build.use, parameters))
             unique = f"map {name} {len(self.definitions) + 1}"
             self.definitions[name, entry] = ir.DefinitionDecl(unique, span, parameters, value.type, value)
         definition = self.definitions[name, entry]
-        return ir.Call(definition.name, arguments, type=definition.type, span=span)
+        return ir.Call(definition.name, tuple(given.values()), type=definition.type, span=span)
 
     def _has(self, whole: ir.Expr, key: ir.Expr) -> ir.Expr:
         each = self._each(whole)

@@ -29,7 +29,8 @@ class Rewriting:
     def __init__(self, spec: ir.Spec, stored: Mapping[t.Type, bool], uids: Iterator[int]) -> None:
         self._stored, self._uids = stored, uids
         self._keys = {each.key for each in stored if isinstance(each, t.Map)}
-        self.operations = Operations(uids)
+        self.operations = Operations(uids, self._within)
+        self._spec = spec  # the ends of ranges in records can have lookups
         self._spec = replace(spec, records=self.of(spec.records))
 
     def of(self, part: _T) -> _T:
@@ -73,10 +74,6 @@ class Rewriting:
                 return self._quantified(expr, name)
             case ir.Binary("in", key, items) if source := self._keys_of(items):
                 return operations.has(of(source), of(key), span)
-            case ir.Binary("==", ir.At(whole, key) as left, ir.At() as right) if (
-                left.span == right.span and key == right.key and self._is_sparse(whole.type)
-            ):
-                return self._checked(left, right)
             case _:
                 return None
 
@@ -94,19 +91,8 @@ class Rewriting:
         key = replace(self.of(key), domain=freshened(_union(candidates), self._uids))
         return replace(expr, binders=(key,), where=self.of(expr.where), body=self.of(expr.body))
 
-    def _checked(self, left: ir.At, right: ir.At) -> ir.Expr:
-        """The generated test `m[k] == m[k]`, which is undefined if `k` is outside of the key type."""
-        type_, span = self.of(left.operand.type), left.span
-        assert isinstance(type_, t.Set) and isinstance(type_.item, t.Entry)
-        same = build.compare(self.of(left), "==", self.of(right))
-        if not (inside := self._within(self.of(left.key), type_.item.key)):
-            return same
-        missing = build.unwrapped(ir.NoneValue(type=t.Option(type_.item), span=span))
-        undefined = build.compare(missing, "==", missing)
-        return freshened(ir.If(build.all_of(inside), same, undefined, type=t.Bool(), span=span), self._uids)
-
     def _within(self, key: ir.Expr, type_: t.Type) -> tuple[ir.Expr, ...]:
-        return within(key, type_, self._spec, self._uids)
+        return tuple(freshened(test, self._uids) for test in within(key, type_, self._spec, self._uids))
 
     def _map(self, expr: ir.MapOf) -> ir.Expr:
         type_, key = self.of(expr.type), self.of(expr.binder)
@@ -137,7 +123,8 @@ class Rewriting:
         type_, span = t.Set(self.of(key.type)), condition.span
         match condition:
             case ir.Binary("in", ir.Local(uid=key.uid), items) if key.uid not in free(items):
-                return [self.of(items) if self._keys_of(items) else self._of_type(self.of(items), type_.item)]
+                fits = self._keys_of(items) and items.type == t.Set(key.type)
+                return [self.of(items) if fits else self._of_type(self.of(items), type_.item)]
             case ir.Binary("==", ir.Local(uid=key.uid), item) if key.uid not in free(item):
                 return [self._of_type(build.set_of(type_, [self.of(item)], span), type_.item)]
             case ir.Binary("!=" | ">", value, absent) if self._is_lookup(value, key) and is_default(absent):

@@ -37,7 +37,7 @@ def has_sparse_maps(spec: ir.Spec) -> bool:
 
 def about(spec: ir.Spec, expr: ir.Expr) -> ir.Expr:
     """An expression that is not part of the spec, for the maps as the spec stores them."""
-    entries = {part for part in everything(spec) if isinstance(part, t.Entry)}
+    entries = {part.item for part in everything(spec) if isinstance(part, t.Set) and isinstance(part.item, t.Entry)}
     if not entries:
         return expr
     uids = unused_uids((spec, expr))

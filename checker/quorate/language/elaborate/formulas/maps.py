@@ -16,7 +16,7 @@ from quorate.language.elaborate.formulas.binders import local
 from quorate.language.elaborate.formulas.coercions import fits, value_of
 from quorate.language.elaborate.formulas.copies import copied
 from quorate.language.elaborate.formulas.expressions import Expressions
-from quorate.language.elaborate.totality import has_integers
+from quorate.language.elaborate.totality import has_integers, total
 from quorate.language.ir import build
 from quorate.source import Span
 
@@ -33,12 +33,16 @@ def keys(ex: Expressions, whole: ir.Expr, span: Span) -> ir.Expr:
 
 
 def merged(ex: Expressions, first: ir.Expr, second: ir.Expr, span: Span) -> ir.Expr:
-    """`merge(m, n)`"""
+    """`merge(m, n)`. It is undefined if `n` is, also if `m` has every key."""
     type_ = _type_of(ex, first)
     key = _key(ex, type_, span)
     own = _at(copied(ex, first), key)
     value = ir.If(_has(ex, first, key), own, _at(second, key), type=own.type, span=span)
-    return ir.MapOf(key, value, type=type_, span=span)
+    found = ir.MapOf(key, value, type=type_, span=span)
+    if total(ex.symbols, second):
+        return found
+    checked = build.compare(copied(ex, second), "==", copied(ex, second))
+    return ir.If(checked, found, empty(ex, type_, span), type=type_, span=span)
 
 
 def over_set(ex: Expressions, binder: ir.Binder, body: ir.Expr, wanted: t.Type | None, span: Span) -> ir.Expr:

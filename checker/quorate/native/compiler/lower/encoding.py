@@ -136,6 +136,8 @@ def encoding_of(instance: Instance, room: int) -> Encoding:
     for part in everything(instance.spec):
         if type(part) is ty.Map and not ty.is_flat(part.key, instance.spec):  # not every code is a key
             raise sh.Unsupported(f"only the interpreter stores a `{ty.show(part)}` that is not sparse")
+        if type(part) is ty.Set and (empty := domains.without_default(part)):
+            raise sh.Unsupported(f"the values of a sparse map have the empty range `{ty.show(empty)}`")
     shapes = sh.Shapes(domains, room)
     placed = [(v.name, shapes.of(v.type)) for v in instance.spec.variables]
     if len(instance.worlds) > 1:
