@@ -18,12 +18,11 @@ from quorate.support.frozen import frozen
 
 _UNKNOWN = "name_at_the_cursor"
 _LETTERS = string.ascii_letters + string.digits + "_"
+_MODIFIERS = re.compile(r"^(replace +)?(single +(?=role)|explicit +(?=lemma))?")
 _CLOSING = {"(": ")", "[": "]", "{": "}"}
 _FUNCTIONS = (*BUILTIN_FUNCTIONS, *DEFAULT_FUNCTIONS, "synced", "copies")
-_OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying sum fold reach choose")
-_OPERATORS = (
-    BINARY | CONDITIONAL - {"if"} | words("not is where by for from to of each leads taken extends meets any except")
-)
+_OPERANDS = PREFIX | VALUES - {"self"} | words("if sent flying sum fold reach choose taken")
+_OPERATORS = BINARY | CONDITIONAL - {"if"} | words("not is where by for from to of each leads extends meets any except")
 
 # Texts that can complete an unfinished line. A line break starts a block.
 _ENDINGS = (
@@ -67,14 +66,14 @@ def _context(source: Source, line: int, before: str) -> tuple[str | None, str]:
     """The kind of part that can start on this line, by its indentation, and the role that contains it."""
     depth, heads = _depth(before), list[list[str]]()
     for text in reversed(source.lines[: line - 1]):
-        found = re.findall(r"\w+", text.partition("#")[0].strip().removeprefix("replace "))
+        found = re.findall(r"\w+", _MODIFIERS.sub("", text.partition("#")[0].strip()))
         if found and _depth(text) < depth:
             depth = _depth(text)
             heads.insert(0, found)
     part: str | None = "item"
     for head in heads:
         part = block_part(part, head[0]) if part is not None else None
-    return part, heads[0][-1] if heads and heads[0][0] in ("role", "single") else ""
+    return part, heads[0][-1] if heads and heads[0][0] == "role" else ""
 
 
 def _depth(text: str) -> int:
@@ -88,6 +87,8 @@ def _probe(source: Source, line: int, before: str) -> Source:
     """The source with the unknown name after `before`, and a line end that the parser accepts if there is one."""
     text = source.line(line)
     rest = text[len(before) :].lstrip(_LETTERS).partition("#")[0]
+    if not rest.strip(" )") and re.search(r"\b(taken|fair any) \([\w. ]*$", before):
+        rest = " where true)"  # without it, these would be the arguments of a definition or action
     block = "\n" + " " * (_depth(before) + 4)
     for start in dict.fromkeys((before + _UNKNOWN + rest, before + _UNKNOWN)):
         for ending in dict.fromkeys(("", *(_closing(start) + ending for ending in _ENDINGS), *_inside(start))):
@@ -134,12 +135,13 @@ def _names(index: Index, line: int, before: str, role: str, statement: bool) -> 
 
 
 def _others(index: Index, allowed: Alternatives, visible: dict[str, Entity], statement: bool) -> list[str]:
-    """The words that can start a statement or an expression, but are not values themselves."""
+    """The words that can start a statement or an expression, besides the names of values."""
     if allowed.what != "name":
         return []
     kind = "procedure" if statement else "record"
     called = [name for name, e in visible.items() if e in index.declarations and index.declarations[e].kind == kind]
-    return called if statement else [*called, *_FUNCTIONS, *sorted(_OPERANDS)]
+    nodes = [entity.name for entity, entry in index.declarations.items() if entry.kind == "role"]  # single roles
+    return [*called, *nodes] if statement else [*called, *nodes, *_FUNCTIONS, *sorted(_OPERANDS)]
 
 
 def _visible(index: Index, role: str, line: int) -> dict[str, Entity]:
