@@ -48,7 +48,7 @@ from quorate.language.elaborate.system.old_connections import OldConnections
 from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.partitions import Partitions
 from quorate.language.elaborate.system.rounds import Rounds
-from quorate.language.elaborate.system.taken_formulas import TakenFormulas, has_taken_formulas
+from quorate.language.elaborate.system.taken_formulas import Draft, TakenFormulas, has_taken_formulas
 from quorate.language.elaborate.type_trees import storable, type_of
 from quorate.language.ir import build
 from quorate.language.name_uses import NameUses
@@ -71,7 +71,10 @@ def elaborate(
     the set of messages in transit. The uses of names are recorded in `uses`. `abstracts` has the abstract spec of each
     refinement, by its name.
     """
-    draft = _Elaborator(file, network, NameUses(), abstracts or {}).run()[0] if has_taken_formulas(file) else None
+    draft = None
+    if has_taken_formulas(file):
+        first = _Elaborator(file, network, NameUses(), abstracts or {})
+        draft = Draft(first.run()[0], first.actions)
     return _Elaborator(file, network, uses or NameUses(), abstracts or {}, draft).run()
 
 
@@ -111,7 +114,7 @@ class _Elaborator:
         network: Literal["declared", "set"],
         uses: NameUses,
         abstracts: Mapping[str, ir.Spec],
-        draft: ir.Spec | None = None,
+        draft: Draft | None = None,
     ) -> None:
         self.file = file
         self.report = Diagnostics()
@@ -123,7 +126,7 @@ class _Elaborator:
             varying=_varying(file),
             not_values=_not_values(file),
             uses=uses,
-            uids=unused_uids(draft),
+            uids=unused_uids(None if draft is None else draft.spec or draft.actions),
         )
         self.expressions = Expressions(self.symbols, typed)
         self.bodies = Bodies(self.symbols, self.expressions)

@@ -19,6 +19,7 @@ from quorate.language.elaborate.system.step_patterns import StepPatterns
 from quorate.language.ir import build
 from quorate.language.refinement.steps import enumerated_step
 from quorate.language.syntax import tree as s
+from quorate.language.taken import taken_formula
 from quorate.language.traverse import substitute
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -31,26 +32,36 @@ def has_taken_formulas(file: s.File) -> bool:
 
 
 @frozen
+class Draft:
+    """The result of the first elaboration, in which each `taken` is false. With errors, it has only actions."""
+
+    spec: ir.Spec | None
+    actions: tuple[ir.ActionDecl, ...]
+
+
+@frozen
 class TakenFormulas:
-    """`draft` is the result of the first elaboration, in which each `taken` is false."""
+    """`draft` is None during the first elaboration."""
 
     ex: Expressions
     steps: Steps
-    draft: ir.Spec | None
+    draft: Draft | None
 
     def formula(self, tree: s.Taken, scope: Scope) -> ir.Expr:
         """The condition that the two states differ, and that one of the steps leads from one to the other."""
         scope.reads.mark("state", tree.span)
         cases = [] if self.draft is None else list(self._cases(self.draft, tree, scope))
-        never = _old(build.truth(False, tree.span))
-        return ir.Or(tuple(cases or [never]), type=t.Bool(), span=tree.span)
+        return taken_formula(cases, tree.span)
 
-    def _cases(self, spec: ir.Spec, tree: s.Taken, scope: Scope) -> Iterator[ir.Expr]:
+    def _cases(self, draft: Draft, tree: s.Taken, scope: Scope) -> Iterator[ir.Expr]:
+        actions = {action.qualified: action for action in (draft.spec or draft).actions}
+        matches = StepPatterns(self.ex, self.steps, actions).taken(tree, scope, ())
+        if (spec := draft.spec) is None:
+            return
         if any(each.kind != "set" or each.synchronous or each.abstract for each in spec.networks):
             message = "this `taken` needs a network that is a set of messages"
             self.ex.report.error("Q0435", message, tree.span, "describe the step with `old(…)`")
-        actions = {action.qualified: action for action in spec.actions}
-        for match in StepPatterns(self.ex, self.steps, actions).taken(tree, scope, ()):
+        for match in matches:
             assert match.action is not None
             yield from self._of_action(spec, replace(actions[match.action], history=()), match)
 
