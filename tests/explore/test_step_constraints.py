@@ -5,9 +5,13 @@ from __future__ import annotations
 import random
 
 import pytest
+from quorate.debugger.session import Session
+from quorate.explore.problem import Options, problem
+from quorate.source import SpecError
+from quorate.steering.saved_runs import SavedRun
 from quorate.verdict import Status
 
-from tests.explore.exploring import codes_of, result, verdict_of
+from tests.explore.exploring import codes_of, interpreter_of, result, spec_of, verdict_of
 
 COUNTER = """
 state n: 0..2 = 0
@@ -60,3 +64,36 @@ def test_taken_is_still_a_name() -> None:
 
 def test_taken_is_refused_within_old() -> None:
     assert list(codes_of(f"{COUNTER}step S\n    old(taken up)\ninstance i\n")) == ["Q0434"]
+
+
+JUMPS = f"{COUNTER}action jump\n    n := 2\ninstance i\n    constraint n <= old(n) + 1\n"
+
+
+def test_an_error_after_a_state_counts_only_if_the_step_to_it_is_not_cut() -> None:
+    model = interpreter_of(f"{JUMPS}action fail\n    assert n < 2\n")
+    question, (start,) = problem(model, Options()), model.initial()
+    one = next(model.taken(start)).state
+    two = next(model.taken(one)).state
+    assert question.fault_after((start, one, two)) is not None
+    assert question.fault_after((start, two)) is None
+
+
+def test_the_debugger_goes_on_from_a_state_to_which_another_step_is_cut() -> None:
+    spec = spec_of(JUMPS)
+    session = Session(spec, spec.instances[0])
+    assert session.repeat(SavedRun(("jump",), ({}, {}))) == 1
+    assert not session.steps()
+    with pytest.raises(SpecError, match="outside of a constraint"):
+        session.why()
+    session.go_to(0)
+    for _ in range(2):
+        session.take(*session.named("up"))
+    assert session.named("reset")
+
+
+@pytest.mark.parametrize(
+    ("claim", "reason"), [("not taken up", "taken up"), ("n == 0 or taken reset", "not taken reset")]
+)
+def test_a_report_does_not_look_into_taken(claim: str, reason: str) -> None:
+    (clause,) = result(verdict_of(f"{COUNTER}step S\n    {claim}\ninstance i\n"), "S").clauses
+    assert {each.text for each in clause.because} - {"n != 0"} == {reason}

@@ -66,7 +66,7 @@ class Session:
         self._start = first_state(self._interpreter)
         self._taken: tuple[Taken, ...] = ()
         self.position = 0
-        self._cut_off: State | None = None
+        self._cut_off: tuple[State, tuple[Taken, ...]] | None = None
         self.watched: tuple[str, ...] = ()
 
     @property
@@ -98,8 +98,12 @@ class Session:
 
     @property
     def _is_cut_off(self) -> bool:
-        """Whether the current state is outside of a constraint. A saved counterexample can end in such a state."""
-        return self._state == self._cut_off
+        """Whether a constraint cuts the run off here. A saved counterexample can end like this."""
+        return (self._start, self._taken[: self.position]) == self._cut_off
+
+    def _require_steps(self) -> None:
+        if self._is_cut_off:
+            raise _wrong("the run is outside of a constraint, so no step follows", "go to the state before")
 
     # --- steps --------------------------------------------------------------------------------------
 
@@ -113,7 +117,7 @@ class Session:
 
     def disabled(self) -> Disabled:
         """The steps that would be enabled in a larger instance, and those that are undefined."""
-        found = list(self._interpreter.steps(self._state))
+        found = [] if self._is_cut_off else list(self._interpreter.steps(self._state))
         bounds = dict.fromkeys(each.bound for each in found if isinstance(each, CutStep))
         return Disabled(tuple(bounds), tuple(each.fault for each in found if isinstance(each, FailedStep)))
 
@@ -177,6 +181,7 @@ class Session:
 
         Without a text, the actions are those without an enabled step.
         """
+        self._require_steps()
         driver, state = Driver(self._interpreter.instance), self._state
         if text:
             actions = actions_named(driver.spec, text)
@@ -220,8 +225,7 @@ class Session:
         The search ends after about `most` states, or with a keyboard interrupt.
         """
         condition = self._expression(text, ty.Bool())
-        if self._is_cut_off:
-            raise _wrong("this state is outside of a constraint, so it has no steps", "go to the state before it")
+        self._require_steps()
         answer, steps = nearest(self.spec, self._interpreter, self._state, condition, most, progress)
         if steps:
             self._taken = (*self._taken[: self.position], *steps)
@@ -257,7 +261,7 @@ class Session:
         """Repeat the steps of a saved run as far as possible, and return their number."""
         done = repeat(self._interpreter, run)
         self._start, self._taken, self.position = done.start, done.steps, len(done.steps)
-        self._cut_off = self._state if done.leaves else None
+        self._cut_off = (done.start, done.steps) if done.leaves else None
         return self.position
 
 

@@ -130,7 +130,7 @@ class Problem:
         """
         interpreter, last, old = self.interpreter, run[-1], run[-2] if len(run) > 1 else None
         kinds = ("invariant", "lemma", *(() if old is None else ("step",)))
-        is_explored = interpreter.is_within_constraints(last)
+        is_explored = not interpreter.is_cut_off(run)
         try:
             for goal in self.goals:
                 if goal.kind in kinds or (goal.kind == "reachable" and is_explored):

@@ -25,7 +25,7 @@ from quorate.interpret.initial_states import InitialPredicate
 from quorate.interpret.instance import Instance
 from quorate.language import ir
 from quorate.language.analysis import Analysis
-from quorate.language.constraints import beyond, on_states
+from quorate.language.constraints import beyond, on_states, on_steps
 from quorate.language.endless import node_orders
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
@@ -224,6 +224,12 @@ class Interpreter:
             return self.holds(on_states(self.instance.decl.constraints), state)
         except Fault:
             return False
+
+    def is_cut_off(self, run: Sequence[State]) -> bool:
+        """Whether a constraint cuts off the end of a run. Another run can still reach the same state."""
+        if len(run) > 1 and on_steps(self.instance.decl.constraints):
+            return run[-1] in self.expand(run[-2]).beyond
+        return not self.is_within_constraints(run[-1])
 
     def world(self, state: State) -> int:
         """The number of the world that the state belongs to."""

@@ -113,7 +113,7 @@ class SteeredSearch:
         self.depth = max(self.depth, before + answer.depth)
         for each in answer.found:
             if each.subject == FAULT and question.target is not None:
-                _check_defined(question.interpreter, question.goals[question.target], each.run[-1])
+                _check_defined(question.interpreter, question.goals[question.target], each.run)
             if each.subject != question.target:
                 self._record(each.subject, self._whole(each.run), early=question.target is not None)
         return answer
@@ -191,11 +191,11 @@ def _findings(question: Problem, run: _Run, subjects: Iterable[int]) -> dict[int
     return found
 
 
-def _check_defined(interpreter: Interpreter, waypoint: Goal, state: State) -> None:
-    """Raises SpecError if a waypoint is undefined in a state, which is not an error of the spec."""
+def _check_defined(interpreter: Interpreter, waypoint: Goal, run: _Run) -> None:
+    """Raises SpecError if a waypoint is undefined at the end of a run, which is not an error of the spec."""
     try:
-        if interpreter.is_within_constraints(state):
-            interpreter.holds(waypoint.clauses, state)
+        if not interpreter.is_cut_off(run):
+            interpreter.holds(waypoint.clauses, run[-1])
     except Fault as fault:
         message = f"{waypoint.name} is undefined in a state on the way: {fault.message}"
         hint = "begin the waypoint with a condition that excludes this case, such as `x != none and`"
