@@ -99,7 +99,8 @@ class Module:
         return self._kept(self._steps(self.definitions["Init"][1], Moment({}, {}, {}), initial=True))
 
     def following(self, state: State) -> list[State]:
-        return self._kept(self.generated(state))
+        kept, constraint = self._kept(self.generated(state)), self.definitions.get("StepConstraint")
+        return [after for after in kept if constraint is None or self.value(constraint[1], Moment({}, state, after))]
 
     def generated(self, state: State) -> Iterator[State]:
         """The successors, with those that a constraint cuts off."""

@@ -7,6 +7,7 @@ from random import Random
 
 from tests.fuzz.accounts import Accounts, Engine, Pair
 from tests.fuzz.combined_specs import NETWORKS, text_with
+from tests.fuzz.features import ONLY_IN_CAMPAIGNS
 from tests.fuzz.features import Feature as F
 from tests.fuzz.refusals import UNUSED, gaps, is_allowed, reasons
 
@@ -32,8 +33,8 @@ ROOM = (8, 4, 3, 2, 2, 0, 0, 0, 0)
 
 
 def required_gaps(accounts: Accounts, engine: Engine) -> list[Pair]:
-    """The gaps without those of recurrences, each of which compiles one more search. Only campaigns fill these."""
-    return [pair for pair in gaps(accounts, engine) if F.RECURRENCE not in pair]
+    """The gaps without those that only campaigns fill."""
+    return [pair for pair in gaps(accounts, engine) if not pair & ONLY_IN_CAMPAIGNS]
 
 
 def aimed(accounts: Accounts, seed: int) -> Iterator[tuple[str, list[str]]]:
@@ -72,7 +73,8 @@ def _around(gap: Pair, engine: Engine, others: Sequence[Pair], room: int, random
         barred = (
             chosen | (set() if gap & LIVE else LIVE) | (MANY_STATES if len(chosen & MANY_STATES) >= room else set())
         )
-        free = [f for f in F if f not in {*barred, F.VIEW} and _networks({*chosen, f}, engine)]
+        barred |= {F.VIEW, F.STEP_CONSTRAINT, F.TAKEN}
+        free = [f for f in F if f not in barred and _networks({*chosen, f}, engine)]
         gains = {f: sum(f in pair and pair <= {*chosen, f} for pair in others) for f in random.sample(free, len(free))}
         if not any(gains.values()):
             break

@@ -57,7 +57,7 @@ from tests.fuzz.network_specs import networks_text
 from tests.fuzz.partial_specs import arguments_text, extremes_text
 from tests.fuzz.protocol_specs import bounded_text, protocol_text
 from tests.fuzz.refusals import tables
-from tests.fuzz.step_formula_specs import paired_text, step_formulas_text
+from tests.fuzz.step_formula_specs import paired_text, step_formulas_text, two_states_text
 from tests.fuzz.step_specs import rearranged
 from tests.fuzz.temporal_specs import temporal_text
 from tests.fuzz.value_specs import values_text
@@ -200,6 +200,14 @@ MAPS: Mapping[Check, int] = {
     export.export_agrees: 5,
     hunting.hunts_agree: 7,
 }
+TWO_STATES: Mapping[Check, int] = {
+    meaning.taken_matches_steps: 1,
+    **COMBINED,
+    safety.easy_proofs_hold: 1,
+    safety.proofs_hold: 7,
+    steering.steering_agrees: 5,
+    views.hidden_noise_changes_nothing: 5,
+}
 
 KINDS = {
     "safety": (spec_text, SAFETY),
@@ -231,6 +239,7 @@ KINDS = {
     "mutated": (mutated_text, MUTATED),
     "recurrence-pairs": (paired_text, {liveness.fair_runs_agree: 1}),
     "recurrences": (step_formulas_text, {**TEMPORAL, hunted_liveness.hunted_runs_are_fair: 8}),
+    "two-states": (two_states_text, TWO_STATES),
     "hunted": (hunted_liveness.hunted_text, {hunted_liveness.hunted_runs_are_fair: 1}),
 }
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th

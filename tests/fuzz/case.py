@@ -161,7 +161,8 @@ class Case:
             claims = [p for p in claims if p.kind != "liveness"]
         if not claims:
             return self.skip("nothing is proved or refuted")
-        features = {*self.features, *of_claims(self.spec, claims)} - {Feature.CONSTRAINT, Feature.LIMIT}
+        bounds = {Feature.CONSTRAINT, Feature.STEP_CONSTRAINT, Feature.LIMIT}
+        features = {*self.features, *of_claims(self.spec, claims)} - bounds
         return self.entries.append(Decided(Engine.PROVER, frozenset(features)))
 
     @cached_property

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Set
 from random import Random
 
+from tests.fuzz.features import ONLY_IN_CAMPAIGNS
 from tests.fuzz.features import Feature as F
 from tests.fuzz.generate import indented
 from tests.fuzz.refusals import is_allowed
@@ -16,7 +17,8 @@ FAULTS = (F.CRASH, F.STOP, F.PARTITION, F.LINK)
 def combined_text(seed: int, number: int) -> str:
     """The text of a spec with one instance, and with about a third of the features."""
     random, chosen = Random(f"combined {seed} {number}"), set[F]()
-    for feature in random.sample([each for each in F if each not in (F.VIEW, F.RECURRENCE)], random.randint(6, 14)):
+    usual = [each for each in F if each not in (F.VIEW, *ONLY_IN_CAMPAIGNS)]
+    for feature in random.sample(usual, random.randint(6, 14)):
         chosen |= {feature} if is_allowed({*chosen, feature}) else set()
     return text_with(chosen, random)
 
@@ -65,7 +67,7 @@ class _Writer:
         above = "{a in Node | a.level != 0}"
         lines += self.given(F.AFTER_ANY, "ghost raised: Set[Node] = {}", "after any", f"    raised := {above}")
         lines += self.given(F.AFTER_ANY, "step Follows", f"    raised == {above}")
-        lines += [*self.properties(), *self.liveness(), "instance small", *indented(self.instance())]
+        lines += [*self.properties(), *self.taken(), *self.liveness(), "instance small", *indented(self.instance())]
         return "\n".join(lines) + "\n"
 
     def network(self) -> list[str]:
@@ -178,6 +180,22 @@ class _Writer:
         never = "    chosen = {a in Node | a.level > 2}"
         return lines + self.given(F.REFINEMENT, "refinement Stutters of consensus", "    Value = Node", never)
 
+    def taken(self) -> list[str]:
+        if F.TAKEN not in self.features:
+            return []
+        steps = ["Node.start", "Node.on Ping", *(f"Node.{each}" for each in (F.CRASH, F.STOP) if each in self.features)]
+        lines = ["step Never", f"    not taken {self.one(*steps)}"]
+        lines += ["step Starts", "    forall a in Node: taken Node.start(a) => old(a.level) == 0"]
+        heard = "taken (Node.on Ping(a, m) where m.from == b)"
+        claim = self.one(f"{heard} => a.peer == b", f"a.peer == b and old(a.peer) != b => {heard}")
+        return [*lines, "step Notes", f"    forall a, b in Node: {claim}"]
+
+    def step_constraint(self) -> str:
+        options = ["a.level <= old(a.level) + 1", "old(a.level) == 1 => a.level == 1 or b.level != 1"]
+        options += ["a.peer != old(a.peer) => a == b or b.peer == none", "a.level != old(a.level) => b.peer != a"]
+        named = ["taken Node.start(a) => b.peer == none", "not taken (Node.on Ping(a, m) where m.from.peer == a)"]
+        return f"constraint forall a, b in Node: {self.one(*options, *self.given(F.TAKEN, *named * 3))}"
+
     def liveness(self) -> list[str]:
         """The first property has a ranking, which is right if no fault takes a level back."""
         calm = [f"assuming no Node.{fault}" for fault in (F.CRASH, F.STOP) if fault in self.features]
@@ -201,6 +219,7 @@ class _Writer:
         lines = ["Node = 2", *["Rogue = 1"] * self.has_rogue, *["allow deadlock"] * (F.DEADLOCK not in self.features)]
         both = self.one("a.level == 2", "a.peer != none", "a.level == 1")
         lines += self.given(F.CONSTRAINT, f"constraint not (forall a in Node: {both})")
+        lines += [self.step_constraint()] if F.STEP_CONSTRAINT in self.features else []
         repeats = F.SET not in self.features and F.FAIR_LOSSY in self.features
         if F.LIMIT in self.features or repeats or self.features & {F.BUFFERED, F.BYZANTINE}:
             lines += ["crashes <= 1", "partitions <= 1", f"messages <= {2 + (F.INITIAL_MESSAGES in self.features)}"]

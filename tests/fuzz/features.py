@@ -9,9 +9,11 @@ from typing import Protocol
 from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language.analysis import Analysis
+from quorate.language.constraints import on_states, on_steps
 from quorate.language.constructs import groups
 from quorate.language.sparse_maps.selection import has_sparse_maps
 from quorate.language.specialise import for_instance
+from quorate.language.taken import is_taken_formula
 from quorate.language.traverse import everything, subterms
 from quorate.verdict import Census
 
@@ -54,6 +56,12 @@ class Feature(StrEnum):
     RECURRENCE = "recurrence"  # generated together with parts of steps, and with `old` in liveness
     SYMMETRY = "symmetry"
     VIEW = "view"  # no spec is generated with it; its check adds one
+    STEP_CONSTRAINT = "step constraint"
+    TAKEN = "taken as a formula"
+
+
+ONLY_IN_CAMPAIGNS = frozenset({Feature.RECURRENCE, Feature.STEP_CONSTRAINT, Feature.TAKEN})
+"""The features whose pairs would take too long in the test suite. Their own kinds of specs have these pairs."""
 
 
 class Claim(Protocol):
@@ -84,7 +92,8 @@ def of_model(spec: ir.Spec, decl: ir.InstanceDecl, census: Census) -> set[Featur
         Feature.AFTER_ANY: len(spec.actions) > 1 and all(action.history for action in spec.actions),
         Feature.LATE_GUARD: any(map(_has_late_guard, written)),
         Feature.SPARSE_MAP: has_sparse_maps(spec),
-        Feature.CONSTRAINT: decl.constraints,
+        Feature.CONSTRAINT: on_states(decl.constraints),
+        Feature.STEP_CONSTRAINT: on_steps(decl.constraints),
         Feature.LIMIT: any(isinstance(part, Limit) for part in everything(spec.actions)),
     }
     return found | {feature for feature, has in present.items() if has}
@@ -154,6 +163,8 @@ def _operations(spec: ir.Spec, parts: tuple[object, ...]) -> set[Feature]:
             found |= _operations(spec, (analysis.definitions[part.name].body,))
         elif isinstance(part, ir.SentMatch):
             found.add(Feature.SENT)
+        elif is_taken_formula(part):
+            found.add(Feature.TAKEN)
         elif isinstance(part, ir.First):
             found.add(Feature.CHOOSE)
         elif isinstance(part, ir.InTransit):

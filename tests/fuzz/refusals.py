@@ -28,6 +28,7 @@ LANGUAGE: Mapping[Pair, str] = {
     **_each("a `synchronous` network must carry all messages", F.ROUNDS, F.OWN_NETWORK),
     **_each("a message cannot wait for a sync in a `synchronous` network", F.ROUNDS, F.AFTER_SYNC),
     **_each("a `duplicating` network does not know which messages are in transit", F.SET, F.FLYING, F.PEEK),
+    **_each("needs a network that is a set", F.TAKEN, F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK),
 }
 """Each reason is a part of the error message."""
 
@@ -38,11 +39,12 @@ ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
     Engine.REDUCED: {
         **_unused(F.DEADLOCK, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.VIEW),
         **_each("it does not support a `synchronous` network", F.ROUNDS),
+        **_each("it does not support a constraint with `old` or `taken`", F.STEP_CONSTRAINT),
         **_each("reads the messages in transit", F.FLYING),
     },
     Engine.HUNT: _unused(F.VIEW, F.LIVENESS, F.RECURRENCE, F.FAIR_LOSSY, F.SYMMETRY),
     Engine.PROVER: {
-        **_unused(F.DEADLOCK, F.SYMMETRY, F.CONSTRAINT, F.LIMIT, F.VIEW),
+        **_unused(F.DEADLOCK, F.SYMMETRY, F.CONSTRAINT, F.STEP_CONSTRAINT, F.LIMIT, F.VIEW),
         **_each("proofs of liveness do not support a `fair lossy` network", F.FAIR_LOSSY),
         **_each("proofs do not support `assuming always eventually`", F.RECURRENCE),
         **_each("proofs of liveness need", F.LIVENESS, F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK),

@@ -1,4 +1,4 @@
-"""Random specs with parts of steps, several fairness conditions, recurrences, and `old` in liveness."""
+"""Random specs with parts of steps, several fairness conditions, recurrences, and formulas about steps."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from random import Random
 
 from tests.fuzz.combined_specs import text_with
 from tests.fuzz.features import Feature
+from tests.fuzz.refusals import is_allowed
 from tests.fuzz.temporal_specs import TemporalWriter
 
 
@@ -16,6 +17,13 @@ def step_formulas_text(seed: int, number: int) -> str:
 def paired_text(seed: int, number: int) -> str:
     """A protocol with a recurrence, and with each other feature in turn."""
     return text_with({Feature.RECURRENCE, [*Feature][number % len(Feature)]}, Random(f"paired {seed} {number}"))
+
+
+def two_states_text(seed: int, number: int) -> str:
+    """A protocol with a constraint on steps, with `taken` as a formula, or with both, and with each feature in turn."""
+    random, other = Random(f"two states {seed} {number}"), [*Feature][number % len(Feature)]
+    options = ({Feature.STEP_CONSTRAINT}, {Feature.TAKEN}, {Feature.STEP_CONSTRAINT, Feature.TAKEN})
+    return text_with({other, *random.choice([each for each in options if is_allowed({other, *each})])}, random)
 
 
 class _Writer(TemporalWriter):

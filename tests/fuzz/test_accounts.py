@@ -17,8 +17,8 @@ from tests.fuzz.aiming import CHECKS, aimed, check_of, required_gaps
 from tests.fuzz.campaign import Campaign
 from tests.fuzz.case import Case
 from tests.fuzz.combined_specs import NETWORKS, text_with
+from tests.fuzz.features import ONLY_IN_CAMPAIGNS, of_claims
 from tests.fuzz.features import Feature as F
-from tests.fuzz.features import of_claims
 from tests.fuzz.mutated_specs import mutated_text, originals
 from tests.fuzz.refusals import ENGINES, LANGUAGE, UNUSED, is_allowed, reasons
 from tests.fuzz.solvers import solving_here
@@ -56,7 +56,7 @@ def test_the_language_refuses_the_listed_pairs(pair: Pair) -> None:
         Case(text(*pair))
 
 
-REFUSED = [(engine, pair) for engine in CHECKS for pair in ENGINES[engine] if not pair & {F.VIEW, F.RECURRENCE}]
+REFUSED = [(engine, pair) for engine in CHECKS for pair in ENGINES[engine] if not pair & {F.VIEW, *ONLY_IN_CAMPAIGNS}]
 
 
 @pytest.mark.slow

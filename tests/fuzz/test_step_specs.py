@@ -1,10 +1,12 @@
-"""The engines agree on specs with guards after effects, and with assertions."""
+"""The engines agree on specs with guards after effects, with assertions, and with formulas about steps."""
 
 from __future__ import annotations
 
 import pytest
 
+from tests.fuzz.accounts import Engine, Pair
 from tests.fuzz.campaign import Campaign
+from tests.fuzz.features import Feature
 from tests.fuzz.solvers import solving_here
 
 
@@ -17,3 +19,11 @@ def test_engines_agree_on_rearranged_steps(kind: str, check: str) -> None:
     with solving_here():
         assert [campaign.compare(number, kind) for number in range(6)] == [None] * 6
     assert campaign.checked[check] - campaign.unsupported[check] >= 3
+
+
+@pytest.mark.slow
+def test_formulas_about_steps_match_their_definitions_and_the_export() -> None:
+    campaign = Campaign(0, ["taken_matches_steps", "findings_match_definitions", "export_agrees"])
+    assert [campaign.compare(number, "two-states") for number in range(5)] == [None] * 5
+    for engine in (Engine.INTERPRETER, Engine.EXPORT):
+        assert {Pair({Feature.TAKEN}), Pair({Feature.STEP_CONSTRAINT})} <= campaign.accounts.decided[engine].keys()

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from dataclasses import replace
+from itertools import islice
 from random import Random
 
 from quorate.bounds import EndOf
@@ -13,9 +14,10 @@ from quorate.explore.check import check
 from quorate.explore.problem import Options
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
-from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, Taken
+from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
 from quorate.language import ir
 from quorate.language.analysis import Analysis
+from quorate.language.constraints import on_states, on_steps
 from quorate.language.endless import node_orders
 from quorate.language.liveness import without_liveness
 from quorate.language.specialise import with_limits
@@ -55,6 +57,28 @@ def compiled_findings_match_definitions(case: Case) -> Finding | None:
     return findings_match_definitions(case, "native") if has_compiler() else case.skip("no C compiler")
 
 
+def taken_matches_steps(case: Case) -> Finding | None:
+    """The property `Never`, which is `not taken a`, is false just for the changes that a step of `a` can make."""
+    never = next((p for p in case.spec.properties if p.name == "Never"), None)
+    if never is None:
+        return case.skip("the spec has no property `Never`")
+    name = never.clauses[0].span.text.removeprefix("not taken ")
+    model = Interpreter(instantiate(without_liveness(case.spec), replace(case.decl, constraints=(), limits=())))
+    named = {i for i, action in enumerate(model.spec.actions) if name in (action.qualified, action.family)}
+    for state in islice(todo := list(model.initial()), STATES):
+        steps = list(model.taken(state))
+        changes = [step.state for step in steps if step.action in named and _differ(model, state, step.state)]
+        for after in (step.state for step in steps):
+            if model.holds(never.clauses, after, state) != all(_differ(model, each, after) for each in changes):
+                return Finding("meaning", "taken", f"`taken {name}` is wrong from {state} to {after}")
+            todo += [after] * (after not in todo)
+    return None
+
+
+def _differ(model: Interpreter, one: State, other: State) -> bool:
+    return any(one[i] != other[i] for i, v in enumerate(model.spec.variables) if v.kind not in ("ghost", "limit"))
+
+
 def _varied(spec: ir.Spec, decl: ir.InstanceDecl, random: Random) -> ir.InstanceDecl:
     analysis, ghosts = Analysis(spec), {v.name for v in spec.variables if v.kind == "ghost"}
     clauses = [clause for p in spec.properties if p.kind in ("invariant", "lemma") for clause in p.clauses]
@@ -80,12 +104,12 @@ def _shortest(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int] | None:
 def _violations(model: Interpreter, decl: ir.InstanceDecl) -> Iterator[tuple[str, int]]:
     claims = [p for p in model.spec.properties if p.name in decl.only]
     depths = dict.fromkeys(model.few_initial(STATES) or (), 0)
-    if not any(model.holds(decl.constraints, state) for state in depths):
+    if not any(model.holds(on_states(decl.constraints), state) for state in depths):
         raise _Undecided
     for state in (todo := list(depths)):
         depth = depths[state]
         yield from ((p.name, depth) for p in claims if p.kind != "step" and not model.holds(p.clauses, state))
-        if not model.holds(decl.constraints, state):
+        if not model.holds(on_states(decl.constraints), state):
             continue
         steps = list(model.steps(state))
         real = (s for s in steps if not (isinstance(s, CutStep) and s.bound in map(EndOf, node_orders(model.spec))))
@@ -96,7 +120,9 @@ def _violations(model: Interpreter, decl: ir.InstanceDecl) -> Iterator[tuple[str
         for after in (step.state for step in steps if isinstance(step, Taken)):
             broken = (p for p in claims if p.kind == "step" and not model.holds(p.clauses, after, state))
             yield from ((p.name, depth + 1) for p in broken)
-            if after not in depths:
+            if _differ(model, state, after) and not model.holds(on_steps(decl.constraints), after, state):
+                yield from ((p.name, depth + 1) for p in claims if not model.holds(p.clauses, after, state))
+            elif after not in depths:
                 depths[after] = depth + 1
                 todo.append(after)
         if len(depths) > STATES:
