@@ -6,6 +6,7 @@ import random
 
 import pytest
 from quorate.debugger.session import Session
+from quorate.engines import engine, has_compiler
 from quorate.explore.problem import Options, problem
 from quorate.source import SpecError
 from quorate.steering.saved_runs import SavedRun
@@ -97,3 +98,10 @@ def test_the_debugger_goes_on_from_a_state_to_which_another_step_is_cut() -> Non
 def test_a_report_does_not_look_into_taken(claim: str, reason: str) -> None:
     (clause,) = result(verdict_of(f"{COUNTER}step S\n    {claim}\ninstance i\n"), "S").clauses
     assert {each.text for each in clause.because} - {"n != 0"} == {reason}
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not has_compiler(), reason="no C compiler")
+def test_compiled_code_cuts_the_step() -> None:
+    text = f"{COUNTER}instance i\n    constraint old(n) == 0\n"
+    assert verdict_of(text, engine("native")).census.states == 2

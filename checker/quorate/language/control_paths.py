@@ -247,6 +247,8 @@ class _Lowering:
 
     def can_wait(self, bound: Expr) -> bool:
         """Whether a bound at the end of the body cannot fail, and has the same value after the step."""
+        if any(isinstance(part, Old) for part in subterms(bound)):
+            return False
         is_same = not free(bound) and self.ghosts.isdisjoint(self.analysis.reads(bound))
         return self.bounds_come_last and is_same and self.analysis.total(bound)
 

@@ -9,6 +9,8 @@ from random import Random
 
 from quorate.engines import engine
 from quorate.explore.check import check
+from quorate.language.taken import is_taken_formula
+from quorate.language.traverse import everything
 from quorate.verdict import Status, Verdict
 
 from tests.fuzz.accounts import Engine
@@ -92,7 +94,10 @@ def hidden_noise_changes_nothing(case: Case) -> Finding | None:
     variant = case.variant(_with_view(noisy, "without noise"))
     for by in (Engine.INTERPRETER, Engine.NATIVE):
         viewed = _checked(variant, by, symmetry=by is Engine.NATIVE)
-        if viewed.assumes_view or (not viewed.census.symmetry and viewed.census.states != case.whole.census.states):
+        if (is_doubted := viewed.assumes_view) and any(map(is_taken_formula, everything(case.spec))):
+            case.excuse("`taken` compares all variables, so the view is an assumption")
+            is_doubted = False
+        if is_doubted or (not viewed.census.symmetry and viewed.census.states != case.whole.census.states):
             return Finding("hidden_noise_changes_nothing", "states", f"{by}: {viewed.census.states}, {viewed.notes}")
         for said in _differences(case.whole, viewed):
             return Finding("hidden_noise_changes_nothing", "results", said)
