@@ -15,7 +15,7 @@ from typing import TypeAlias, assert_never
 from quorate.language import types as ty
 from quorate.language.ir import Expr, Spec, UnionDecl
 from quorate.prove.logic import terms as t
-from quorate.prove.logic.choices import is_representative, representative
+from quorate.prove.logic.choices import representative
 from quorate.prove.logic.symbols import (
     Arbitrary,
     Element,
@@ -186,9 +186,6 @@ class Signature:
         value = result(*cases[-1][1:])
         for condition, options, args in reversed(cases[:-1]):
             value = choose(condition, result(options, args), value)
-        is_relation = isinstance(value, Term) and value.sort == t.BOOL
-        if not is_relation and any(is_representative(a) for _, _, args in cases for a in args):
-            raise NotInLogic("proofs for every size do not support maps whose keys contain sets, maps or sequences")
         return value
 
     def split(self, type_: ty.Type, value: SymbolicValue) -> list[_Case]:
