@@ -6,6 +6,7 @@ mistakes. For all others it lists what was expected, and shows the syntax of the
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from itertools import pairwise
 
@@ -18,7 +19,7 @@ from quorate.source import Diagnostic, did_you_mean, most_similar, replacing
 def explain(failure: Failure) -> Diagnostic:
     """The diagnostic for a failure: a known mistake if one matches, otherwise what was expected."""
     mistakes = (_fair, _extend, _block, _equals, _else, _temporal, _beginning, _formula, _colon, _habit, _reserved)
-    for known in (translated, *mistakes):
+    for known in (_choose, _option, translated, *mistakes):
         diagnostic = known(failure)
         if diagnostic is not None:
             return diagnostic
@@ -253,6 +254,35 @@ def _equals(failure: Failure) -> Diagnostic | None:
             return failure.diagnostic("a comparison is not a statement", hint, "Q0104", write=":=")
         case _:
             return None
+
+
+def _choose(failure: Failure) -> Diagnostic | None:
+    """`choose` with several names, or with `|` or `:` before its condition."""
+    before: list[str] = []  # within the innermost open bracket
+    outer: list[list[str]] = []
+    for lexeme in failure.line[: failure.index]:
+        if lexeme.text in ("(", "[", "{"):
+            outer.append(before)
+            before = []
+        elif lexeme.text in (")", "]", "}") and outer:
+            before = outer.pop()
+        else:
+            before.append(lexeme.text)
+    if failure.found == "," and before[-2:-1] == ["choose"] and "in" in failure.expected:
+        hint = "write a `choose` for each name, or choose a record: `choose p in {Pair(a, b) for a, b in S}`"
+        return failure.diagnostic("`choose` binds only one name", hint)
+    has_more = failure.index + 1 < len(failure.line)
+    if failure.found in ("|", ":") and "choose" in before and "where" in failure.expected and has_more:
+        return failure.diagnostic("the condition of `choose` follows `where`", f"write {_SHAPES['choose']}")
+    return None
+
+
+def _option(failure: Failure) -> Diagnostic | None:
+    """An option of an option in parentheses."""
+    rest = "".join(lexeme.text for lexeme in failure.line[failure.index :])
+    if re.match(r"(\.\.[^?=,]*)?\?\)\?", rest):
+        return failure.diagnostic("an option cannot contain another option", "write one `?`", "Q0311")
+    return None
 
 
 def _habit(failure: Failure) -> Diagnostic | None:
