@@ -38,13 +38,11 @@ class Operations:
 
     def at(self, whole: ir.Expr, key: ir.Expr, span: Span) -> ir.Expr:
         entry = _entry(whole)
-        found = self._call("at", self._at, entry, span, entries=whole, key=self._key(key, entry.key, span))
+        found = self._call("at", self._at, entry, span, entries=whole, key=key)
         return ir.FieldOf(build.unwrapped(found), "value", type=entry.value, span=span) if entry.complete else found
 
     def with_at(self, whole: ir.Expr, key: ir.Expr, value: ir.Expr, span: Span) -> ir.Expr:
-        entry = _entry(whole)
-        key = self._key(key, entry.key, span)
-        return self._call("with", self._with_at, entry, span, entries=whole, key=key, value=value)
+        return self._call("with", self._with_at, _entry(whole), span, entries=whole, key=key, value=value)
 
     def map_of(self, type_: t.Set, key: ir.Binder, value: ir.Expr, span: Span) -> ir.Expr:
         """The map with these values at the choices for `key`."""
@@ -56,8 +54,8 @@ class Operations:
         each = self._each(entries)
         return build.where(each, self._is_stored(_field(each, "value")))
 
-    def _key(self, key: ir.Expr, type_: t.Type, span: Span) -> ir.Expr:
-        """The key, which is undefined at `span` if it is outside of the type."""
+    def key(self, key: ir.Expr, type_: t.Type, span: Span) -> ir.Expr:
+        """The key, which is undefined at `span` if it is outside of the type. `at` and `with_at` need such a key."""
         if not self._within(key, type_):
             return key
         entry = t.Entry(key=type_, value=t.Bool(), complete=True)  # a wrapper, because options are not nested

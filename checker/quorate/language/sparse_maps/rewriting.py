@@ -17,7 +17,7 @@ from quorate.language.defaults import is_default
 from quorate.language.ir import build
 from quorate.language.ranges import within
 from quorate.language.sparse_maps.operations import Operations
-from quorate.language.traverse import free, freshened
+from quorate.language.traverse import everything, free, freshened
 from quorate.source import Source, Span
 
 _T = TypeVar("_T")
@@ -30,6 +30,7 @@ class Rewriting:
         self._stored, self._uids = stored, uids
         self._keys = {each.key for each in stored if isinstance(each, t.Map)}
         self.operations = Operations(uids, self._within)
+        self._known = self._known_keys(spec)
         self._spec = spec  # the ends of ranges in records can have lookups
         self._spec = replace(spec, records=self.of(spec.records))
 
@@ -58,10 +59,10 @@ class Rewriting:
         """The replacement for an operation on a stored map, or None for other expressions."""
         of, operations, span = self.of, self.operations, expr.span
         match expr:
-            case ir.At(whole, key) if self._is_stored(whole.type):
-                return operations.at(of(whole), of(key), span)
-            case ir.WithAt(whole, key, value) if self._is_stored(whole.type):
-                return operations.with_at(of(whole), of(key), of(value), span)
+            case ir.At(whole) if self._is_stored(whole.type):
+                return operations.at(of(whole), self._key(expr), span)
+            case ir.WithAt(whole) if self._is_stored(whole.type):
+                return operations.with_at(of(whole), self._key(expr), self._new_value(expr), span)
             case ir.MapOf() if self._is_stored(expr.type):
                 return self._map(expr)
             case ir.SetOf() if source := self._keys_of(expr):
@@ -103,6 +104,40 @@ class Rewriting:
                 return build.set_of(type_, (), expr.span)
             key = replace(key, domain=freshened(_union(candidates), self._uids))
         return self.operations.map_of(type_, key, self.of(expr.body), expr.span)
+
+    # --- checks of keys
+
+    def _key(self, expr: ir.At | ir.WithAt) -> ir.Expr:
+        """The key with a check of its ranges, unless it is known to be in them."""
+        type_, key = _key_type(expr.operand), self.of(expr.key)
+        is_known = isinstance(key, ir.Local) and self._known.get(key.uid) == type_
+        return key if is_known else self.operations.key(key, self.of(type_), expr.span)
+
+    def _new_value(self, expr: ir.WithAt) -> ir.Expr:
+        """The value of an update, which is evaluated after the check of the key."""
+        before = self._known
+        if isinstance(expr.key, ir.Local):
+            self._known = {**before, expr.key.uid: _key_type(expr.operand)}
+        value, self._known = self.of(expr.value), before
+        return value
+
+    def _known_keys(self, spec: ir.Spec) -> dict[int, t.Type]:
+        """The key types of the names that range over `keys(m)`, and of the parameters that get only such names."""
+        known: dict[int, t.Type] = {}
+        given: dict[int, list[ir.Expr]] = {}
+        parameters = {procedure.name: procedure.parameters for procedure in spec.procedures}
+        for part in everything(spec):
+            if isinstance(part, ir.Binder) and part.domain and (source := self._keys_of(part.domain)):
+                known[part.uid] = _key_type(source)
+            elif isinstance(part, ir.Invoke):
+                for binder, argument in zip(parameters[part.procedure], part.arguments, strict=True):
+                    given.setdefault(binder.uid, []).append(argument)
+        for _ in spec.procedures:  # no chain of calls is longer
+            for uid, arguments in given.items():
+                first, *others = {known.get(each.uid) if isinstance(each, ir.Local) else None for each in arguments}
+                if first is not None and not others:
+                    known[uid] = first
+        return known
 
     # --- candidates
 
@@ -157,6 +192,11 @@ class Rewriting:
                 return at.operand if uid == key.uid and self._is_lookup(at, key) and is_default(absent) else None
             case _:
                 return None
+
+
+def _key_type(whole: ir.Expr) -> t.Type:
+    assert isinstance(whole.type, t.Map)
+    return whole.type.key
 
 
 def _both(first: list[ir.Expr] | None, second: list[ir.Expr] | None) -> list[ir.Expr] | None:
