@@ -86,6 +86,22 @@ def test_sparse_and_total_maps_have_the_same_keys(more: str, formula: str, kind:
     assert [p.kind for p in checked(text).violations] == [kind]
 
 
+def test_a_procedure_checks_a_key_unless_every_call_has_one() -> None:
+    text = f"{BAG}procedure drop(m in Msg)\n    bag[m] := 0\naction right(m in keys(bag))\n    drop(m)\n"
+    assert not checked(text).violations
+    assert [p.kind for p in checked(f"{text}action wrong\n    drop(pong(2))\n").violations] == ["undefined"]
+
+
+def test_errors_say_why_a_map_is_not_sparse() -> None:
+    text, why = BAG.replace("= []", "= any"), "is not sparse, because `bag` takes every value of its type"
+    with pytest.raises(SpecError, match="too many to enumerate") as raised:
+        checked(text)
+    ((note, place),) = raised.value.diagnostics[0].notes
+    assert why in note and place.line == 4
+    with pytest.raises(SpecError, match=rf"{why} \(line 4\)"):
+        checked(text.replace("0..80", "0..1"), engine="native")
+
+
 def test_zero_is_out_of_a_range_without_it() -> None:
     text = "spec S\nstate m: Map[Set[Bool], 1..2] = [s in Set[Bool] -> 1]\naction a\n    m[{}] := 0\n"
     assert [p.kind for p in checked(text).violations] == ["range"]
@@ -143,5 +159,5 @@ def test_a_constant_map_can_be_set() -> None:
 @pytest.mark.slow
 def test_sparse_and_total_maps_agree_in_random_specs() -> None:
     campaign = Campaign(0, ["total_maps_agree"])
-    assert [campaign.compare(number, "maps") for number in range(8)] == [None] * 8
+    assert [campaign.compare(number, "maps") for number in range(10, 20)] == [None] * 10
     assert not campaign.refused and not campaign.unsupported.total()

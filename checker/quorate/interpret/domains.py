@@ -13,6 +13,7 @@ from typing import Any, TypeAlias, assert_never
 
 from quorate.language import types as ty
 from quorate.language.ir import Spec, UnionDecl
+from quorate.language.sparse_maps.selection import why_not_sparse
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 
@@ -110,9 +111,16 @@ class Domains:
             if size > MOST_VALUES:
                 error = too_many(f"`{ty.show(type_)}` has {shown_size(size)} values", span)
                 subsets = "to choose from the subsets of one set, write `in subsets(…)`; or choose smaller sizes"
-                raise SpecError([replace(error, hint=subsets) if isinstance(type_, ty.Set) else error])
+                error = replace(error, hint=subsets) if isinstance(type_, ty.Set) else error
+                raise SpecError([self.with_cause(error, type_)])
             found = self._listed[type_] = tuple(self._list(type_, span)) if size else ()
         return found
+
+    def with_cause(self, error: Diagnostic, *listed: ty.Type) -> Diagnostic:
+        """The error about too many values, with a note if they are the keys of a map that is not sparse."""
+        notes = tuple(why for type_ in dict.fromkeys(listed) if (why := why_not_sparse(self.spec, type_)))
+        hint = "choose a smaller key type, or build each such map from `[]` or `[k in s -> e]`"
+        return replace(error, hint=hint, notes=notes) if notes else error
 
     def _list(self, type_: ty.Type, span: Span) -> Iterator[Value] | Sequence[Value]:
         match type_:

@@ -295,7 +295,8 @@ class Evaluator:
         size = math.prod(self.domains.size(binder.type) for binder in free)
         if size > (limit := MOST_VALUES * 10):
             names = ", ".join(f"`{binder.name}`" for binder in free)
-            raise SpecError([too_many(f"there are {shown_size(size)} choices for {names}", span, limit)])
+            error = too_many(f"there are {shown_size(size)} choices for {names}", span, limit)
+            raise SpecError([self.domains.with_cause(error, *(b.type for b in binders if b.domain is None))])
 
     def _quantified(self, expr: ir.Quantified) -> Eval:
         """A quantified formula. It is undefined if its body is undefined for any element, since there is no order."""

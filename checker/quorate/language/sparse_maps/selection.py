@@ -12,6 +12,7 @@ from quorate.language.analysis import Analysis
 from quorate.language.defaults import has_default
 from quorate.language.sparse_maps.rewriting import Rewriting
 from quorate.language.traverse import bottom_up, everything, freshened, unused_uids
+from quorate.source import Span
 
 
 def with_sparse_maps(spec: ir.Spec) -> ir.Spec:
@@ -24,11 +25,22 @@ def with_sparse_maps(spec: ir.Spec) -> ir.Spec:
         rewriting = Rewriting(spec, stored, unused_uids(spec))
         new = rewriting.of(spec)
         new = replace(new, definitions=(*rewriting.operations.definitions.values(), *new.definitions))
-        listed = {t.erased(_as_written(part)) for type_ in set(_enumerated(new)) for part in t.types_in(type_, new)}
+        types = {each.type for each in _enumerated(new)}
+        listed = {t.erased(_as_written(part)) for type_ in types for part in t.types_in(type_, new)}
         if listed.isdisjoint(stored):
             return new
         stored = {type_: complete for type_, complete in stored.items() if type_ not in listed}
     return spec
+
+
+def why_not_sparse(spec: ir.Spec, key: t.Type) -> tuple[str, Span] | None:
+    """The reason why a map with these large keys has stayed total, and its place."""
+    for each in _enumerated(spec):
+        for part in t.types_in(each.type, spec):
+            if isinstance(part, t.Map) and part.key == key and t.erased(part) in _wanted(spec):
+                cause = "is a constant" if isinstance(each, ir.ConstantDecl) else "takes every value of its type"
+                return f"`{t.show(part)}` is not sparse, because `{each.name}` {cause}", each.span
+    return None
 
 
 def has_sparse_maps(spec: ir.Spec) -> bool:
@@ -76,8 +88,8 @@ def _wanted(spec: ir.Spec) -> dict[t.Type, bool]:
 _COMPOUND = (t.Record, t.Option, t.Set, t.Seq, t.Map)
 
 
-def _enumerated(spec: ir.Spec) -> Iterator[t.Type]:
-    """The types of the constants, and those of the variables and bound names that take every value."""
+def _enumerated(spec: ir.Spec) -> Iterator[ir.Binder | ir.ConstantDecl | ir.VariableDecl]:
+    """The constants, and the variables and bound names that take every value."""
     given: set[int] = set()
     for part in everything(spec):
         match part:
@@ -86,9 +98,9 @@ def _enumerated(spec: ir.Spec) -> Iterator[t.Type]:
             case ir.DefinitionDecl(parameters=names) | ir.ProcedureDecl(parameters=names) | ir.Recursive(binders=names):
                 given.update(binder.uid for binder in names)
             case ir.Binder(domain=None) if part.uid not in given:
-                yield part.type
+                yield part
             case ir.ConstantDecl() | ir.VariableDecl(initial=None):
-                yield part.type
+                yield part
 
 
 def _as_written(type_: t.Type) -> t.Type:

@@ -12,6 +12,7 @@ from quorate.interpret.instance import Instance
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.language.protection import Protection
+from quorate.language.sparse_maps.selection import why_not_sparse
 from quorate.language.traverse import everything
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
@@ -135,7 +136,9 @@ def encoding_of(instance: Instance, room: int) -> Encoding:
         raise sh.Unsupported("the ranges of integers depend on a constant that the instance leaves open")
     for part in everything(instance.spec):
         if type(part) is ty.Map and not ty.is_flat(part.key, instance.spec):  # not every code is a key
-            raise sh.Unsupported(f"only the interpreter stores a `{ty.show(part)}` that is not sparse")
+            why = why_not_sparse(instance.spec, part.key)
+            cause = f"{why[0]} (line {why[1].line})" if why else f"`{ty.show(part)}` is not sparse"
+            raise sh.Unsupported(f"{cause}, and only the interpreter stores such a map")
         if type(part) is ty.Set and (empty := domains.without_default(part)):
             raise sh.Unsupported(f"the values of a sparse map have the empty range `{ty.show(empty)}`")
     shapes = sh.Shapes(domains, room)
