@@ -9,7 +9,7 @@ import itertools
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from quorate.interpret.domains import Domains, Value
+from quorate.interpret.domains import Domains, Value, shown_size, too_many
 from quorate.interpret.instance import Instance, World
 from quorate.interpret.interpreter import State
 from quorate.language import ir
@@ -23,7 +23,10 @@ from quorate.prove.logic.values import MapV, OptionV, RecordV, SeqV, SetV, Symbo
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import Grounder
 from quorate.prove.solver.slots import SlotGrounder
+from quorate.source import SpecError
 from quorate.support.frozen import frozen
+
+_MOST_KEYS = 1000  # of a map with compound keys; each collection in a key takes milliseconds
 
 
 class Structure:
@@ -169,6 +172,9 @@ class Decoder:
             case ty.Option(item), OptionV(some, inside):
                 return self.decode(domains, item, inside, env) if self.structure.value(some, env) else None
             case ty.Map(key, item), MapV(at):
+                if domains.size(key) > _MOST_KEYS and not ty.is_flat(key, self.spec):
+                    what = f"`{ty.show(type_)}` has {shown_size(domains.size(key))} keys"
+                    raise SpecError([too_many(what, self.spec.span, _MOST_KEYS)])
                 entries = []
                 for k in domains.values(key, self.spec.span):
                     term, inner = self.encode(domains, key, k, dict(env))
