@@ -183,3 +183,10 @@ def test_the_kernel_compiles_without_warnings(symmetry, tmp_path):
     subprocess.run(
         [*build.find_compiler().command, *flags, "-include", model, build.SOURCES / "breadth_first.c"], check=True
     )
+
+
+@pytest.mark.parametrize("view", ["g", "without n"])
+def test_a_ghost_in_an_assumed_view_is_stored(view):
+    text = "spec G\nstate n: 0..9 = 0\nghost g: 0..9 = 0\naction up\n    n := min(n + 1, 9)\nafter up\n    g := n\n"
+    spec = load_source(Source("g.spec", f"{text}instance i\n    view {view}\n")).spec
+    assert check_instance(spec, spec.instances[0], Options()).census.states == 10

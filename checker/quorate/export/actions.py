@@ -74,9 +74,12 @@ class Actions:
     def ends_with_nodes(self, action: ir.ActionDecl) -> bool:
         """Whether only the last node of an order can stop the action. It is then disabled in each larger system too."""
         orders = passed_orders(self.spec, action.body)
-        found, nodes = self.paths[action.qualified], node_types(self.spec)
-        is_limited = any(path.limits or any(isinstance(item, Bound) for item in path.items) for path in found)
-        return bool(orders) and orders <= nodes and not is_limited
+        return bool(orders) and orders <= node_types(self.spec) and not self.is_limited(action)
+
+    def is_limited(self, action: ir.ActionDecl) -> bool:
+        """Whether a limit of the instance can stop the action."""
+        found = self.paths[action.qualified]
+        return any(path.limits or any(isinstance(item, Bound) for item in path.items) for path in found)
 
     def some_step(self, action: ir.ActionDecl, kind: Literal["action", "bound"] = "action") -> Formula:
         """A step of the action for some choice of its parameters, or with `bound`, whether a bound disables one."""

@@ -26,7 +26,7 @@ def configuration_text(instance: Instance, module: Module) -> str:
     lines += ["PROPERTIES", *(f"    {name}" for name in temporal)] if temporal else []
     lines += ["CONSTRAINT Constraint"] if module.constraints else []
     lines += ["ACTION_CONSTRAINT StepConstraint"] if module.step_constraints else []
-    lines += [f"VIEW {module.view_name}"] if module.hidden else []
+    lines += ["\\* TLC assumes that the view hides no behaviour.", f"VIEW {module.view_name}"] if module.hidden else []
     lines += ["\\* TLC shows how to reach a situation if you add one of these to the invariants:"] if reachable else []
     lines += [f"\\*  {name}" for name in reachable]
     built_in = checks_deadlock(decl) and not module.has_faults

@@ -107,6 +107,8 @@ class Temporal:
         else:
             conditions = [membership(b) for b in action.fair_parameters if b.domain or self.expressions.domain_reads(b)]
         outcomes = [*filter(None, [action.fairness.outcome])]
+        if outcomes and self.actions.is_limited(action):  # the module has no outcomes beyond the limit
+            raise unsupported("fairness with `old` for a step that the instance limits", action.fairness.span)
         if unless is not None:
             (outcomes if is_about_steps(unless) else conditions).append(build.not_(unless))
         head, scope = self._quantifiers("\\E", others, replace(outer, names={**outer.names, **fixed}))

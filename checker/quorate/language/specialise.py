@@ -19,6 +19,7 @@ from quorate.language.history import HistoryErrors, without_assertions, without_
 from quorate.language.liveness import without_liveness
 from quorate.language.order_bounds import false_past_the_end
 from quorate.language.traverse import freshened, reached, statements, subterms, unused_uids
+from quorate.language.views import applied_view, visible
 from quorate.source import Span
 
 
@@ -37,7 +38,10 @@ def for_instance(
         spec = without_liveness(spec)
     if dict(instance.limits).get("crashes") in (0, 1):
         spec = for_one_crash(spec)
-    return with_bounds(without_history(spec, instance.formulas, errors, fair_runs=fair_runs), instance)
+    small = without_history(spec, instance.formulas, errors, fair_runs=fair_runs)
+    if (view := applied_view(small, instance)) is not None and view.doubt is not None:
+        small = without_history(spec, (*instance.formulas, *visible(spec, instance.view)), errors, fair_runs=fair_runs)
+    return with_bounds(small, instance)
 
 
 # --- limits -----------------------------------------------------------------------------------------

@@ -11,6 +11,7 @@ from quorate.language import ir
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.history import influential
+from quorate.language.types import erased
 from quorate.support.frozen import frozen
 
 ALLOWED = Allowlist(
@@ -36,6 +37,12 @@ def hidden_variables(spec: ir.Spec, view: ir.View | None) -> frozenset[str]:
     """The variables of a result of `for_instance` that a view hides. The copy of a field on disk goes with it."""
     named = () if view is None else view.hidden
     return frozenset(v.name for v in spec.variables if (v.copy_of or v.name) in named)
+
+
+def visible(spec: ir.Spec, view: ir.View | None) -> tuple[ir.Expr, ...]:
+    """The other variables. If a view is an assumption, all must be stored: a ghost may stand in for a hidden one."""
+    hidden = hidden_variables(spec, view)
+    return tuple(ir.Read(v.name, type=erased(v.type), span=v.span) for v in spec.variables if v.name not in hidden)
 
 
 def applied_view(spec: ir.Spec, decl: ir.InstanceDecl) -> AppliedView | None:
