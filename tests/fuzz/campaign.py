@@ -60,6 +60,7 @@ from tests.fuzz.refusals import tables
 from tests.fuzz.step_formula_specs import paired_text, step_formulas_text, two_states_text
 from tests.fuzz.step_specs import rearranged
 from tests.fuzz.temporal_specs import temporal_text
+from tests.fuzz.union_specs import unions_text
 from tests.fuzz.value_specs import values_text
 
 Check = Callable[[Case], Finding | None]
@@ -228,6 +229,7 @@ KINDS = {
     "choices": (choices_text, CHOICES),
     "mappings": (mappings_text, MAPPINGS),
     "maps": (maps_text, MAPS),
+    "unions": (unions_text, {safety.compiled_code_agrees: 1, safety.proofs_hold: 3, export.export_agrees: 5}),
     "combined": (combined_text, COMBINED),
     "views": (views.views_text, VIEWS),
     "turns": (portfolio.turns_text, {portfolio.turns_agree: 1}),

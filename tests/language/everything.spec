@@ -11,6 +11,8 @@ quorum Fast of Acceptor meets Quorum, Fast
 enum Phase = idle, waiting, critical
 record Vote(ballot: Ballot, value: Value)
 record Empty()
+type Slot = 1..N
+type Mixed = Slot | Vote | Set[Value]
 message Prepare(ballot: Ballot)
 message Promise(ballot: Ballot, last: Vote?) from Acceptor to Server
 message Ping

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import assert_never
 
 from quorate.interpret.domains import Domains, Value
@@ -43,6 +44,8 @@ def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
             return SetValue(tuple(to_value(domains, of, x) for x in domains.members(name)[value]))
         case ty.Record() if union := ty.union(domains.spec, type_):
             name, own = domains.case(union, value)
+            if union.untagged:
+                return to_value(domains, *own[0][1:])
             return RecordValue(name, tuple((field, to_value(domains, t, x)) for field, t, x in own)) if own else name
         case ty.Record(name) | ty.Message(name):
             fields = zip(domains.fields(type_), value, strict=True)
@@ -95,6 +98,8 @@ def from_value(domains: Domains, type_: ty.Type, shown: ShownValue) -> Value:
         case ty.Quorum(name), SetValue(items):
             of = next(q.of for q in domains.spec.quorums if q.name == name)
             return _position(tuple(from_value(domains, of, x) for x in items), domains.members(name), type_)
+        case ty.Record(), _ if (union := ty.union(domains.spec, type_)) and union.untagged:
+            return _from_member(domains, union, shown)
         case ty.Record(), str() | RecordValue() if union := ty.union(domains.spec, type_):
             return _from_case(domains, union, RecordValue(shown, ()) if isinstance(shown, str) else shown)
         case ((ty.Record(name) | ty.Message(name)), RecordValue(given, fields)) if given == name:
@@ -108,6 +113,13 @@ def from_value(domains: Domains, type_: ty.Type, shown: ShownValue) -> Value:
             return from_value(domains, item, shown)
         case _:
             return _from_collection(domains, type_, shown)
+
+
+def _from_member(domains: Domains, union: UnionDecl, shown: ShownValue) -> Value:
+    for case in union.members:
+        with suppress(ValueError):
+            return _from_case(domains, union, RecordValue(case, ((case, shown),)))
+    raise ValueError(f"not a value of {union.name}: {shown!r}")
 
 
 def _from_case(domains: Domains, union: UnionDecl, shown: RecordValue) -> Value:

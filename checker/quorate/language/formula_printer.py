@@ -286,6 +286,8 @@ class FormulaPrinter:
             case _, (ir.Const() as case, *_) if union is not None:
                 values = dict(zip((name for name, _ in union.fields), expr.fields, strict=True))
                 arguments = self._all(values[name] for name, _ in union.cases[case.value])
+                if union.untagged:
+                    return f"{union.name}({arguments})"
                 return f"{self.text(case)}({arguments})" if arguments else self.text(case)
             case _:
                 _no_syntax(expr)

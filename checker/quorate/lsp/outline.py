@@ -75,7 +75,7 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _named("spec", item, name, item, "spec", Path(span.source.name).stem)
         case s.InstanceItem(span, name):
             return _named(keyword, item, name, name, "instance", Path(span.source.name).stem)
-        case s.SortItem() | s.OrderItem() | s.QuorumItem() | s.ConstantItem():
+        case s.SortItem() | s.OrderItem() | s.QuorumItem() | s.ConstantItem() | s.TypeItem():
             return _named(keyword, item, item.name, item)
         case s.EnumItem(span, name, values):
             cases = (OutlineEntry("value", v.text, Entity("name", v.text), v.span, span, v.span) for v in values)

@@ -25,7 +25,7 @@ _ICONS = {
     kind: icon
     for icon, kinds in {
         "Module": "spec instance",
-        "Class": "sort order quorum role",
+        "Class": "sort order quorum role type",
         "Enum": "enum",
         "EnumMember": "value",
         "Struct": "record",

@@ -35,7 +35,10 @@ def _types(spec: ir.Spec) -> list[Entry]:
         found.append(Entry("quorum", q.name, f"of {show(q.of)}{meets}", q.span.line))
     enums = {d.name: d for d in spec.enums}
     for r in spec.records:
-        if isinstance(r, ir.UnionDecl):
+        if isinstance(r, ir.UnionDecl) and r.untagged:
+            del enums[show(r.fields[0][1])]
+            found.append(Entry("type", r.name, f"= {' | '.join(map(show, r.members.values()))}", r.span.line))
+        elif isinstance(r, ir.UnionDecl):
             cases = zip(enums.pop(show(r.fields[0][1])).values, r.cases, strict=True)
             text = ", ".join(name + (_fields(fields) if fields else "") for name, fields in cases)
             found.append(Entry("enum", r.name, f"= {text}", r.span.line))

@@ -211,6 +211,9 @@ class ValueReader:
 
     def _case(self, union: ir.UnionDecl, raw: Json) -> Value:
         """A value of an enum with fields: an object with `case` and the fields, or only the name if it has none."""
+        if union.untagged and not (isinstance(raw, dict) and str(raw.get(ty.CASE)) in union.members):
+            member = self._member(union, raw)
+            raw = {ty.CASE: member, member: raw}
         given = {ty.CASE: raw} if isinstance(raw, str) else dict(_of(raw, dict, ty.Record(union.name)))
         name = given.pop(ty.CASE, None)
         case = self.value(union.fields[0][1], name)
@@ -219,6 +222,35 @@ class ValueReader:
             hint = f"write {json.dumps({ty.CASE: name, **dict.fromkeys(types, '...')})}"
             raise InvalidValue(f"{_shown(raw)} does not have exactly the fields of {name}", hint)
         return (case, *(self.value(types[f], given[f]) if f in types else None for f, _ in union.fields[1:]))
+
+    def _member(self, union: ir.UnionDecl, raw: Json) -> str:
+        """The member of a union of types that has values of this form. A sort takes the names that no other has."""
+        found = [case for case, member in union.members.items() if self._has_form(member, raw)]
+        if not found and isinstance(raw, str | int):
+            found = [case for case, member in union.members.items() if isinstance(member, ty.Sort)]
+        if len(found) != 1:
+            case = next(iter(found or union.members))
+            hint = f"name the member, as in {json.dumps({ty.CASE: case, case: '...'})}"
+            raise InvalidValue(f"{_shown(raw)} is not a value of exactly one member of {union.name}", hint)
+        return found[0]
+
+    def _has_form(self, type_: ty.Type, raw: Json) -> bool:
+        match type_, raw:
+            case _, bool():
+                return isinstance(type_, ty.Bool)
+            case ty.Enum(name), str():
+                return raw in self._enums[name]
+            case ty.Record(name), _ if name in self._unions:
+                return self._has_form(
+                    self._unions[name].fields[0][1], raw.get(ty.CASE) if isinstance(raw, dict) else raw
+                )
+            case ty.Record() as record, dict():
+                fields = dict(self._fields[record])
+                return {f for f in fields if not isinstance(fields[f], ty.Option)} <= set(raw) <= set(fields)
+            case (ty.Range() | ty.Order(), int()) | (ty.Set() | ty.Seq() | ty.Quorum(), list()) | (ty.Map(), dict()):
+                return True
+            case _:
+                return False
 
     def _record(self, type_: ty.Record, raw: Json) -> Value:
         given = dict(_of(raw, dict, type_))

@@ -22,8 +22,10 @@ def unwrap(option: Eval, expr: ir.Unwrap, spec: ir.Spec) -> Eval:
     """The value in an option, or a field of an enum."""
     field = expr.operand
     what = f"`{field.span.text}` is none, so it has no value"
-    if isinstance(field, ir.FieldOf) and ty.union(spec, field.operand.type):
+    if isinstance(field, ir.FieldOf) and (union := ty.union(spec, field.operand.type)):
         what = f"the case of `{field.operand.span.text}` has no field `{field.field}`"
+        if union.untagged:
+            what = f"`{field.operand.span.text}` is not a value of `{ty.show(union.members[field.field])}`"
     code, what = (FAILED_ASSERTION, f"the assertion `{expr.assertion}` is false") if expr.assertion else ("Q0601", what)
     if isinstance(expr.type, ty.Entry):
         code, what = "Q0602", f"a key in `{expr.span.text}` is outside of `{ty.show(expr.type.key)}`"

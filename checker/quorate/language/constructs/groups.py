@@ -97,7 +97,7 @@ DECLARATIONS = (
     | named(ir.QuorumDecl, "of meets")
     | named(ir.EnumDecl, "values")
     | named(ir.RecordDecl, "fields")
-    | named(ir.UnionDecl, "fields cases")
+    | named(ir.UnionDecl, "fields cases untagged")
     | named((ir.RoleDecl, ir.ConstantDecl), "type")
     | named(ir.VariableDecl, "type initial role", kind="state durable volatile ghost limit")
     | named(ir.ActionDecl, "role parameters body history", kind="action timeout", ignored="fairness")

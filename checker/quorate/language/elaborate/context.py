@@ -208,11 +208,12 @@ class EnumValue:
 
 @frozen
 class TypeName:
-    """The name of a type. That of a `single` role is also its node."""
+    """The name of a type. That of a `single` role is also its node. An `alias` is declared with `type`."""
 
     type: t.Type
     span: Span
     single: bool = False
+    alias: bool = False
 
 
 @frozen
@@ -311,6 +312,10 @@ class Symbols:
         """The network that carries a kind of messages."""
         assert self.network is not None and kind is not None
         return next((each for each in self.other_networks if kind in each.messages), self.network)
+
+    def sort_names(self) -> list[str]:
+        """The declared names of the sorts."""
+        return [n for n, known in self.names.items() if isinstance(known, TypeName) and known.type == t.Sort(n)]
 
     def role_of(self, node: t.Type | None) -> Role | None:
         """The role of this type of nodes, or None if the type has no role."""

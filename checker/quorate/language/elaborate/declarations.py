@@ -5,7 +5,7 @@ A declaration with an error becomes a `Broken` name, whose uses are not reported
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from dataclasses import dataclass, field, replace
 from itertools import chain
 from typing import TypeVar
@@ -19,6 +19,7 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.system.network_lines import enter_networks
 from quorate.language.elaborate.topological_order import ordered, shown_cycle
 from quorate.language.elaborate.type_trees import expanded, named_type, storable, type_of
+from quorate.language.elaborate.type_unions import enter_union
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
@@ -35,6 +36,7 @@ class Declarations:
     expressions: Expressions
     sorts: list[ir.SortDecl] = field(default_factory=list)
     constants: list[ir.ConstantDecl] = field(default_factory=list)
+    aliases: dict[str, s.TypeItem] = field(default_factory=dict)  # each is `Broken` until its type is known
 
     def enter(self) -> None:
         """Enter sorts, orders and enums first, then the declarations that use them."""
@@ -42,6 +44,7 @@ class Declarations:
         self._names()
         self._single_roles()
         self._roles_have_sorts()
+        self._plain_aliases()
         for item in self._of(s.QuorumItem):
             self._quorum(item)
         self._constants()
@@ -68,7 +71,10 @@ class Declarations:
                     self._enum(item)
                 case s.QuorumItem(_, name):
                     declare(name, TypeName(t.Quorum(name.text), name.span))
-                case s.RecordItem(_, name):
+                case s.TypeItem(_, name, (_,)):
+                    if declare(name, Broken(name.span)):
+                        self.aliases[name.text] = item
+                case s.RecordItem(_, name) | s.TypeItem(_, name):
                     self._not_built_in(name)
                     declare(name, TypeName(t.Record(name.text), name.span))
                 case s.MessageItem(_, name):
@@ -86,6 +92,20 @@ class Declarations:
             if item.fields and item.fields[position]:
                 self._not_built_in(value)
             self.symbols.declare(value, EnumValue(type_, position, value.span))
+
+    def _plain_aliases(self) -> None:
+        """Enter the aliases that are only another name, which quorums can use. The others may need constants."""
+        trees = {name: item.members[0] for name, item in self.aliases.items()}
+        others = {name: [tree.name] for name, tree in trees.items() if isinstance(tree, s.NamedType)}
+        for name in ordered(others)[0]:
+            if isinstance(self.symbols.names.get(others[name][0]), TypeName):
+                self._alias(self.aliases[name])
+
+    def _alias(self, item: s.TypeItem) -> None:
+        self._break(item.name)
+        with self.symbols.report.recovering():
+            type_ = type_of(self.expressions, item.members[0])
+            self.symbols.names[item.name.text] = TypeName(type_, item.name.span, alias=True)
 
     def _not_built_in(self, name: s.Word) -> None:
         if name.text in BUILTIN_FUNCTIONS:
@@ -117,6 +137,7 @@ class Declarations:
             symbol = self.symbols.names.get(name.text)
             if isinstance(symbol, TypeName) and isinstance(symbol.type, t.Sort | t.Order):
                 continue
+            self.aliases.pop(name.text, None)  # an alias cannot have a role, so it stays broken
             if item.single or name.text in self.symbols.broken:
                 continue
             hint = f"declare `sort {name.text}`"
@@ -131,7 +152,8 @@ class Declarations:
         if self._entered(name) != t.Quorum(name.text) or name.text in self.symbols.quorums:
             return
         try:
-            of = named_type(self.symbols, item.of)
+            is_later = item.of.text in self.aliases and isinstance(self.symbols.names[item.of.text], Broken)
+            of = None if is_later else named_type(self.symbols, item.of)
             if not isinstance(of, t.Sort | t.Order):
                 message = f"`{item.of.text}` is not a sort or order, so it cannot have quorums"
                 report.error("Q0314", message, item.of.span, "use a sort or an order")
@@ -141,7 +163,8 @@ class Declarations:
                     self.symbols.unknown(word, "quorum", families, "Q0201")
                 self.symbols.uses.record(word)
                 other = families[word.text]
-                if other.of.text != item.of.text:
+                theirs = self.symbols.names.get(other.of.text)
+                if not isinstance(theirs, TypeName) or theirs.type != of:
                     message = f"quorums of `{word.text}` are sets of `{other.of.text}`, not of `{item.of.text}`"
                     note = ("it is declared here", other.name.span)
                     report.error("Q0301", message, word.span, "only quorums of the same sort can intersect", note)
@@ -158,14 +181,21 @@ class Declarations:
     # --- constants ----------------------------------------------------------------------------------
 
     def _constants(self) -> None:
-        """Enter each constant after those that its type depends on."""
+        """Enter each constant and alias after those that its type depends on."""
         items: dict[str, s.ConstantItem] = {}
         for item in self._of(s.ConstantItem):
             if item.name.text in items:
                 self.symbols.duplicate(item.name, items[item.name.text].name.span)
             items.setdefault(item.name.text, item)
-        order, cycles = ordered({name: _names_in(self.symbols, item.type) for name, item in items.items()})
+        trees = {name: alias.members[0] for name, alias in self.aliases.items()}
+        trees |= {name: item.type for name, item in items.items()}
+        order, cycles = ordered({name: _names_in(self.symbols, tree, self.aliases) for name, tree in trees.items()})
         for cycle in cycles:
+            if cycle[0] not in items:
+                message = f"the type `{cycle[0]}` is defined in terms of itself"
+                hint = f"{shown_cycle(cycle, 'needs')}: write one of them without the next"
+                self.symbols.report.add("Q0320", message, self.aliases[cycle[0]].name.span, hint)
+                continue
             item = items[cycle[0]]
             message = f"the type of the constant `{item.name.text}` depends on itself"
             hint = f"{shown_cycle(cycle, 'needs')}: use a number as one of these bounds"
@@ -174,7 +204,10 @@ class Declarations:
             if item.name.text not in order:
                 self.symbols.declare(item.name, Broken(item.name.span))
         for name in order:
-            self._constant(items[name])
+            if name in items:
+                self._constant(items[name])
+            else:
+                self._alias(self.aliases[name])
         places = {name: place for place, name in enumerate(items)}
         self.constants.sort(key=lambda c: places[c.name])
 
@@ -211,7 +244,19 @@ class Declarations:
                 self.symbols.records[union.name.text] = self._union(union)
             except Failed:
                 self._break(union.name)
+        self._unions_of_types()
         self._recursive_records()
+        for alias in self.aliases.values():
+            if (type_ := self._entered(alias.name)) and not _contained(type_) <= self.symbols.records.keys():
+                self._break(alias.name)
+
+    def _unions_of_types(self) -> None:
+        items = [i for i in self._of(s.TypeItem) if self._entered(i.name) == t.Record(i.name.text)]
+        for item in items:
+            try:
+                enter_union(self.expressions, item, _cases(item.name), [t.Record(i.name.text) for i in items])
+            except Failed:
+                self._break(item.name)
 
     def _union(self, item: s.EnumItem) -> ir.UnionDecl:
         """The record for an enum with fields. Cases share a field if they have the same name for it."""
@@ -325,10 +370,11 @@ def _cases(union: s.Word) -> t.Enum:
     return t.Enum(f"{union.text}.{t.CASE}")
 
 
-def _names_in(symbols: Symbols, type_: s.TypeTree) -> set[str]:
-    """All names in a type, also through definitions."""
+def _names_in(symbols: Symbols, type_: s.TypeTree, aliases: Container[str]) -> set[str]:
+    """The aliases in a type, and all names in its bounds, also through definitions."""
     bodies = tuple(expanded(symbols, tree) for tree in s.walk(type_) if isinstance(tree, s.Name))
-    return {tree.text for tree in s.walk((type_, *bodies)) if isinstance(tree, s.Name | s.Word)}
+    named = {tree.name for tree in s.walk(type_) if isinstance(tree, s.NamedType) and tree.name in aliases}
+    return named | {tree.text for tree in s.walk((type_, *bodies)) if isinstance(tree, s.Name | s.Word)}
 
 
 def _contained(type_: t.Type) -> set[str]:

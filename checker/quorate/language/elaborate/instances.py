@@ -9,7 +9,7 @@ from typing import NoReturn, TypeAlias, assert_never, get_args
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope, Symbols, TypeName
-from quorate.language.elaborate.formulas import unions
+from quorate.language.elaborate.formulas import members, unions
 from quorate.language.elaborate.formulas.coercions import brief
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.name_resolution import fields_of
@@ -75,8 +75,7 @@ class _Instance:
         self.item, self.symbols, self.expressions, self.properties = item, symbols, expressions, properties
         self.report, self.of_step = symbols.report, of_step
         self.lines = _Lines()
-        known = symbols.names.items()
-        self.prefixes = prefixes(n for n, s in known if isinstance(s, TypeName) and isinstance(s.type, t.Sort))
+        self.prefixes = prefixes(symbols.sort_names())
 
     def run(self) -> ir.InstanceDecl:
         for line in self.item.lines:
@@ -179,7 +178,7 @@ class _Instance:
         name, value = line.name, line.value
         symbol = self.symbols.lookup(name)
         match symbol:
-            case TypeName(t.Sort() | t.Order()):
+            case TypeName(t.Sort() | t.Order(), alias=False):
                 self._once(name)
                 if not isinstance(value, s.Number) or value.value == 0:
                     message = f"the size of `{name.text}` must be a number greater than 0"
@@ -188,7 +187,7 @@ class _Instance:
                     message = f"`{name.text}` is a single role, so it cannot have {value.value} nodes"
                     self.report.error("Q0440", message, value.span, "delete this line")
                 self.lines.sizes[name.text] = value.value
-            case TypeName(t.Quorum(family)):
+            case TypeName(t.Quorum(family), alias=False):
                 self._quorum(name)
                 if not isinstance(value, s.Name) or value.text != "majority":
                     of = t.show(self.symbols.quorums[family].of)
@@ -239,10 +238,10 @@ class _Instance:
             self._setting(s.Setting(line.span, name, s.SetDisplay(braces, items)))
             return
         decl = self._quorum(name)
-        members: list[tuple[int, ...]] = []
+        sets: list[tuple[int, ...]] = []
         for words in line.members:
-            members.append(tuple(dict.fromkeys(self._element(word.text, decl.of, word.span) for word in words)))
-        self.lines.quorums[name.text] = ir.Listed(tuple(dict.fromkeys(members)))
+            sets.append(tuple(dict.fromkeys(self._element(word.text, decl.of, word.span) for word in words)))
+        self.lines.quorums[name.text] = ir.Listed(tuple(dict.fromkeys(sets)))
 
     def _element(self, text: str, of: t.Type, span: Span) -> int:
         """The position of the element with this name in its sort or order."""
@@ -277,6 +276,8 @@ class _Instance:
                 return ir.NoneValue(type=type_, span=span)
             case _, t.Option(item):
                 return ir.Lift(type=type_, span=span, operand=self._value(tree, item))
+            case _, t.Record() if (member := self._member(tree, type_)) != type_:
+                return self.expressions.converted(self._value(tree, member), type_)
             case s.Name(_, text), t.Sort() if text not in self.symbols.names:
                 return ir.Const(type=type_, span=span, value=self._element(text, type_, span))
             case s.Number(_, value), t.Order():
@@ -313,6 +314,18 @@ class _Instance:
         if any(isinstance(e, ir.Read | ir.Call) for e in subterms(found)):
             self._no_value(span, type_)
         return found
+
+    def _member(self, tree: s.ExprTree, type_: t.Type) -> t.Type:
+        """The member of a union of types that a value is written for, or else the type itself."""
+        for member in members.of(self.symbols, type_).values():
+            match tree, member:
+                case s.Name(_, text), t.Sort(sort) if text not in self.symbols.names:
+                    if position(text, self.prefixes[sort]) is not None:
+                        return member
+                case s.Apply(_, word), _ if isinstance(named := self.symbols.lookup(word), TypeName | EnumValue):
+                    if named.type == member:
+                        return member
+        return members.suggested(self.symbols, tree, type_) or type_
 
     def _no_value(self, span: Span, type_: t.Type) -> NoReturn:
         match type_:

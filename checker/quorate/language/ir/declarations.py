@@ -57,9 +57,16 @@ class UnionDecl(RecordDecl):
     """An `enum` whose cases have fields. Its first field is the case, a value of a generated enum.
 
     The other fields are options, which are none unless the case has them. `cases` has the declared fields of each case.
+    `untagged`: it is written `type U = A | B`. This affects only how its values are written.
     """
 
     cases: tuple[tuple[tuple[str, Type], ...], ...]
+    untagged: bool = field(default=False, repr=False)
+
+    @property
+    def members(self) -> dict[str, Type]:
+        """The members of a union of types. Each has a case with one field, both of this name."""
+        return dict(only for (only,) in self.cases) if self.untagged else {}
 
 
 @frozen

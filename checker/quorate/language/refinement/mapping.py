@@ -181,7 +181,8 @@ class RefinementMapping:
                 self.symbols.records[each.name] = each
             else:
                 self.symbols.enums[each.name] = each
-                self.copied |= {value: EnumValue(own, i, decl.span) for i, value in enumerate(each.values)}
+                if not (isinstance(decl, ir.UnionDecl) and decl.untagged):
+                    self.copied |= {value: EnumValue(own, i, decl.span) for i, value in enumerate(each.values)}
         return own
 
     def _copies(self, decl: ir.EnumDecl | ir.RecordDecl, name: str) -> Iterator[ir.EnumDecl | ir.RecordDecl]:

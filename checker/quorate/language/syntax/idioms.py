@@ -18,7 +18,7 @@ _UPDATES = {sign: sign for sign in ("+", "-", "*", "/", "%", "union", "minus", "
 def translated(failure: Failure) -> Diagnostic | None:
     """The diagnostic for an idiom at the failure, if there is one."""
     idioms = (_operator, _enabled, _nested_map, _big_union, _subsets, _for_each, _refines, _constraint, _fair_choice)
-    return next(filter(None, (idiom(failure) for idiom in (_update, *idioms))), None)
+    return next(filter(None, (idiom(failure) for idiom in (_update, _named_range, _unnamed_union, *idioms))), None)
 
 
 def _rewrite(message: str, span: Span, text: str, code: str = "Q0101") -> Diagnostic:
@@ -72,6 +72,23 @@ def _update(failure: Failure) -> Diagnostic | None:
     target = _span(line[start:at]).text
     text = f"{target} := {target} {operator} {operand}"
     return _rewrite(f"`{sign}{rest[0].text}` is not an operator", _span(line[start:]), text, "Q0111")
+
+
+def _named_range(failure: Failure) -> Diagnostic | None:
+    """`define Proc = 1..N`"""
+    texts = _texts(failure.line)
+    if (failure.start, failure.found, failure.index) != ("item", "..", 4) or texts[:3:2] != ["define", "="]:
+        return None
+    return _rewrite("a range is a type, not a value", _span(failure.line), f"type {_span(failure.line[1:]).text}")
+
+
+def _unnamed_union(failure: Failure) -> Diagnostic | None:
+    """`state x: A | B`"""
+    before = _texts(failure.line[: failure.index])
+    declares = failure.first in ("state", "ghost", "durable", "volatile", "constant", "record", "message")
+    if failure.found != "|" or not declares or ":" not in before or "=" in before:
+        return None
+    return failure.diagnostic("a union of types needs a name", "declare `type Name = A | B`, and write `Name` here")
 
 
 def _enabled(failure: Failure) -> Diagnostic | None:

@@ -352,7 +352,7 @@ def without_private_proof(file: s.File, bases: Sequence[s.File]) -> s.File:
     """The lines above `private proof`, and the new definitions, types and ghosts below that they or the bases name."""
     public, private = _public(file), file.items[private_from(file) + 1 :]
     words = {word for each in (*bases, public) for item in without_proof(each).items for word in _words(item)}
-    kinds = s.DefineItem | s.RecordItem | s.EnumItem | s.VariableItem
+    kinds = s.DefineItem | s.RecordItem | s.EnumItem | s.TypeItem | s.VariableItem
     new = (tree for role, tree in _members(private) if _title(role, tree) not in _left_out(file))
     rest, named = [tree for tree in new if isinstance(tree, kinds)], set[int]()
     while more := [tree for tree in rest if id(tree) not in named and not words.isdisjoint(_own_words(tree))]:
@@ -369,7 +369,7 @@ def without_private_proof(file: s.File, bases: Sequence[s.File]) -> s.File:
     return replace(file, items=(*public.items, *kept(private)))
 
 
-def _own_words(tree: s.DefineItem | s.RecordItem | s.EnumItem | s.VariableItem) -> set[str]:
+def _own_words(tree: s.DefineItem | s.RecordItem | s.EnumItem | s.TypeItem | s.VariableItem) -> set[str]:
     return {word.text for word in (tree.name, *(tree.values if isinstance(tree, s.EnumItem) else ()))}
 
 
@@ -441,7 +441,7 @@ def _title(role: str, tree: s.Tree) -> str | None:
     match tree:
         case s.AfterItem(_, target):
             return f"after {'.'.join(word.text for word in target)}".replace(".on.", ".on ")
-        case s.DefineItem() | s.RecordItem() | s.EnumItem() | s.VariableItem(_, "ghost"):
+        case s.DefineItem() | s.RecordItem() | s.EnumItem() | s.TypeItem() | s.VariableItem(_, "ghost"):
             return _qualified(role, tree.name)
         case _:
             return None

@@ -534,6 +534,14 @@ class EnumItem(Tree):
 
 
 @frozen
+class TypeItem(Tree):
+    """`type Name = T`, or with several members the union `type Name = A | B`."""
+
+    name: Word
+    members: tuple[TypeTree, ...]
+
+
+@frozen
 class RecordItem(Tree):
     name: Word
     fields: tuple[Parameter, ...]
@@ -980,7 +988,7 @@ Declaration: TypeAlias = (
     SpecHead | SortItem | OrderItem | QuorumItem | EnumItem | RecordItem | MessageItem | NetworkItem | ConstantItem
     | VariableItem | ActionItem | DefineItem | RoleItem | AfterItem | FairItem | PropertyItem | LivenessItem | ProofItem
     | InstanceItem | ReplaceItem | ExtendItem | InitiallyItem | FairChoiceItem | RefinementItem | FoldedItem
-    | PrivateProofItem
+    | PrivateProofItem | TypeItem
 )  # fmt: skip
 
 

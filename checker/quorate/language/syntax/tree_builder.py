@@ -155,6 +155,9 @@ class Builder(Transformer[Any, Any]):
             raise SpecError([Diagnostic("Q0101", "`except` needs `without proof`", kept[0].span, hint)])
         return found
 
+    def type_item(self, span: Span, name: s.Word, *members: s.TypeTree) -> s.TypeItem:
+        return s.TypeItem(span, name, members)
+
     def enum(self, span: Span, name: s.Word, *cases: tuple[s.Word, Trees | None]) -> s.EnumItem:
         fields = tuple(own or () for _, own in cases)
         return s.EnumItem(span, name, tuple(value for value, _ in cases), fields if any(fields) else ())

@@ -28,7 +28,8 @@ def _value_name(item: s.Tree) -> str | None:
 
 def _may_be_named_any(file: s.File, type_: s.TypeTree) -> bool:
     """Whether a value named `any` is declared that may have this type."""
-    names = {part.name for part in s.walk(type_) if isinstance(part, s.NamedType)}
+    named = (item for item in file.items if isinstance(item, s.TypeItem))
+    names = {part.name for part in s.walk((type_, *named)) if isinstance(part, s.NamedType)}
     fitting = (item for item in file.items if not isinstance(item, s.EnumItem) or item.name.text in names)
     return any(name == "any" for name, _ in declared(fitting))
 

@@ -9,7 +9,7 @@ from functools import partial
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import RESERVED, Definition, Failed, Role, Scope, TypeName
-from quorate.language.elaborate.formulas import positions
+from quorate.language.elaborate.formulas import members, positions
 from quorate.language.elaborate.formulas.coercions import brief, conversion, value_of
 from quorate.language.elaborate.formulas.copies import copied
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -221,19 +221,19 @@ def _collection(ex: Expressions, tree: s.DomainTree, scope: Scope) -> tuple[t.Ty
         case s.Name(span, text) if text not in scope.names and (text in BUILTIN_TYPES or _is_type(ex, text)):
             type_ = named_type(ex.symbols, s.Word(span, text))
         case s.Name(span, text) if not _is_known(ex, text, scope):
-            members = scope.role.members if scope.role is not None else {}
-            near = [*scope.names, *members, *ex.symbols.names, *BUILTIN_TYPES]
+            own = scope.role.members if scope.role is not None else {}
+            near = [*scope.names, *own, *ex.symbols.names, *BUILTIN_TYPES]
             ex.symbols.unknown(s.Word(span, text), "type or set", near, "Q0201")
         case _:
-            expr = ex.value(tree, scope)
+            expr = members.as_kind(ex.symbols, ex.value(tree, scope), members.SETS | t.Seq)
             return item_type(ex, expr), expr
-    _enumerable(ex, type_, tree.span)
+    enumerable(ex, type_, tree.span)
     return type_, None
 
 
 def _interval(ex: Expressions, tree: s.RangeType, scope: Scope) -> ir.Expr:
     """`low..high` with bounds that vary: integers, or elements of an order."""
-    high = ex.complete(lambda: ex.infer(tree.high, scope, t.Int()))
+    high = members.as_kind(ex.symbols, ex.complete(lambda: ex.infer(tree.high, scope, t.Int())), members.NUMBERS)
     if isinstance(high.type, t.Order):
         return positions.between(ex, ex.check(tree.low, high.type, scope), "<=", high)
     if not isinstance(high.type, t.Int):
@@ -246,11 +246,11 @@ def _is_type(ex: Expressions, name: str) -> bool:
 
 
 def _is_known(ex: Expressions, name: str, scope: Scope) -> bool:
-    members = scope.role.members if scope.role is not None else {}
-    return name in scope.names or name in members or name in ex.symbols.names or name in RESERVED
+    own = scope.role.members if scope.role is not None else {}
+    return name in scope.names or name in own or name in ex.symbols.names or name in RESERVED
 
 
-def _enumerable(ex: Expressions, type_: t.Type, span: Span) -> None:
+def enumerable(ex: Expressions, type_: t.Type, span: Span) -> None:
     for part in t.types_in(type_):
         if isinstance(part, t.Int):
             ex.report.error("Q0306", "`Int` is infinite", span, "write a range, such as `0..N`")

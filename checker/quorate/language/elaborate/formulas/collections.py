@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from typing import NoReturn, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import NeedsType, Scope
-from quorate.language.elaborate.formulas import maps, operators
+from quorate.language.elaborate.formulas import maps, members, operators
 from quorate.language.elaborate.formulas.binders import bind_all, bind_one, local
-from quorate.language.elaborate.formulas.coercions import brief, lifted, plain, value_of
+from quorate.language.elaborate.formulas.coercions import brief, plain, value_of
 from quorate.language.elaborate.formulas.copies import after
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.sequence_bounds import widened
+from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -24,7 +26,7 @@ from quorate.support.frozen import frozen
 
 def subscript(ex: Expressions, span: Span, operand: s.ExprTree, key: s.ExprTree, scope: Scope) -> ir.Expr:
     """`m[k]`, `s[i]`"""
-    base = ex.value(operand, scope)
+    base = members.as_kind(ex.symbols, ex.value(operand, scope), members.INDEXED)
     match base.type:
         case t.Map(key_type, value):
             position = ex.check(key, key_type, scope)
@@ -47,7 +49,7 @@ def not_indexable(ex: Expressions, type_: t.Type, span: Span) -> NoReturn:
 
 
 def _sequence(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None = None) -> ir.Expr:
-    expr = ex.infer(tree, scope, wanted)
+    expr = members.as_kind(ex.symbols, ex.infer(tree, scope, wanted), members.INDEXED)
     if not isinstance(expr.type, t.Seq):
         is_set = isinstance(expr.type, t.Set | t.Quorum)
         ex.mismatch(expr, "Seq", "for the number of elements of a set, write `size(…)`" if is_set else None)
@@ -94,7 +96,7 @@ def set_of(ex: Expressions, tree: s.SetFilter | s.SetImage, scope: Scope, wanted
 def item_of(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     """An item of a set, map or sequence, lifted to an option if one is wanted."""
     expr = ex.infer(tree, scope, wanted)
-    return expr if wanted is None else lifted(expr, wanted) or expr
+    return expr if wanted is None else members.included(ex.symbols, expr, wanted) or expr
 
 
 def map_image(
@@ -117,18 +119,28 @@ def map_image(
 def display(ex: Expressions, tree: s.SetDisplay | s.SeqDisplay, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     """`{a, b}`, `[a, b]`. The type of a set comes from the context, or else from its items."""
     match tree, wanted:
-        case s.SeqDisplay(span, items), t.Seq(_, item):
-            return ir.SeqLiteral(type=wanted, span=span, items=ex.checks([(i, item) for i in items], scope))
+        case s.SeqDisplay(span, items), t.Seq(index, item):
+            item = _with_unions(ex, item, items, scope)
+            return ir.SeqLiteral(type=t.Seq(index, item), span=span, items=ex.checks([(i, item) for i in items], scope))
         case s.SetDisplay(span, items), t.Set(item):
-            return ir.SetLiteral(type=wanted, span=span, items=ex.checks([(i, item) for i in items], scope))
+            item = _with_unions(ex, item, items, scope)
+            return ir.SetLiteral(type=t.Set(item), span=span, items=ex.checks([(i, item) for i in items], scope))
         case s.SeqDisplay(span, ()), t.Map():
             return maps.empty(ex, wanted, span)
         case s.SeqDisplay(span, items), _:
             raise NeedsType("[…]" if items else "[]", span)
         case s.SetDisplay(span, items), _:
-            type_ = _common(ex, items, scope, span)
+            type_ = _with_unions(ex, _common(ex, items, scope, span), items, scope)
             return ir.SetLiteral(type=t.Set(type_), span=span, items=ex.checks([(i, type_) for i in items], scope))
     raise AssertionError(tree)
+
+
+def _with_unions(ex: Expressions, type_: t.Type, items: tuple[s.ExprTree, ...], scope: Scope) -> t.Type:
+    """The type, or the union of an item if it has the type as a member. So `s == {u}` is defined for every `u`."""
+    for item in items if members.exist(ex.symbols) else ():
+        with suppress(NeedsType):
+            type_ = members.joined(ex.symbols, type_, ex.infer(item, scope, type_).type) or type_
+    return type_
 
 
 def _common(ex: Expressions, items: tuple[s.ExprTree, ...], scope: Scope, span: Span) -> t.Type:
@@ -184,11 +196,13 @@ class Use:
 
 def _size(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     if (type_ := operators.named_type_of(ex, use.arguments[0], scope)) is not None:
+        if isinstance(type_, t.Range):
+            return _size_of_range(type_, use.span)
         if not isinstance(type_, t.Sort | t.Order | t.Enum):
             message = f"`size` does not accept the type `{t.show(type_)}`"
             ex.report.error("Q0314", message, use.arguments[0].span, "use it with a sort, an order, an enum, or a set")
         return ir.SizeOf(type=t.Int(), span=use.span, of=type_)
-    operand = ex.value(use.arguments[0], scope)
+    operand = members.as_kind(ex.symbols, ex.value(use.arguments[0], scope), members.SETS)
     match operand.type:
         case t.Set() | t.Quorum():
             return ir.Size(type=t.Int(), span=use.span, operand=operand)
@@ -196,6 +210,13 @@ def _size(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.
             ex.mismatch(operand, "Set", "for the length of a sequence, write `length(…)`")
         case _:
             ex.mismatch(operand, "Set")
+
+
+def _size_of_range(type_: t.Range, span: Span) -> ir.Expr:
+    zero, one = (ir.Const(value, type=t.Int(), span=span) for value in (0, 1))
+    distance = ir.Binary("-", type_.high, type_.low, type=t.Int(), span=span)
+    count = ir.Binary("+", distance, one, type=t.Int(), span=span)
+    return ir.If(build.compare(type_.high, ">=", type_.low), count, zero, type=t.Int(), span=span)
 
 
 def _length(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
@@ -232,7 +253,7 @@ def _subsets(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> 
 
 
 def _keys(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
-    return maps.keys(ex, ex.value(use.arguments[0], scope), use.span)
+    return maps.keys(ex, members.as_kind(ex.symbols, ex.value(use.arguments[0], scope), members.INDEXED), use.span)
 
 
 def _merge(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
@@ -241,7 +262,7 @@ def _merge(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir
 
 
 def _updated(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
-    whole = ex.infer(use.arguments[0], scope, plain(wanted))
+    whole = members.as_kind(ex.symbols, ex.infer(use.arguments[0], scope, plain(wanted)), members.INDEXED)
     if not isinstance(whole.type, t.Map | t.Seq):
         not_indexable(ex, whole.type, whole.span)
     key, value = ex.checks([*zip(use.arguments[1:], t.component_types(whole.type), strict=True)], scope)
@@ -261,6 +282,7 @@ def _old(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.E
 def _greater(ex: Expressions, use: Use, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     left, right = use.arguments
     first, second = operators.pair(ex, left, right, ex.doubled(scope, use.span), wanted)
+    first, second = (members.as_kind(ex.symbols, each, members.NUMBERS) for each in (first, second))
     if not t.is_ordered(first.type):
         operators.unordered(ex, first.type, use.span)
     operator: ir.BinaryOperator = ">=" if use.name == "max" else "<="

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import Scope, Symbols, TypeName
+from quorate.language.elaborate.context import Scope
 from quorate.language.elaborate.formulas.coercions import plain
 from quorate.language.elaborate.formulas.expressions import Expressions, TypingRules
 from quorate.language.elaborate.formulas.typing_rules import typed
@@ -27,17 +27,12 @@ def with_elements(sizes: Mapping[str, int]) -> TypingRules:
             case s.Number(span, value), t.Order() as order:
                 return _element(ex, order, value, sizes, span, "")
             case s.Name(span, text), _ if text not in scope.names and text not in ex.symbols.names:
-                for sort, prefix in _prefixes(ex.symbols).items():
+                for sort, prefix in prefixes(ex.symbols.sort_names()).items():
                     if sort in sizes and (place := position(text, prefix)) is not None:
                         return _element(ex, t.Sort(sort), place, sizes, span, prefix)
         return typed(ex, tree, scope, wanted)
 
     return rules
-
-
-def _prefixes(symbols: Symbols) -> Mapping[str, str]:
-    names = symbols.names.items()
-    return prefixes(name for name, known in names if isinstance(known, TypeName) and isinstance(known.type, t.Sort))
 
 
 def _element(

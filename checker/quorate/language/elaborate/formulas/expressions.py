@@ -24,8 +24,8 @@ from quorate.language.elaborate.context import (
     Scope,
     Symbols,
 )
-from quorate.language.elaborate.formulas.coercions import brief, conversion, lifted, value_of
-from quorate.language.elaborate.formulas.sequence_bounds import resized
+from quorate.language.elaborate.formulas import members
+from quorate.language.elaborate.formulas.coercions import brief, conversion, value_of
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
@@ -51,7 +51,7 @@ class Expressions:
 
     def converted(self, expr: ir.Expr, wanted: t.Type, *notes: Note) -> ir.Expr:
         """Like `check`, for a typed expression."""
-        result = lifted(resized(expr, wanted), wanted)
+        result = members.converted(self.symbols, expr, wanted)
         if result is None:
             hint = conversion(expr.type, wanted, brief(expr.span))
             self.mismatch(expr, t.show(value_of(wanted)), hint, *notes)
@@ -115,7 +115,7 @@ class Expressions:
         self.reach(tree.span, 1)
         self.depth += 1
         try:
-            return self._rules(self, tree, scope, wanted)
+            return self._rules(self, tree, scope, members.suggested(self.symbols, tree, wanted))
         finally:
             self.depth -= 1
 

@@ -20,10 +20,10 @@ from quorate.language.elaborate.context import (
     Scope,
     TypeName,
 )
-from quorate.language.elaborate.formulas import collections, unions
-from quorate.language.elaborate.formulas.binders import local, self_binder, value_parameters
-from quorate.language.elaborate.formulas.coercions import brief, conversion, plain, value_of
-from quorate.language.elaborate.formulas.copies import after
+from quorate.language.elaborate.formulas import collections, members, unions
+from quorate.language.elaborate.formulas.binders import enumerable, local, self_binder, value_parameters
+from quorate.language.elaborate.formulas.coercions import brief, conversion, fits, plain, value_of
+from quorate.language.elaborate.formulas.copies import after, copied
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.operators import named_type_of
 from quorate.language.elaborate.system import messages
@@ -119,6 +119,7 @@ def _all_values(ex: Expressions, tree: s.Name, type_: t.Type, wanted: t.Type | N
     """The name of a type as the set of its values."""
     if isinstance(type_, t.Message) or not isinstance(plain(wanted), t.Set | None):
         _only_a_type(ex, tree)
+    enumerable(ex, type_, tree.span)
     each = ex.symbols.fresh("member", type_, tree.span)
     return ir.SetOf((each,), None, local(each, tree.span), type=t.Set(type_), span=tree.span)
 
@@ -137,7 +138,7 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
     """Report an undeclared name. `what` is "name" or "definition"."""
     symbols = ex.symbols
     owner = next((role for role in symbols.roles.values() if word.text in role.members), None)
-    sorts = [n for n, known in symbols.names.items() if isinstance(known, TypeName) and isinstance(known.type, t.Sort)]
+    sorts = symbols.sort_names()
     otherwise = ""
     if owner is not None:
         otherwise = f"it is a member of the role `{owner.name}`: write `n.{word.text}` for a node `n`"
@@ -148,7 +149,7 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
     elif what == "name" and is_element(word.text, sorts):
         otherwise = "elements have names only in instances: use a quantifier, or declare a constant"
     own = scope.role.members if scope.role is not None else {}
-    members = [n for n, known in own.items() if not isinstance(known, Procedure)]
+    of_role = [n for n, known in own.items() if not isinstance(known, Procedure)]
     if what == "name":
         values = EnumValue | ir.ConstantDecl | ir.VariableDecl | Definition
         near = [*scope.names, *(n for n, known in symbols.names.items() if isinstance(known, values))]
@@ -156,7 +157,7 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
         called = symbols.names.items()
         near = [*collections.BUILTIN_FUNCTIONS, *collections.DEFAULT_FUNCTIONS]
         near += [n for n, known in called if isinstance(known, Definition | TypeName)]
-    symbols.unknown(word, what, () if otherwise else [*members, *near], "Q0201", otherwise)
+    symbols.unknown(word, what, () if otherwise else [*of_role, *near], "Q0201", otherwise)
 
 
 # --- after a dot ------------------------------------------------------------------------------------
@@ -170,8 +171,13 @@ def dot(ex: Expressions, tree: s.Dot, scope: Scope, wanted: t.Type | None) -> ir
     word, span = tree.name, tree.span
     neighbour = word.text in ("next", "prev")
     base = ex.infer(tree.operand, scope, plain(wanted)) if neighbour else before_dot(ex, tree.operand, word, scope)
-    base = unwrapped(base)
+    return _after_dot(ex, span, unwrapped(base), word, scope)
+
+
+def _after_dot(ex: Expressions, span: Span, base: ir.Expr, word: s.Word, scope: Scope) -> ir.Expr:
     match base.type:
+        case t.Record() if (union := unions.declared(ex, base.type)) is not None and union.untagged:
+            return _of_members(ex, span, base, word, union, scope)
         case t.Record() | t.Message():
             return field(ex, span, base, word)
         case t.Order() if word.text == "next":
@@ -185,6 +191,37 @@ def dot(ex: Expressions, tree: s.Dot, scope: Scope, wanted: t.Type | None) -> ir
             return _member(ex, word, span, member, scope, base)
         case _:
             no_field(ex, base.type, word)
+
+
+def _of_members(ex: Expressions, span: Span, base: ir.Expr, word: s.Word, union: ir.UnionDecl, scope: Scope) -> ir.Expr:
+    """`u.field` for the members that have the field, or `u.Member`. It is undefined for the other members."""
+    names = {case: _names_after_dot(ex, member) for case, member in union.members.items()}
+    having = [case for case in names if word.text in names[case]]
+    if (named := unions.member_named(ex, union, word)) is not None:
+        if having:
+            message = f"`{word.text}` is both a member of `{union.name}` and a field of `{having[0]}`"
+            ex.report.error("Q0322", message, word.span, "rename the field")
+        return replace(members.content(ex.symbols, base, named), span=span)
+    if not having:
+        known = Alternatives([*dict.fromkeys(name for own in names.values() for name in own)], owner=union.name)
+        ex.symbols.not_among(word, known, "Q0206", f"no member of `{union.name}` has a field `{word.text}`", "")
+    *others, found = (
+        _after_dot(ex, span, members.content(ex.symbols, copied(ex, base), case), word, scope) for case in having
+    )
+    for case, value in zip(having, others, strict=False):
+        if not fits(value.type, found.type):
+            message = f"the field `{word.text}` has different types in `{case}` and `{having[-1]}`"
+            ex.report.error("Q0322", message, word.span, f"name the member: `{brief(base.span)}.{case}.{word.text}`")
+        type_ = found.type if value.type == found.type else t.erased(found.type)
+        found = ir.If(members.test(ex.symbols, base, case), value, found, type=type_, span=span)
+    return found
+
+
+def _names_after_dot(ex: Expressions, type_: t.Type) -> list[str]:
+    if isinstance(type_, t.Record):
+        return [name for name, _ in fields_of(ex, type_)]
+    role = ex.symbols.role_of(type_)
+    return [*(role.members if role else ()), *(("next", "prev") if isinstance(type_, t.Order) else ())]
 
 
 def before_dot(ex: Expressions, tree: s.ExprTree, member: s.Word, scope: Scope) -> ir.Expr:
@@ -331,6 +368,10 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
             return call(ex, span, symbol, arguments, scope, node)
         case EnumValue(t.Record()):
             return _case(ex, span, word, symbol, arguments, scope)
+        case TypeName() if members.of(ex.symbols, symbol.type):
+            if len(arguments) != 1:
+                ex.arity(word.text, ["value"], len(arguments), span)
+            return replace(ex.check(arguments[0], symbol.type, scope), span=span)
         case TypeName() if unions.declared(ex, symbol.type) is not None:
             ex.report.error("Q0304", f"`{word.text}` is an enum", word.span, "write one of its cases")
         case TypeName(t.Record() as type_):
@@ -366,8 +407,8 @@ def apply(ex: Expressions, tree: s.Apply, scope: Scope, wanted: t.Type | None) -
 
 def _built_in(ex: Expressions, name: str, scope: Scope) -> collections.Function | None:
     """The built-in function with this name. A variable `head` does not hide `head(s)`, but a definition does."""
-    members = scope.role.members if scope.role is not None else {}
-    match members.get(name) or ex.symbols.names.get(name):
+    own = scope.role.members if scope.role is not None else {}
+    match own.get(name) or ex.symbols.names.get(name):
         case Definition() | TypeName(t.Record()) | EnumValue(t.Record()) | Broken():
             return collections.BUILTIN_FUNCTIONS.get(name)
         case _:
@@ -396,6 +437,7 @@ def _construct(
 def method(ex: Expressions, tree: s.Method, scope: Scope) -> ir.Expr:
     """`n.d(…)`: a definition of a role, evaluated for a node."""
     node, word = unwrapped(before_dot(ex, tree.operand, tree.name, scope)), tree.name
+    node = members.as_kind(ex.symbols, node, t.Sort | t.Order)
     role = ex.symbols.role_of(node.type)
     if role is None:
         message = f"a value of type `{t.show(node.type)}` does not have definitions"

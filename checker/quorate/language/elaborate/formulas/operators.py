@@ -9,12 +9,14 @@ from typing import NoReturn, assert_never
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Failed, NeedsType, Scope, TypeName
+from quorate.language.elaborate.formulas import members
 from quorate.language.elaborate.formulas.binders import item_type, local
 from quorate.language.elaborate.formulas.coercions import brief, conversion, fits, lifted, plain, value_of
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.positions import items, positions
 from quorate.language.elaborate.formulas.sequence_bounds import alike, resized, widened
 from quorate.language.elaborate.totality import total
+from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.source import Span
 
@@ -58,7 +60,7 @@ def operation(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.
             hint = wanted if isinstance(wanted, t.Set) else None
             left, right = (as_set(ex, e) for e in _operands(ex, tree.left, tree.right, scope, hint))
             if hint is not None:
-                left, right = lifted(left, hint) or left, lifted(right, hint) or right
+                left, right = (members.included(ex.symbols, each, hint) or each for each in (left, right))
             left, right = _unified(ex, left, right)
             return ir.Binary(type=left.type, span=span, operator=operator, left=left, right=right)
         case _:
@@ -69,7 +71,7 @@ def _plus(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.Type
     """The sum of two integers, or the concatenation of two sequences."""
     hint = wanted if isinstance(wanted, t.Seq) else t.Int()
     try:
-        left = widened(ex.infer(tree.left, scope, hint), hint)
+        left = widened(members.as_kind(ex.symbols, ex.infer(tree.left, scope, hint), t.Seq | t.Range), hint)
     except NeedsType:
         right = ex.infer(tree.right, scope, hint)
         left = ex.check(tree.left, right.type, scope)
@@ -97,6 +99,7 @@ def _integer(ex: Expressions, tree: s.ExprTree, scope: Scope, operator: str) -> 
 
 
 def _numeric(ex: Expressions, expr: ir.Expr, operator: str) -> ir.Expr:
+    expr = members.as_kind(ex.symbols, expr, members.NUMBERS)
     match expr.type:
         case t.Int():
             return expr
@@ -113,6 +116,7 @@ def _numeric(ex: Expressions, expr: ir.Expr, operator: str) -> ir.Expr:
 
 def as_set(ex: Expressions, expr: ir.Expr) -> ir.Expr:
     """The value as a set. A quorum is converted to the set of its members."""
+    expr = members.as_kind(ex.symbols, expr, members.SETS)
     match expr.type:
         case t.Set():
             return expr
@@ -144,7 +148,7 @@ def pair(
     """Two expressions that must have the same type. Each can give the other its type, or be lifted to an option."""
     first, second = _operands(ex, left, right, scope, wanted)
     if wanted is not None:
-        first, second = lifted(first, wanted) or first, lifted(second, wanted) or second
+        first, second = (members.included(ex.symbols, each, wanted) or each for each in (first, second))
     elif lifted(first, second.type) is None and lifted(second, first.type) is None:
         first = ex.infer(left, scope, second.type)  # its items may have to be lifted to options
     return _unified(ex, first, second)
@@ -194,6 +198,10 @@ def _unified(ex: Expressions, first: ir.Expr, second: ir.Expr) -> tuple[ir.Expr,
         return first, same
     if (same := lifted(first, second.type)) is not None:
         return same, second
+    if (both := members.joined(ex.symbols, first.type, second.type)) is not None:
+        one, other = (members.included(ex.symbols, each, both) for each in (first, second))
+        if one is not None and other is not None:
+            return one, other
     _different(ex, first, second)
 
 
@@ -213,6 +221,8 @@ def comparison(ex: Expressions, tree: s.Comparison, scope: Scope) -> ir.Expr:
     """The conjunction of a chain of comparisons. Inner operands of the chain occur in two of them."""
     operands, operators = tree.operands, tree.operators
     inner = scope if len(operators) == 1 else ex.doubled(scope, tree.span)
+    if tree.is_range and (value := _of_union(ex, operands[1], inner)) is not None:
+        return _union_in_range(ex, tree, value, inner)
     links: list[ir.Expr] = []
     for left, operator, right in zip(operands, operators, operands[1:], strict=False):
         with ex.report.recovering():
@@ -224,6 +234,23 @@ def comparison(ex: Expressions, tree: s.Comparison, scope: Scope) -> ir.Expr:
         if not total(ex.symbols, low) and not total(ex.symbols, item):  # their order matters
             links[0] = replace(first, operator=">=", left=item, right=low)
     return links[0] if len(links) == 1 else ir.And(type=t.Bool(), span=tree.span, items=tuple(links))
+
+
+def _of_union(ex: Expressions, tree: s.ExprTree, scope: Scope) -> ir.Expr | None:
+    """The expression, if its type is a union of types or an option of one."""
+    with suppress(NeedsType):
+        if members.exist(ex.symbols) and members.of(ex.symbols, plain((value := ex.infer(tree, scope)).type)):
+            return value
+    return None
+
+
+def _union_in_range(ex: Expressions, tree: s.Comparison, value: ir.Expr, scope: Scope) -> ir.Expr:
+    """`u in low..high`. It is false for the members that are not numbers."""
+    case = members.of_kind(ex.symbols, plain(value.type), members.NUMBERS) or ex.mismatch(value, "Int")
+    number = members.content(ex.symbols, build.unwrapped(value) if isinstance(value.type, t.Option) else value, case)
+    low, high = ex.checks([(bound, number.type) for bound in tree.operands[::2]], scope)
+    within = build.compare(low, "<=", number), build.compare(ex.symbols.another(number), "<=", high)
+    return ir.And((members.test(ex.symbols, value, case), *within), type=t.Bool(), span=tree.span)
 
 
 def _compare(ex: Expressions, left: s.ExprTree, operator: str, right: s.ExprTree, scope: Scope) -> ir.Expr:
@@ -241,6 +268,7 @@ def _compare(ex: Expressions, left: s.ExprTree, operator: str, right: s.ExprTree
             return ir.Binary(type=t.Bool(), span=span, operator=operator, left=first, right=second)
         case "<" | "<=" | ">" | ">=":
             first, second = _compared(ex, left, right, scope)
+            first, second = (members.as_kind(ex.symbols, each, members.NUMBERS) for each in (first, second))
             if not t.is_ordered(first.type):
                 unordered(ex, first.type, span, operator)
             return ir.Binary(type=t.Bool(), span=span, operator=operator, left=first, right=second)
@@ -277,12 +305,16 @@ def named_type_of(ex: Expressions, tree: s.ExprTree, scope: Scope) -> t.Type | N
 
 
 def _membership(ex: Expressions, span: Span, left: s.ExprTree, right: s.ExprTree, scope: Scope) -> ir.Expr:
-    if named_type_of(ex, right, scope) is not None and not isinstance(ex.value(left, scope).type, t.Option):
+    named, value = named_type_of(ex, right, scope), _of_union(ex, left, scope)
+    is_alias = (
+        isinstance(right, s.Name) and isinstance(known := ex.symbols.names.get(right.text), TypeName) and known.alias
+    )
+    if named and not (value or is_alias or isinstance(ex.value(left, scope).type, t.Option)):
         hint = "delete this test: every value is in its type"
         message = f"`{brief(right.span)}` is a type, not a set"
         ex.report.error("Q0209", message, right.span, hint)
     try:
-        container = ex.infer(right, scope)
+        container = ex.infer(right, scope, value and t.Set(value.type))
     except NeedsType:
         item = ex.value(left, scope)
         container = ex.complete(lambda: ex.infer(right, scope, t.Set(item.type)))
@@ -290,11 +322,33 @@ def _membership(ex: Expressions, span: Span, left: s.ExprTree, right: s.ExprTree
         with suppress(Failed, NeedsType):
             ex.infer(left, scope)
         raise
+    if (case := members.of_kind(ex.symbols, container.type, members.SETS | t.Seq)) is None:
+        return _contains(ex, span, left, container, scope)
+    inside = _contains(ex, span, left, members.content(ex.symbols, container, case), scope)
+    return ir.And((members.test(ex.symbols, container, case), inside), type=t.Bool(), span=span)
+
+
+def _contains(ex: Expressions, span: Span, left: s.ExprTree, container: ir.Expr, scope: Scope) -> ir.Expr:
     wanted = item_type(ex, container)
     item = widened(ex.complete(lambda: ex.infer(left, scope, wanted)), wanted)
+    if not isinstance(wanted, t.Option):
+        for case, member in members.of(ex.symbols, plain(item.type)).items():
+            if fits(member, wanted):
+                own = members.content(
+                    ex.symbols, build.unwrapped(item) if isinstance(item.type, t.Option) else item, case
+                )
+                tests = members.test(ex.symbols, item, case), _has_item(ex, span, container, own)
+                return ir.And(tests, type=t.Bool(), span=span)
+    if (both := members.joined(ex.symbols, wanted, item.type)) is not None:
+        item = members.included(ex.symbols, item, both) or item
     if lifted(item, wanted) is None and (converted := _as_set_of(ex, container, item.type)) is not None:
         return ir.Binary("in", item, converted, type=t.Bool(), span=span)
-    item = ex.converted(item, wanted)
+    if lifted(item, wanted) is None and (both or members.of(ex.symbols, plain(wanted))):  # it could be undefined
+        ex.mismatch(item, t.show(wanted))
+    return _has_item(ex, span, container, ex.converted(item, wanted))
+
+
+def _has_item(ex: Expressions, span: Span, container: ir.Expr, item: ir.Expr) -> ir.Expr:
     if isinstance(container, ir.Subsets):
         return ir.Binary("subset", item, container.operand, type=t.Bool(), span=span)
     if isinstance(container.type, t.Seq):
@@ -308,7 +362,7 @@ def _as_set_of(ex: Expressions, container: ir.Expr, wanted: t.Type) -> ir.Expr |
     """The set of the elements as options or as longer sequences; None if they cannot be converted."""
     whole, span = items(ex, container) if isinstance(container.type, t.Seq) else container, container.span
     each = ex.symbols.fresh("member", item_type(ex, container), span, whole)
-    image = lifted(resized(local(each, span), wanted), wanted)
+    image = members.included(ex.symbols, resized(local(each, span), wanted), wanted)
     if image is None:
         return None
     if isinstance(whole, ir.SetLiteral):

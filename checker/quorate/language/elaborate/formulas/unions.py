@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope
+from quorate.language.elaborate.context import Broken, EnumValue, Failed, Scope, TypeName
+from quorate.language.elaborate.formulas import members
 from quorate.language.elaborate.formulas.coercions import lifted, plain, value_of
 from quorate.language.elaborate.formulas.copies import after
 from quorate.language.elaborate.formulas.expressions import Expressions
@@ -79,6 +81,12 @@ def test(ex: Expressions, tree: s.Is, scope: Scope) -> ir.Expr:
     if not isinstance(enum, t.Enum):
         ex.report.error("Q0301", f"`is` needs a value of an enum, got `{t.show(type_)}`", value.span, "write `==`")
     cases = ex.symbols.enums[enum.name].values
+    if union is not None and union.untagged:
+        if (case := member_named(ex, union, word)) is None:
+            message, listed = f"`{word.text}` is not a member of `{union.name}`", ", ".join(f"`{n}`" for n in cases)
+            hint = f"use one of {listed}, or compare with a value by `==`"
+            ex.symbols.not_among(word, Alternatives(cases), "Q0201", message, hint)
+        return replace(members.test(ex.symbols, value, case), span=span)
     if word.text not in cases:
         message, listed = f"`{word.text}` is not a case of `{t.show(type_)}`", ", ".join(f"`{n}`" for n in cases)
         ex.symbols.not_among(word, Alternatives(cases), "Q0201", message, f"use one of {listed}")
@@ -88,6 +96,16 @@ def test(ex: Expressions, tree: s.Is, scope: Scope) -> ir.Expr:
     present = build.compare(value, "!=", ir.NoneValue(type=value.type, span=span))
     content = ir.Unwrap(ex.symbols.another(value), type=type_, span=value.span)
     return ir.And((present, _is(content, union, cases.index(word.text), span, word)), type=t.Bool(), span=span)
+
+
+def member_named(ex: Expressions, union: ir.UnionDecl, word: s.Word) -> str | None:
+    """The case of the member that a word names: by a name of its type, or as `Int`, `Set`, `Seq` or `Map`."""
+    named = ex.symbols.names.get(word.text)
+    for case, member in union.members.items():
+        if member == named.type if isinstance(named, TypeName) else case == word.text:
+            ex.symbols.lookup(word)
+            return case
+    return None
 
 
 def _is(value: ir.Expr, union: ir.UnionDecl | None, position: int, span: Span, word: s.Word | None = None) -> ir.Expr:
