@@ -15,6 +15,7 @@ OPEN_ON_PURPOSE = {
     "instances.py: _value",  # hands the other types to the type checker
     "overrides.py: _value",  # None refuses the value
     "overrides.py: _wanted",  # words the refusal
+    "members.py: joined",  # None leads to a type error
     "candidates.py: of_value",  # only suggests rankings
     "failures.py: fits",  # any other form fits only if it reads a place of the same type
     "coercions.py: conversion",  # not recursive: only words a hint

@@ -32,7 +32,7 @@ _KEYWORDS = {
     "item": words(
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
         define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend
-        initially refinement explicit folded private single"""
+        initially refinement explicit folded private single type"""
     ),
     "member": words("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
     "statement": words("fair strongly require let pick send sync if elif else skip assert"),
@@ -78,7 +78,6 @@ _FOREIGN = {
     "init": "write the initial value in the declaration, `state x: T = value`, or a formula after `initially`",
     "process": "describe the behaviour of nodes in a `role`",
     "struct": "declare a record: `record Vote(ballot: Ballot, value: Value)`",
-    "type": "declare types with `sort`, `order`, `enum` or `record`",
     "function": "declare functions with `define`",
     "def": "declare functions with `define`",
     "property": "declare properties with `invariant`, `step`, `reachable` or `liveness`",
@@ -339,6 +338,7 @@ _SHAPES = {
     "order": "`order Ballot` or `order Term from zero`",
     "quorum": "`quorum Quorum of Acceptor`",
     "enum": "`enum Phase = idle, waiting`",
+    "type": "`type Slot = 1..N` or `type Msg = Fetch | Reply`",
     "record": "`record Vote(ballot: Ballot, value: Value)`",
     "message": "`message Promise(ballot: Ballot) from Acceptor to Proposer`",
     "network": "`network lossy, duplicating, reordering`",
