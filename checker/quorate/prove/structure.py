@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import field, replace
 
 from quorate.interpret.domains import Domains, Value, shown_size, too_many
 from quorate.interpret.instance import Instance, World
@@ -26,7 +26,7 @@ from quorate.prove.solver.slots import SlotGrounder
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
-_MOST_KEYS = 1000  # of a map with compound keys; each collection in a key takes milliseconds
+_MOST_KEYS = 1000  # of a map with compound keys; decoding is outside of the work limit
 
 
 class Structure:
@@ -125,6 +125,7 @@ class Decoder:
     spec: ir.Spec
     evaluator: SymbolicEvaluator
     structure: Structure
+    _elements: dict[ty.Type, dict[Value, int]] = field(default_factory=dict, repr=False, compare=False)
 
     def instance(self) -> Instance:
         """An instance with one world that has the sizes, quorums and constants of the structure."""
@@ -227,11 +228,23 @@ class Decoder:
                 return OptionV(t.TRUE, inside), env
             case ty.Set() | ty.Map() | ty.Seq():
                 whole, env = self.collection(domains, type_, value, env)
-                element = self.evaluator.signature.representative(type_, whole)
-                variable = self.evaluator.signature.fresh(element.sort)
-                return replace(whole, object=variable), {**env, variable.name: self.structure.value(element, env)}
+                variable = self.evaluator.signature.fresh(self.evaluator.signature.sort(type_))
+                element = self.elements(domains, type_).get(value, -1)
+                return replace(whole, object=variable), {**env, variable.name: element}
             case _:
                 raise TypeError(f"a key cannot be of type {ty.show(type_)}")
+
+    def elements(self, domains: Domains, type_: ty.Set | ty.Map | ty.Seq) -> Mapping[Value, int]:
+        """The values of the type that the structure has elements for."""
+        if type_ not in self._elements:
+            (shape,) = self.evaluator.signature.shapes(type_)
+            fits = self.evaluator.signature.well_typed(type_, shape.value)
+            self._elements[type_] = {
+                self.decode(domains, type_, shape.value, env): env[shape.variables[0].name]
+                for env in self.structure.choices(shape.variables, {})
+                if self.structure.value(fits, env)
+            }
+        return self._elements[type_]
 
     def collection(
         self, domains: Domains, type_: ty.Set | ty.Map | ty.Seq, value: Value, env: dict[Name, int]
