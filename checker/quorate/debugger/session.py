@@ -61,7 +61,7 @@ class Session:
     def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl) -> None:
         self.spec, self.decl = spec, decl
         # Ghost state is kept, unlike in a search, so that expressions can use it.
-        bounded = with_bounds(without_liveness(spec), decl)
+        bounded = without_liveness(with_bounds(spec, decl))
         self._interpreter = Interpreter(instantiate(bounded, decl))
         self._start = first_state(self._interpreter)
         self._taken: tuple[Taken, ...] = ()

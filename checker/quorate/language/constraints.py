@@ -11,6 +11,9 @@ from quorate.language import types as t
 from quorate.language.ir import build
 from quorate.language.liveness import is_about_steps
 
+NEVER_CUTS = Constraint("true")
+"""The bound of a `Within` that only evaluates its condition."""
+
 
 def on_states(constraints: tuple[ir.Expr, ...]) -> tuple[ir.Expr, ...]:
     return tuple(each for each in constraints if not is_about_steps(each))
@@ -28,6 +31,11 @@ def or_unchanged(constraint: ir.Expr, variables: Iterable[ir.VariableDecl]) -> i
     return ir.Or((build.all_of(same or [build.truth(True, span)]), constraint), type=t.Bool(), span=span)
 
 
+def step_conditions(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Expr, ...]:
+    """The constraints on steps as they are applied: they also depend on variables that they do not name."""
+    return tuple(or_unchanged(each, spec.variables) for each in on_steps(decl.constraints))
+
+
 def beyond(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec | None:
     """The spec with only the initial states and steps that the constraints remove from a result of `for_instance`.
 
@@ -42,7 +50,8 @@ def beyond(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec | None:
 
 def constraints_of(action: ir.ActionDecl) -> list[ir.Within]:
     """The statements with which constraints cut the steps of an action. They are consecutive."""
-    return [each for each in action.body if isinstance(each, ir.Within) and isinstance(each.bound, Constraint)]
+    bounds = (each for each in action.body if isinstance(each, ir.Within))
+    return [each for each in bounds if isinstance(each.bound, Constraint) and each.bound != NEVER_CUTS]
 
 
 def _leaving(action: ir.ActionDecl) -> ir.ActionDecl:

@@ -63,6 +63,8 @@ class Preconditions(ABC):
                 return self._for_each((binder,), None, body)
             case ir.Extreme(binder=binder, where=where, key=key):
                 return self._for_each((binder,), where, key)
+            case ir.Old(operand=operand):
+                return tuple(ir.Old(c, type=c.type, span=c.span) for c in self.conditions(operand))
             case ir.Fold():
                 return self._folded(expr)
             case ir.Call(arguments=arguments):
@@ -85,6 +87,8 @@ class Preconditions(ABC):
         """The conditions for each element. There, the accumulator is the fold over the smaller elements."""
         element, accumulator = expr.binders
         conditions = self._for_each((element,), expr.where, expr.body)
+        if any(isinstance(e, ir.Old) and accumulator.uid in free(e) for c in conditions for e in subterms(c)):
+            return self.unhandled(expr)  # the smaller fold would read the wrong state
         if any(accumulator.uid in free(condition) for condition in conditions):
             copy = freshened(expr, self.uids)
             assert isinstance(copy, ir.Fold)

@@ -13,7 +13,8 @@ from quorate.bounds import Constraint, Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
-from quorate.language.constraints import on_states, on_steps, or_unchanged
+from quorate.language.constraints import on_states, on_steps, or_unchanged, step_conditions
+from quorate.language.early_lies import with_early_lies
 from quorate.language.elaborate.system.old_connections import for_one_crash
 from quorate.language.history import HistoryErrors, without_assertions, without_history
 from quorate.language.liveness import without_liveness
@@ -38,9 +39,11 @@ def for_instance(
         spec = without_liveness(spec)
     if dict(instance.limits).get("crashes") in (0, 1):
         spec = for_one_crash(spec)
-    small = without_history(spec, instance.formulas, errors, fair_runs=fair_runs)
-    if (view := applied_view(small, instance)) is not None and view.doubt is not None:
-        small = without_history(spec, (*instance.formulas, *visible(spec, instance.view)), errors, fair_runs=fair_runs)
+    formulas = (*instance.formulas, *step_conditions(spec, instance))
+    small = without_history(spec, formulas, errors, fair_runs=fair_runs)
+    view = applied_view(with_constraints(small, on_steps(instance.constraints)), instance)
+    if view is not None and view.doubt is not None:
+        small = without_history(spec, (*formulas, *visible(spec, instance.view)), errors, fair_runs=fair_runs)
     return with_bounds(small, instance)
 
 
@@ -53,6 +56,7 @@ LIMITED = {"crashes": ("crash", "stop"), "timeouts": ("timeout",), "partitions":
 
 def with_bounds(spec: ir.Spec, instance: ir.InstanceDecl, *, changes_only: bool = False) -> ir.Spec:
     """The spec with the constraints and the limits of the instance. For `changes_only`, see `with_limits`."""
+    spec = with_early_lies(spec, instance)
     return with_limits(with_constraints(spec, instance.constraints), dict(instance.limits), changes_only=changes_only)
 
 

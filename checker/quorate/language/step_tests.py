@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from quorate.bounds import Constraint
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
+from quorate.language.constraints import NEVER_CUTS, constraints_of
 from quorate.language.ir import build
 from quorate.language.liveness import any_step
 from quorate.language.order_bounds import false_past_the_end, passed_orders
@@ -70,16 +70,21 @@ class StepTests:
         if not passed_orders(self._spec, [step.condition for step in self._steps if step.is_of(action)]):
             return ()
         same = build.compare(self._matches(action), "==", self._matches(action))
-        return (ir.Within(same, Constraint("true"), action.span),)
+        return (ir.Within(same, NEVER_CUTS, action.span),)
 
 
 def without_outcomes(spec: ir.Spec) -> ir.Spec:
-    """The spec from `with_fair_copies`, in which each copy that is fair for some outcomes has only these."""
+    """The spec from `with_fair_copies`, in which each copy that is fair for some outcomes has only these.
+
+    A step that is cut counts as enabled, so the constraints come after this test. The spec has no limits yet.
+    """
 
     def restricted(action: ir.ActionDecl) -> ir.ActionDecl:
         if action.fairness is None or action.fairness.outcome is None:
             return action
         part = StepTests(spec, [any_step(action.fairness.outcome)]).restricted(action)
-        return replace(part, fairness=replace(action.fairness, outcome=None))
+        cuts = constraints_of(action)
+        body = (*(statement for statement in part.body if statement not in cuts), *cuts)
+        return replace(part, body=body, fairness=replace(action.fairness, outcome=None))
 
     return replace(spec, actions=tuple(map(restricted, spec.actions)))

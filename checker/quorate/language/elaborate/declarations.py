@@ -350,6 +350,8 @@ class Declarations:
         trees = [tree for tree in s.walk(self.items) if isinstance(tree, s.Sent | s.SentDomain)]
         symbols.history = frozenset(tree.message.text for tree in trees if not tree.flying)
         symbols.single_lies = self._single_lies()
+        of_runs = s.walk((*self._of(s.InstanceItem), *self._of(s.LivenessItem)))
+        symbols.orders_steps = any(isinstance(tree, s.Apply) and tree.name.text == "old" for tree in of_runs)
         enter_networks(self.expressions, [*self._of(s.NetworkItem)], for_proofs=self.force_set)
 
     def _single_lies(self) -> frozenset[str]:

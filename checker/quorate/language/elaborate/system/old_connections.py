@@ -85,10 +85,11 @@ class OldConnections:
 
         It does not if the start can as well happen just before the crash. A node reads and writes only its own fields,
         so this is true unless the start sends, an action outside of roles interferes, or a fault takes its message.
+        A formula with `old` can also forbid the later start.
         """
         if not self._exist:
             return Need.NEVER
-        if self._sends(start) or any(action.role is None for action in actions):
+        if self.symbols.orders_steps or self._sends(start) or any(action.role is None for action in actions):
             return Need.ALWAYS
         sender = self.symbols.messages[str(step.message)].sender if step.kind == "on" else None
         if sender is not None and Links(self.symbols).may_fail(sender, self.role.type):

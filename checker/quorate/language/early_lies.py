@@ -1,0 +1,30 @@
+"""Lies that cannot wait.
+
+A search sends a lie only after an equal one, or any other, has left the network: it can as well be sent later. This is
+false if a formula about all steps can forbid the later one.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language.constraints import on_steps
+from quorate.language.ir import build
+from quorate.language.liveness import watched_steps
+
+
+def with_early_lies(spec: ir.Spec, instance: ir.InstanceDecl) -> ir.Spec:
+    """The spec in which any number of lies can be in transit, if a constraint or a liveness property needs that."""
+    watched = (step for property_ in spec.liveness for step in watched_steps(property_))
+    if not on_steps(instance.constraints) and all(step.action is not None for step in watched):
+        return spec
+    carried = {a.message for a in spec.actions if a.handles and spec.network_of(a.message).kind != "set"}
+    actions = (_early(a) if a.kind == "lie" and a.message in carried else a for a in spec.actions)
+    return replace(spec, actions=tuple(actions))
+
+
+def _early(lie: ir.ActionDecl) -> ir.ActionDecl:
+    """The action whose last guard, which waits for other lies, is true."""
+    at = next(i for i, statement in enumerate(lie.body) if not isinstance(statement, ir.Require)) - 1
+    return replace(lie, body=(*lie.body[:at], ir.Require(build.truth(True, lie.span), lie.span), *lie.body[at + 1 :]))
