@@ -176,3 +176,9 @@ def test_each_comment_is_kept_once_at_its_declaration() -> None:
     assert "\\* `require round == zero`:\n\\*     About the guard.\n" in text
     bare = exported(spec("\n".join(line.partition("#")[0] for line in COMMENTED.splitlines())))
     assert without_comments(text).split() == without_comments("".join(bare.files.values())).split()
+
+
+def test_a_constraint_on_steps_is_false_past_the_end_of_an_order() -> None:
+    text = "spec Ends\norder E from zero\nstate e: E = zero\naction bump\n    e := e.next\n"
+    text += "instance small\n    E = 3\n    constraint e.next > old(e)\n"
+    assert [state["e"] for state in states(checked(exported(spec(text))))] == [0, 1]
