@@ -82,7 +82,8 @@ def _prolongs_round(spec: ir.Spec, loop: Loop) -> bool:
 def _fix(action: ir.ActionDecl, *, alone: bool) -> str:
     """How to make an action fair. The line outside of the step also works for a step of a base, and for `heal`."""
     if action.fairness is not None and action.fairness.choice is not None:
-        return f"include it in the `fair any` of line {action.fairness.span.line}"
+        span = action.fairness.span
+        return f"widen its arguments or its condition in the `fair any` at {span.source.name}:{span.line}"
     if action.fairness is not None:
         return f"weaken the condition after `fair where` for `{action.qualified}`"
     return f"add {'the line' if alone else 'a line such as'} `fair {action.qualified}` at the end of the spec"

@@ -30,7 +30,8 @@ def check(symbols: Symbols, name: s.Word | None, condition: ir.Expr, span: Span)
 
 def never_disable(symbols: Symbols, spec: ir.Spec) -> None:
     """Report the assertions that could disable their step, because they pass the end of an order."""
-    lines = (line for owner in (*spec.actions, *spec.procedures) for line in statements(owner.body))
+    bodies = [action.body for action in spec.actions] + [procedure.body for procedure in spec.procedures]
+    lines = (line for body in bodies for line in statements(body))
     checks = {line.span: line for line in lines if isinstance(line, ir.Let) and ir.is_assertion(line.value)}
     for span, line in checks.items():
         if orders := passed_orders(spec, line):

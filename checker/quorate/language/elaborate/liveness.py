@@ -116,8 +116,8 @@ class LivenessProperties:
         elif conditions:
             goal = build.any_of([*map(build.not_, conditions), goal])
         initially = build.all_of([*conditions, *start]) if start else None
-        form = _FORMS.get(tree.operator, "eventually")
-        return ir.LeadsTo(binders, premise, goal, tree.span, form, initially, taken, trigger), scope
+        clause = ir.LeadsTo(binders, premise, goal, tree.span, _FORMS.get(tree.operator, "eventually"), initially)
+        return replace(clause, taken=taken, trigger=trigger), scope
 
     def _steps(self, formula: ir.Expr, conditions: Sequence[ir.Expr]) -> tuple[ir.StepMatch, ...]:
         return (any_step(build.all_of([*map(self.symbols.another, conditions), formula])),)
