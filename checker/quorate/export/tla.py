@@ -14,7 +14,7 @@ from quorate.export.unsupported import unsupported
 from quorate.interpret.instance import Instance, instantiate
 from quorate.language import ir
 from quorate.language.analysis import Analysis
-from quorate.language.constraints import on_states
+from quorate.language.constraints import on_states, on_steps
 from quorate.language.endless import endless_orders
 from quorate.language.fair_loss import for_fair_runs, has_more_steps
 from quorate.language.liveness import without_liveness
@@ -73,6 +73,8 @@ def instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
     small = for_instance(spec, decl)
     if not has_more_steps(small) and not (small.liveness and decl.view):
         return (instantiate(small, decl),)
+    if has_more_steps(small) and (constraints := on_steps(decl.constraints)):  # TLC would also cut the added steps
+        raise unsupported("liveness with `fair lossy` or rounds under a constraint on steps", constraints[0].span)
     live = tuple(p.name for p in small.liveness)
     fair = replace(decl, name=f"{decl.name}_fair_runs", only=live, expected=(), allow_deadlock=True, view=None)
     losing = (
