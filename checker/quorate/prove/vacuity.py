@@ -117,6 +117,8 @@ def _other_scopes(plan: ProofPlan, *alternatives: Sequence[Assumption]) -> Itera
     yield from counted_scopes(plan, chain(*alternatives))
     two = scope(plan, 2)
     yield from (replace(two, sizes={**two.sizes, ty.Order(order.name): 1}) for order in plan.spec.orders)
+    if objects := plan.evaluator.signature.reified:  # a formula can name more sets than there are elements
+        yield from (replace(two, sizes={**two.sizes, **dict.fromkeys(objects, size)}) for size in (3, 4))
 
 
 def _possible_in(scopes: Iterable[FiniteScope], *alternatives: Sequence[Assumption]) -> bool:

@@ -48,7 +48,8 @@ def map_place(position: Callable[[Value], int | None], expr: ir.At | ir.WithAt) 
         if at is None:
             assert isinstance(expr.operand.type, ty.Map)
             keys = ty.show(expr.operand.type.key)
-            raise Fault("Q0602", f"`{expr.key.span.text}` is {key}, which is not a key: the keys are {keys}", expr.span)
+            number = f" is {key}, which" if isinstance(key, int) else ""
+            raise Fault("Q0602", f"`{expr.key.span.text}`{number} is not a key: the keys are {keys}", expr.span)
         return at
 
     return place

@@ -32,10 +32,10 @@ def enter_union(ex: Expressions, item: s.TypeItem, enum: t.Enum, unions: Contain
                 ex.report.error("Q0321", message, tree.span, "put one of them in a record, or use an enum with fields")
         members[_case(type_)] = type_
     _report_element_names(ex, item, members.values())
-    fields = ((t.CASE, enum), *((case, t.Option(type_)) for case, type_ in members.items()))
+    fields: dict[str, t.Type] = {t.CASE: enum, **{case: t.Option(type_) for case, type_ in members.items()}}
     cases = tuple((member,) for member in members.items())
     ex.symbols.enums[enum.name] = ir.EnumDecl(enum.name, name.span, tuple(members))
-    ex.symbols.records[name.text] = ir.UnionDecl(name.text, name.span, fields, cases, untagged=True)
+    ex.symbols.records[name.text] = ir.UnionDecl(name.text, name.span, tuple(fields.items()), cases, untagged=True)
 
 
 def _report_element_names(ex: Expressions, item: s.TypeItem, members: Collection[t.Type]) -> None:

@@ -36,7 +36,7 @@ def exist(symbols: Symbols) -> bool:
     return any(isinstance(each, ir.UnionDecl) and each.untagged for each in symbols.records.values())
 
 
-def of_kind(symbols: Symbols, type_: t.Type | None, kind: UnionType) -> str | None:
+def of_kind(symbols: Symbols, type_: t.Type | None, kind: UnionType | type) -> str | None:
     """The case of the only member of this kind."""
     found = [case for case, member in of(symbols, type_).items() if isinstance(member, kind)]
     return found[0] if len(found) == 1 else None
@@ -71,7 +71,7 @@ def content(symbols: Symbols, value: ir.Expr, case: str) -> ir.Expr:
     return build.unwrapped(ir.FieldOf(value, case, type=t.Option(value_of(members[case])), span=value.span))
 
 
-def as_kind(symbols: Symbols, value: ir.Expr, kind: UnionType) -> ir.Expr:
+def as_kind(symbols: Symbols, value: ir.Expr, kind: UnionType | type) -> ir.Expr:
     """The value of a union as its only member of this kind. Other values stay as they are."""
     case = of_kind(symbols, value.type, kind)
     return value if case is None else content(symbols, value, case)

@@ -314,7 +314,7 @@ def _membership(ex: Expressions, span: Span, left: s.ExprTree, right: s.ExprTree
         message = f"`{brief(right.span)}` is a type, not a set"
         ex.report.error("Q0209", message, right.span, hint)
     try:
-        container = ex.infer(right, scope, value and t.Set(value.type))
+        container = ex.infer(right, scope, None if value is None else t.Set(value.type))
     except NeedsType:
         item = ex.value(left, scope)
         container = ex.complete(lambda: ex.infer(right, scope, t.Set(item.type)))
