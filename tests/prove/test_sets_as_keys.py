@@ -4,7 +4,7 @@ from quorate.verdict import Assurance
 
 from tests.prove.proving import verdict
 
-SINGLETONS = """
+SINGLETONS = """spec Singletons
 sort Node
 state m: Map[Set[Node], 0..2] = []
 action add(n in Node)
