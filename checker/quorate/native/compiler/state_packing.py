@@ -5,6 +5,7 @@ Here a packed state is one little-endian number. No variable crosses a word boun
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterable
 from collections.abc import Mapping as Dictionary
 from functools import cached_property
@@ -50,7 +51,7 @@ class Layout:
     """The fields of a state in order of declaration. `least_bytes` can leave room for a view."""
 
     fields: tuple[Field, ...]
-    least_bytes: int = 1
+    least_bytes: int = dataclasses.field(default=1, compare=False)  # not part of the identity of a search on disk
 
     @cached_property
     def by_name(self) -> Dictionary[str, Field]:
