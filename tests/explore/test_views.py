@@ -190,3 +190,34 @@ def test_a_ghost_in_an_assumed_view_is_stored(view):
     text = "spec G\nstate n: 0..9 = 0\nghost g: 0..9 = 0\naction up\n    n := min(n + 1, 9)\nafter up\n    g := n\n"
     spec = load_source(Source("g.spec", f"{text}instance i\n    view {view}\n")).spec
     assert check_instance(spec, spec.instances[0], Options()).census.states == 10
+
+
+UNREAD = """spec VS
+sort Node
+network reordering
+message M(v: 0..2) from Node to Node
+role Node
+    durable busy: Bool = false
+    durable copy: Bool = false
+    action a(v in 0..2)
+        require not busy and not copy
+        busy := true
+        copy := true
+        send M(v) to self
+    on M
+        busy := false
+        copy := false
+invariant I
+    forall n in Node: n.busy == n.copy
+define seen = sent M(0)
+instance plain
+    Node = 2
+instance v
+    Node = 2
+    view without Node.copy
+"""
+
+
+def test_a_view_does_not_store_sent_messages_that_nothing_reads():
+    spec = load_source(Source("unread.spec", UNREAD)).spec
+    assert [check_instance(spec, decl, Options()).census.states for decl in spec.instances] == [16, 16]

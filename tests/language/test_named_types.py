@@ -65,6 +65,7 @@ def test_the_use_as_another_member_is_undefined() -> None:
         ("type A = Node | Nodule", "Q0321"),
         ("type A = Node? | Bool", "Q0321"),
         ("type A = U | Bool", "Q0321"),
+        ("type A = 0..1 | Bool", "Q0321"),
         ("enum E = n2\ntype A = E | Node", "Q0321"),
         ("type A = Int | Bool", "Q0309"),
         ("type A = Int\ndefine d = A", "Q0306"),
@@ -103,3 +104,11 @@ def test_a_trace_has_plain_values(tmp_path: Path, last: str, answer: Conforms) -
     events = ({"action": "put", "args": {"x": value}} for value in values)
     (path := tmp_path / "run.ndjson").write_text("".join(json.dumps(event) + "\n" for event in events))
     assert conform(spec.typed, [str(path)]).answer is answer
+
+
+def test_a_number_that_is_also_a_node_needs_its_member(tmp_path):
+    spec = quorate.loads("spec T\nsort Node\ntype U = Node | 0..2\nstate u: U = 0\naction put(x in U)\n    u := x\n")
+    events = ({"trace": 1, "nodes": {"Node": [1, 2]}}, {"action": "put", "args": {"x": 1}})
+    (path := tmp_path / "run.ndjson").write_text("".join(json.dumps(event) + "\n" for event in events))
+    with pytest.raises(quorate.SpecError, match="exactly one member"):
+        conform(spec.typed, [str(path)])

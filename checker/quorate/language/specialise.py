@@ -20,7 +20,7 @@ from quorate.language.history import HistoryErrors, without_assertions, without_
 from quorate.language.liveness import without_liveness
 from quorate.language.order_bounds import false_past_the_end
 from quorate.language.traverse import freshened, reached, statements, subterms, unused_uids
-from quorate.language.views import applied_view, visible
+from quorate.language.views import applied_view, visible_ghosts
 from quorate.source import Span
 
 
@@ -43,7 +43,7 @@ def for_instance(
     small = without_history(spec, formulas, errors, fair_runs=fair_runs)
     view = applied_view(with_constraints(small, on_steps(instance.constraints)), instance)
     if view is not None and view.doubt is not None:
-        small = without_history(spec, (*formulas, *visible(spec, instance.view)), errors, fair_runs=fair_runs)
+        small = without_history(spec, (*formulas, *visible_ghosts(spec, instance.view)), errors, fair_runs=fair_runs)
     return with_bounds(small, instance)
 
 

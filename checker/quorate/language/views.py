@@ -39,10 +39,11 @@ def hidden_variables(spec: ir.Spec, view: ir.View | None) -> frozenset[str]:
     return frozenset(v.name for v in spec.variables if (v.copy_of or v.name) in named)
 
 
-def visible(spec: ir.Spec, view: ir.View | None) -> tuple[ir.Expr, ...]:
-    """The other variables. If a view is an assumption, all must be stored: a ghost may stand in for a hidden one."""
+def visible_ghosts(spec: ir.Spec, view: ir.View | None) -> tuple[ir.Expr, ...]:
+    """The other ghost variables. An assumed view must store them, since one may stand in for a hidden variable."""
     hidden = hidden_variables(spec, view)
-    return tuple(ir.Read(v.name, type=erased(v.type), span=v.span) for v in spec.variables if v.name not in hidden)
+    ghosts = (v for v in spec.variables if v.kind == "ghost" and v.name not in hidden)
+    return tuple(ir.Read(v.name, type=erased(v.type), span=v.span) for v in ghosts)
 
 
 def applied_view(spec: ir.Spec, decl: ir.InstanceDecl) -> AppliedView | None:

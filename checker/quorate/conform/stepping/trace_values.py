@@ -238,6 +238,10 @@ class ValueReader:
         match type_, raw:
             case _, bool():
                 return isinstance(type_, ty.Bool)
+            case ty.Sort(name), str() | int():
+                return self.names.key(name, str(self.names.in_spec(name, raw))) in self.names.elements.get(name, ())
+            case ty.Set(ty.Entry()), dict():
+                return not raw
             case ty.Enum(name), str():
                 return raw in self._enums[name]
             case ty.Record(name), _ if name in self._unions:

@@ -12,6 +12,8 @@ from quorate.language.elaborate.type_trees import storable, type_of
 from quorate.language.element_names import position, prefixes
 from quorate.language.syntax import tree as s
 
+_ALIKE = (NUMBERS | t.Bool, SETS, INDEXED)  # among the values of a verdict, `true` equals 1
+
 
 def enter_union(ex: Expressions, item: s.TypeItem, enum: t.Enum, unions: Container[t.Type]) -> None:
     """Add the record of a union, and the `enum` of its cases. `unions` are all those of the spec."""
@@ -27,7 +29,7 @@ def enter_union(ex: Expressions, item: s.TypeItem, enum: t.Enum, unions: Contain
         if _case(type_) == t.CASE:
             ex.report.error("Q0204", f"`{t.CASE}` is reserved in a union", tree.span, "rename this type")
         for other in members.values():
-            if other == type_ or any(isinstance(other, k) and isinstance(type_, k) for k in (NUMBERS, SETS, INDEXED)):
+            if other == type_ or any(isinstance(other, k) and isinstance(type_, k) for k in _ALIKE):
                 message = f"values of `{t.show(other)}` and `{t.show(type_)}` cannot be told apart"
                 ex.report.error("Q0321", message, tree.span, "put one of them in a record, or use an enum with fields")
         members[_case(type_)] = type_

@@ -13,11 +13,12 @@ from typing import Any, TypeVar, cast
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.analysis import Analysis
 from quorate.language.defaults import is_default
 from quorate.language.ir import build
 from quorate.language.ranges import within
 from quorate.language.sparse_maps.operations import Operations
-from quorate.language.traverse import everything, free, freshened
+from quorate.language.traverse import children, everything, free, freshened
 from quorate.source import Source, Span
 
 _T = TypeVar("_T")
@@ -27,7 +28,7 @@ class Rewriting:
     """`stored` has the erased types of the maps to replace, each with whether it is `Entry.complete`."""
 
     def __init__(self, spec: ir.Spec, stored: Mapping[t.Type, bool], uids: Iterator[int]) -> None:
-        self._stored, self._uids = stored, uids
+        self._stored, self._uids, self._analysis = stored, uids, Analysis(spec)
         self._keys = {each.key for each in stored if isinstance(each, t.Map)}
         self.operations = Operations(uids, self._within)
         self._known = self._known_keys(spec)
@@ -144,7 +145,8 @@ class Rewriting:
     def _not_default(self, value: ir.Expr, key: ir.Binder) -> list[ir.Expr] | None:
         """Sets of keys, outside of which the value is defined and is the default."""
         match value:
-            case ir.If(condition, _, otherwise):
+            case ir.If(condition, _, otherwise) if key.sparse or self._has_total_operands(otherwise, key):
+                # Candidates are evaluated even if no key reaches `else`. A `merge` evaluates both maps anyway.
                 return _both(self._not_false(condition, key), self._not_default(otherwise, key))
             case ir.Binary("+" | "-" | "union" | "minus" | "intersect", left, right):
                 return _both(self._not_default(left, key), self._not_default(right, key))
@@ -152,6 +154,12 @@ class Rewriting:
                 return [self.operations.keys(self.of(whole), value.span)]
             case _:
                 return [] if is_default(value) else None
+
+    def _has_total_operands(self, expr: ir.Expr, key: ir.Binder) -> bool:
+        """Whether the parts without the key, of which candidates are made, are always defined."""
+        if key.uid not in free(expr):
+            return self._analysis.total(expr)
+        return all(self._has_total_operands(part, key) for part in children(expr))
 
     def _not_false(self, condition: ir.Expr, key: ir.Binder) -> list[ir.Expr] | None:
         """Sets of keys, outside of which the condition is defined and false."""

@@ -12,7 +12,7 @@ from quorate.language.analysis import Analysis
 from quorate.language.defaults import has_default
 from quorate.language.sparse_maps.rewriting import Rewriting
 from quorate.language.traverse import bottom_up, everything, freshened, unused_uids
-from quorate.source import Span
+from quorate.source import Diagnostic, Span, SpecError
 
 
 def with_sparse_maps(spec: ir.Spec) -> ir.Spec:
@@ -48,13 +48,17 @@ def has_sparse_maps(spec: ir.Spec) -> bool:
 
 
 def about(spec: ir.Spec, expr: ir.Expr) -> ir.Expr:
-    """An expression that is not part of the spec, for the maps as the spec stores them."""
+    """An expression that is not part of the spec, for the maps as the spec stores them. Raises SpecError."""
     entries = {part.item for part in everything(spec) if isinstance(part, t.Set) and isinstance(part.item, t.Entry)}
     if not entries:
         return expr
     uids = unused_uids((spec, expr))
     rewriting = Rewriting(spec, {t.erased(_as_written(t.Set(each))): each.complete for each in entries}, uids)
     expr = rewriting.of(freshened(expr, uids))
+    for each in _enumerated(expr):
+        if any(isinstance(part, t.Entry) for part in t.types_in(each.type, spec)):
+            message = f"`{each.name}` cannot take every value of `{t.show(each.type)}`, because its maps are sparse"
+            raise SpecError([Diagnostic("Q0508", message, each.span, "move the formula into a `define` of the spec")])
     own = Analysis(replace(spec, definitions=tuple(rewriting.operations.definitions.values())))
 
     def unfolded(part: ir.Expr) -> ir.Expr:
@@ -88,10 +92,10 @@ def _wanted(spec: ir.Spec) -> dict[t.Type, bool]:
 _COMPOUND = (t.Record, t.Option, t.Set, t.Seq, t.Map)
 
 
-def _enumerated(spec: ir.Spec) -> Iterator[ir.Binder | ir.ConstantDecl | ir.VariableDecl]:
+def _enumerated(whole: ir.Spec | ir.Expr) -> Iterator[ir.Binder | ir.ConstantDecl | ir.VariableDecl]:
     """The constants, and the variables and bound names that take every value."""
     given: set[int] = set()
-    for part in everything(spec):
+    for part in everything(whole):
         match part:
             case ir.Let(binder) | ir.Fold(binders=(_, binder)):
                 given.add(binder.uid)

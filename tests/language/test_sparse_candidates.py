@@ -1,0 +1,32 @@
+"""A sparse map evaluates and enumerates only what the total one does."""
+
+import pytest
+from quorate.checking import check_instance
+from quorate.explore.problem import Options
+from quorate.language.load import expressions_about, load_source
+from quorate.source import Source, SpecError
+
+UNREACHED = """spec E
+order T from zero
+enum K = at(t: T)
+state now: T = zero
+state done: Set[K] = K
+state m: Map[K, 0..2] = []
+action go
+    m := [k in K -> if k in done then 1 else if k == at(now.next) then 2 else 0]
+invariant Never
+    m[at(now)] == 0
+instance i
+    T = 1
+"""
+
+
+def test_a_branch_that_no_key_reaches_is_not_evaluated():
+    spec = load_source(Source("unreached.spec", UNREACHED)).spec
+    assert [p.name for p in check_instance(spec, spec.instances[0], Options()).violations] == ["Never"]
+
+
+def test_an_expression_from_outside_cannot_list_sparse_maps():
+    read = expressions_about(load_source(Source("unreached.spec", UNREACHED)).spec, {"T": 1})
+    with pytest.raises(SpecError, match="its maps are sparse"):
+        read("exists f in Map[K, 0..2]: f != m", None)
