@@ -17,7 +17,6 @@ from contextlib import closing, suppress
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
-from subprocess import TimeoutExpired
 
 from quorate.support import processes
 from quorate.support.budget import UNLIMITED, Budget, Stopped
@@ -166,10 +165,8 @@ class Compilation:
         """The library, after waiting for the compiler. Raises BuildError, and Stopped."""
         while not self.done:
             left = budget.seconds_left
-            try:
-                self._process.wait(None if left is None else max(left, LEAST_SECONDS))
-            except TimeoutExpired:
-                raise Stopped("time", budget) from None
+            if not processes.ends_within(self._process, None if left is None else max(left, LEAST_SECONDS)):
+                raise Stopped("time", budget)
         if code := self._process.returncode:
             failure = _first_error((self._place / "errors").read_text(errors="replace"), code)
             raise BuildError(f"the C compiler rejected the generated program: {failure}")

@@ -52,6 +52,13 @@ def start(
     )  # fmt: skip
 
 
+def ends_within(process: Process, seconds: float | None) -> bool:
+    """Wait for a program, and return whether it has ended. None means no limit."""
+    with suppress(subprocess.TimeoutExpired):
+        process.wait(seconds)
+    return process.returncode is not None
+
+
 def end(process: Process) -> None:
     """Kill a program and all processes that it has started, if it is still running."""
     if process.poll() is None:
