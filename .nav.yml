@@ -22,6 +22,7 @@ nav:
       - docs/language/disks.md
       - docs/language/failure-models.md
       - docs/language/expressions.md
+      - docs/language/maps.md
       - docs/language/properties.md
       - docs/language/liveness.md
       - docs/language/instances.md
