@@ -30,3 +30,41 @@ def test_an_expression_from_outside_cannot_list_sparse_maps():
     read = expressions_about(load_source(Source("unreached.spec", UNREACHED)).spec, {"T": 1})
     with pytest.raises(SpecError, match="its maps are sparse"):
         read("exists f in Map[K, 0..2]: f != m", None)
+
+
+FAILING = """spec Failing
+constant N: 0..1
+order T from zero
+record K(i: 1..N, t: T)
+state now: T = zero
+state o: K? = none
+state m: Map[K, 0..2] = []
+state done: Bool = false
+action go
+    {line}
+    done := true
+invariant Never
+    not done
+instance i
+    T = 1
+    N = {size}
+"""
+
+
+@pytest.mark.parametrize(
+    ("line", "size", "found"),
+    [
+        ("require not (exists k in K: k == K(1, now.next))", 0, "Never"),
+        ("m := [k in K -> if k == K(1, now.next) then 1 else 0]", 0, "Never"),
+        ("require keys(updated(m, K(1, now.next), 1)) == {}", 0, "Never"),
+        ("require (the o) in keys(updated(m, K(1, now.next), 1))", 1, "Undefined"),
+        (
+            "m := [k in K -> (if k == K(1, now) then m[the o] else 0) + (if k == K(1, now.next) then 1 else 0)]",
+            1,
+            "Undefined",
+        ),
+    ],
+)
+def test_the_end_of_an_order_is_not_passed_too_early(line, size, found):
+    spec = load_source(Source("failing.spec", FAILING.format(line=line, size=size))).spec
+    assert [p.name for p in check_instance(spec, spec.instances[0], Options()).violations] == [found]

@@ -16,7 +16,7 @@ from quorate.language import types as t
 from quorate.language.analysis import Analysis
 from quorate.language.defaults import is_default
 from quorate.language.ir import build
-from quorate.language.ranges import within
+from quorate.language.ranges import inhabited, within
 from quorate.language.sparse_maps.operations import Operations
 from quorate.language.traverse import children, everything, free, freshened
 from quorate.source import Source, Span
@@ -58,7 +58,7 @@ class Rewriting:
 
     def _expression(self, expr: ir.Expr) -> ir.Expr | None:
         """The replacement for an operation on a stored map, or None for other expressions."""
-        of, operations, span = self.of, self.operations, expr.span
+        of, operations, total, span = self.of, self.operations, self._analysis.total, expr.span
         match expr:
             case ir.At(whole) if self._is_stored(whole.type):
                 return operations.at(of(whole), self._key(expr), span)
@@ -67,14 +67,14 @@ class Rewriting:
             case ir.MapOf() if self._is_stored(expr.type):
                 return self._map(expr)
             case ir.SetOf() if source := self._keys_of(expr):
-                return operations.keys(of(source), span)
+                return self._unless_no_key(operations.keys(of(source), span), expr.binders[0], source)
             case ir.Fold(
                 "sum", (ir.Binder(domain=keys) as name, _), _, None, ir.Binary(right=ir.At(whole) as term)
-            ) if keys is not None and self._keys_of(keys) == whole and self._is_lookup(term, name):
+            ) if keys is not None and self._keys_of(keys) == whole and self._is_lookup(term, name) and total(whole):
                 return operations.total(of(whole), of(expr.initial), span)
             case ir.Quantified(_, (ir.Binder(domain=None) as name,)) if name.type in self._keys:
                 return self._quantified(expr, name)
-            case ir.Binary("in", key, items) if source := self._keys_of(items):
+            case ir.Binary("in", key, items) if (source := self._keys_of(items)) and total(source):
                 return operations.has(of(source), of(key), span)
             case _:
                 return None
@@ -90,7 +90,7 @@ class Rewriting:
                 candidates = self._not_false(expr.where or expr.body, key)
         if not candidates:
             return None
-        key = replace(self.of(key), domain=freshened(_union(candidates), self._uids))
+        key = replace(self.of(key), domain=freshened(self._unless_no_key(_union(candidates), key, expr), self._uids))
         return replace(expr, binders=(key,), where=self.of(expr.where), body=self.of(expr.body))
 
     def _within(self, key: ir.Expr, type_: t.Type) -> tuple[ir.Expr, ...]:
@@ -103,7 +103,8 @@ class Rewriting:
         if candidates is not None:
             if not candidates:
                 return build.set_of(type_, (), expr.span)
-            key = replace(key, domain=freshened(_union(candidates), self._uids))
+            domain = self._unless_no_key(_union(candidates), expr.binder, expr.body)
+            key = replace(key, domain=freshened(domain, self._uids))
         return self.operations.map_of(type_, key, self.of(expr.body), expr.span)
 
     # --- checks of keys
@@ -148,12 +149,22 @@ class Rewriting:
             case ir.If(condition, _, otherwise) if key.sparse or self._has_total_operands(otherwise, key):
                 # Candidates are evaluated even if no key reaches `else`. A `merge` evaluates both maps anyway.
                 return _both(self._not_false(condition, key), self._not_default(otherwise, key))
-            case ir.Binary("+" | "-" | "union" | "minus" | "intersect", left, right):
+            case ir.Binary("+" | "-" | "union" | "minus" | "intersect", left, right) if self._has_total_operands(
+                right, key
+            ):
                 return _both(self._not_default(left, key), self._not_default(right, key))
             case ir.At(whole) if self._is_lookup(value, key):
                 return [self.operations.keys(self.of(whole), value.span)]
             case _:
                 return [] if is_default(value) else None
+
+    def _unless_no_key(self, keys: ir.Expr, key: ir.Binder, origin: ir.Expr) -> ir.Expr:
+        """A set that is made of parts of `origin`. A loop over an empty key type evaluates none of them."""
+        tests = inhabited(self.of(key.type), self._spec, self._uids, keys.span)
+        if not tests or self._has_total_operands(origin, key):
+            return keys
+        nothing = ir.SetLiteral((), type=keys.type, span=keys.span)
+        return ir.If(build.all_of(tests), keys, nothing, type=keys.type, span=keys.span)
 
     def _has_total_operands(self, expr: ir.Expr, key: ir.Binder) -> bool:
         """Whether the parts without the key, of which candidates are made, are always defined."""
