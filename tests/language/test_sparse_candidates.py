@@ -3,6 +3,9 @@
 import pytest
 from quorate.checking import check_instance
 from quorate.explore.problem import Options
+from quorate.interpret.evaluation_errors import Fault
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import Interpreter
 from quorate.language.load import expressions_about, load_source
 from quorate.source import Source, SpecError
 
@@ -68,3 +71,23 @@ instance i
 def test_the_end_of_an_order_is_not_passed_too_early(line, size, found):
     spec = load_source(Source("failing.spec", FAILING.format(line=line, size=size))).spec
     assert [p.name for p in check_instance(spec, spec.instances[0], Options()).violations] == [found]
+
+
+@pytest.mark.parametrize(
+    ("key", "guard"),
+    [
+        ("Map[K, 0..N-1]", "exists f in F: f == [k in K -> 0]"),
+        ("Map[Set[Bool], 0..N-1]", "not (exists f in F: f == [s in Set[Bool] -> 0])"),
+    ],
+)
+def test_maps_within_keys_can_have_empty_ranges(key, guard):
+    text = FAILING.format(line=f"require {guard}", size=0) + f"type F = {key}\nstate w: Map[F, Bool] = []\n"
+    spec = load_source(Source("nested.spec", text)).spec
+    assert [p.name for p in check_instance(spec, spec.instances[0], Options()).violations] == ["Never"]
+
+
+def test_an_expression_from_outside_evaluates_the_key_of_an_empty_map():
+    spec = load_source(Source("failing.spec", FAILING.format(line="skip", size=1))).spec
+    interpreter = Interpreter(instantiate(spec, spec.instances[0]))
+    with pytest.raises(Fault):
+        interpreter.evaluate(expressions_about(spec, {"T": 1})("m[the o]", None), next(iter(interpreter.initial())))

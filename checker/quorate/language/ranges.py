@@ -44,7 +44,9 @@ def within(value: ir.Expr, type_: t.Type, spec: ir.Spec, uids: Iterator[int]) ->
             # The map may be sparse. In this form, a search goes only through its entries.
             stored = build.compare(entry, "!=", default(item, uids, span))
             entries = ir.Quantified("forall", (x,), stored, fits(entry, item), type=t.Bool(), span=span)
-            return entries, *within(default(item, uids, span), item, spec, uids)
+            has_keys = inhabited(key, spec, uids, span)
+            absent = fits(default(item, uids, span), item)
+            return entries, build.any_of([*map(build.not_, has_keys), absent])
         case t.Set(item):
             x = bound(t.erased(item), value)
             return (build.quantified("forall", (x,), fits(build.use(x), item)),)

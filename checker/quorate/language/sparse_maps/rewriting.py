@@ -16,6 +16,7 @@ from quorate.language import types as t
 from quorate.language.analysis import Analysis
 from quorate.language.defaults import is_default
 from quorate.language.ir import build
+from quorate.language.order_bounds import passed_orders
 from quorate.language.ranges import inhabited, within
 from quorate.language.sparse_maps.operations import Operations
 from quorate.language.traverse import children, everything, free, freshened
@@ -149,9 +150,9 @@ class Rewriting:
             case ir.If(condition, _, otherwise) if key.sparse or self._has_total_operands(otherwise, key):
                 # Candidates are evaluated even if no key reaches `else`. A `merge` evaluates both maps anyway.
                 return _both(self._not_false(condition, key), self._not_default(otherwise, key))
-            case ir.Binary("+" | "-" | "union" | "minus" | "intersect", left, right) if self._has_total_operands(
-                right, key
-            ):
+            case ir.Binary("+" | "-" | "union" | "minus" | "intersect", left, right):
+                if passed_orders(self._analysis.spec, value) and not self._has_total_operands(right, key):
+                    return None  # it matters which operand fails first
                 return _both(self._not_default(left, key), self._not_default(right, key))
             case ir.At(whole) if self._is_lookup(value, key):
                 return [self.operations.keys(self.of(whole), value.span)]

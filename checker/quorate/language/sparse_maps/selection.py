@@ -4,14 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from itertools import count
 from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analysis import Analysis
 from quorate.language.defaults import has_default
+from quorate.language.ir import build
+from quorate.language.ranges import inhabited
 from quorate.language.sparse_maps.rewriting import Rewriting
-from quorate.language.traverse import bottom_up, everything, freshened, unused_uids
+from quorate.language.traverse import bottom_up, children, everything, freshened, unused_uids
 from quorate.source import Diagnostic, Span, SpecError
 
 
@@ -62,7 +65,11 @@ def about(spec: ir.Spec, expr: ir.Expr) -> ir.Expr:
     own = Analysis(replace(spec, definitions=tuple(rewriting.operations.definitions.values())))
 
     def unfolded(part: ir.Expr) -> ir.Expr:
-        return own.unfolded(part, uids) if isinstance(part, ir.Call) and part.name in own.definitions else part
+        if not isinstance(part, ir.Call) or part.name not in own.definitions:
+            return part
+        body = own.unfolded(part, uids)  # it may not evaluate the arguments
+        strict = [build.compare(each, "==", each) for each in part.arguments if children(each)]
+        return ir.If(build.all_of(strict), body, body, type=part.type, span=part.span) if strict else body
 
     return freshened(bottom_up(expr, unfolded), uids)
 
@@ -86,7 +93,14 @@ def _wanted(spec: ir.Spec) -> dict[t.Type, bool]:
         is_partial = has_record and type_.key in partial and not is_complete(t.erased(type_))
         return is_partial or not t.is_flat(type_.key, spec)
 
-    return {t.erased(each): is_complete(t.erased(each)) for each in maps if is_large(each)}
+    large = (each for each in maps if is_large(each) and not _may_lack_values(each.key, spec))
+    return {t.erased(each): is_complete(t.erased(each)) for each in large}
+
+
+def _may_lack_values(key: t.Type, spec: ir.Spec) -> bool:
+    """Whether a map within a key has values of a range that can be empty. A set of entries would not show this."""
+    values = (part.value for part in t.types_in(key, spec) if isinstance(part, t.Map))
+    return any(inhabited(each, spec, count(), spec.span) for each in values)
 
 
 _COMPOUND = (t.Record, t.Option, t.Set, t.Seq, t.Map)
