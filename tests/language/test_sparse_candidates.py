@@ -86,8 +86,17 @@ def test_maps_within_keys_can_have_empty_ranges(key, guard):
     assert [p.name for p in check_instance(spec, spec.instances[0], Options()).violations] == ["Never"]
 
 
-def test_an_expression_from_outside_evaluates_the_key_of_an_empty_map():
-    spec = load_source(Source("failing.spec", FAILING.format(line="skip", size=1))).spec
+def test_a_map_to_sequences_of_negative_length_has_no_value():
+    text = FAILING.format(line="skip", size=0) + "state w: Map[Set[Bool], Seq[0..N-1, Bool]] = []\n"
+    spec = load_source(Source("negative.spec", text)).spec
+    with pytest.raises(SpecError):
+        check_instance(spec, spec.instances[0], Options())
+
+
+@pytest.mark.parametrize("lookup", ["m[the o]", "w[current]"])
+def test_an_expression_from_outside_evaluates_the_key_of_an_empty_map(lookup):
+    more = "define current = {(the o).t}\nstate w: Map[Set[T], Bool] = []\n"
+    spec = load_source(Source("failing.spec", FAILING.format(line="skip", size=1) + more)).spec
     interpreter = Interpreter(instantiate(spec, spec.instances[0]))
     with pytest.raises(Fault):
-        interpreter.evaluate(expressions_about(spec, {"T": 1})("m[the o]", None), next(iter(interpreter.initial())))
+        interpreter.evaluate(expressions_about(spec, {"T": 1})(lookup, None), next(iter(interpreter.initial())))

@@ -262,6 +262,8 @@ class Domains:
         match type_:
             case ty.Set(ty.Entry(key=key, value=value, complete=False)) | ty.Map(key, value):
                 return self.without_default(value) if self.size(key) else None
+            case ty.Seq(index):
+                return self.without_default(index)
             case _:
                 return type_ if isinstance(type_, ty.Range) and not self.size(type_) else None
 

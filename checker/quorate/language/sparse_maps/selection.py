@@ -14,7 +14,7 @@ from quorate.language.defaults import has_default
 from quorate.language.ir import build
 from quorate.language.ranges import inhabited
 from quorate.language.sparse_maps.rewriting import Rewriting
-from quorate.language.traverse import bottom_up, children, everything, freshened, unused_uids
+from quorate.language.traverse import bottom_up, everything, freshened, unused_uids
 from quorate.source import Diagnostic, Span, SpecError
 
 
@@ -68,7 +68,9 @@ def about(spec: ir.Spec, expr: ir.Expr) -> ir.Expr:
         if not isinstance(part, ir.Call) or part.name not in own.definitions:
             return part
         body = own.unfolded(part, uids)  # it may not evaluate the arguments
-        strict = [build.compare(each, "==", each) for each in part.arguments if children(each)]
+        strict = [
+            build.compare(each, "==", each) for each in part.arguments if not isinstance(each, ir.Local | ir.Read)
+        ]
         return ir.If(build.all_of(strict), body, body, type=part.type, span=part.span) if strict else body
 
     return freshened(bottom_up(expr, unfolded), uids)
