@@ -70,7 +70,7 @@ class Successors:
         chosen: list[tuple[int | str, ir.Binder]] = [(b.uid, b) for b in action.parameters]
         chosen += [(b.name, b) for b in picks(self.driver.spec, action.body)]
         for key, binder in chosen[action.role is not None :]:
-            names = sorts_in(binder.type) & growing
+            names = sorts_in(binder.type, self.driver.spec) & growing
             if binder.domain is None and names:
                 yield key, names
 

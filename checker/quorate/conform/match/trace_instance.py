@@ -336,7 +336,7 @@ def _about_trace(error: Diagnostic, spec: ir.Spec, found: Survey) -> Diagnostic:
     """An error of the instance in terms of the trace. A misspelt name adds an element, which can break an `assume`."""
     error = replace(error, hint=_HINTS.get(error.code, error.hint))
     assumed = reached(spec, [clause for p in spec.properties if p.kind == "assume" for clause in p.clauses])
-    sorts = {sort for part in assumed if isinstance(part, ir.Binder) for sort in sorts_in(part.type)}
+    sorts = {sort for part in assumed if isinstance(part, ir.Binder) for sort in sorts_in(part.type, spec)}
     notes = tuple(
         (f"the {sort} `{name}` first occurs here", line.span())
         for sort in sorted(sorts & found.first_lines.keys() - found.names.closed)
@@ -428,4 +428,4 @@ def chosen_at_first(spec: ir.Spec, known: Collection[str]) -> frozenset[str]:
     types = [c.type for c in spec.constants if c.name not in known]
     types += [v.type for v in spec.variables if v.initial is None]
     types += [part.type for part in reached(spec, spec.initially) if isinstance(part, ir.Binder)]
-    return frozenset(name for type_ in types for name in sorts_in(type_))
+    return frozenset(name for type_ in types for name in sorts_in(type_, spec))

@@ -71,6 +71,8 @@ class NarrowEvaluator(Evaluator):
             return self._all(binder)
         if isinstance(where, Among):
             found, key = where.of, self.domains.key(binder.type)
+            if (outside := self.domains.outside(binder.type)) is not None:
+                return lambda s, e: sorted({each for each in found(s, e) if outside(each) is None}, key=key)
             return lambda s, e: sorted(set(found(s, e)), key=key)
         bounds, (low, high) = where.of, self._ends(binder.type)
 
@@ -97,7 +99,7 @@ class NarrowEvaluator(Evaluator):
         self._narrowed(expr.binders, _decisive(expr))
         for binder in expr.binders:
             if self._is_open(binder):
-                self.endless |= sorts_in(binder.type)
+                self.endless |= sorts_in(binder.type, self.domains.spec)
         return super()._quantified(expr)
 
     def _is_open(self, binder: ir.Binder) -> bool:

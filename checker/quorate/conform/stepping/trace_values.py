@@ -369,9 +369,9 @@ def as_integer(text: Json) -> int | None:
     return int(text) if _INTEGER.fullmatch(str(text)) else None
 
 
-def sorts_in(type_: ty.Type) -> frozenset[str]:
-    """The sorts and orders whose elements occur in values of the type, except within records."""
-    return frozenset(part.name for part in ty.types_in(type_) if isinstance(part, ty.Sort | ty.Order))
+def sorts_in(type_: ty.Type, spec: ir.Spec) -> frozenset[str]:
+    """The sorts and orders whose elements occur in values of the type."""
+    return frozenset(part.name for part in ty.types_in(type_, spec) if isinstance(part, ty.Sort | ty.Order))
 
 
 def parts(place: str) -> Iterator[str]:
