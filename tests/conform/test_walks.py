@@ -279,6 +279,6 @@ def test_random_traces_of_small_specs(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", seeds(range(1000, 6000, 500), 1))
+@pytest.mark.parametrize("first", seeds(range(1000, 6000, 500), 3))
 def test_many_random_traces_of_small_specs(first: int, tmp_path: Path) -> None:
     assert compared(range(first, first + 500), tmp_path) >= 450

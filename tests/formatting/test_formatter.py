@@ -7,7 +7,7 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from catalogue import SPECS, by_spec, sample
+from catalogue import SPECS, by_spec
 from quorate.formatting import formatter
 from quorate.formatting.formatter import formatted
 from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_lines
@@ -21,7 +21,7 @@ def fmt(text: str) -> str:
     return formatted(Source("test.spec", text))
 
 
-@pytest.mark.parametrize("path", [EVERYTHING, *sample(3, by_spec(SPECS))])
+@pytest.mark.parametrize("path", [EVERYTHING, *by_spec(SPECS)])
 def test_disturbed_spacing_is_restored(path: Path) -> None:
     source = read_source(path)
     for seed in range(2):

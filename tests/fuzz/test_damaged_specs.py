@@ -8,7 +8,6 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from catalogue import seeds
 from effort import counted
 from mutate import ALL, SMALL, Damage, mutated
 from pages import read
@@ -52,7 +51,7 @@ def load(text: str) -> Loaded | None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("batch", seeds(range(BATCHES), 3))
+@pytest.mark.parametrize("batch", range(BATCHES))
 def test_damaged_specs_give_only_diagnostics(batch: int) -> None:
     loaded = 0
     for seed in range(batch * READ_EACH, (batch + 1) * READ_EACH):

@@ -40,7 +40,7 @@ def test_engines_agree() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(range(1, 9), 1))
+@pytest.mark.parametrize("seed", seeds(range(1, 9), 2))
 def test_engines_agree_on_many_specs(seed: int) -> None:
     compare(seed, specs=30)
 
@@ -123,7 +123,7 @@ def test_a_failing_spec_is_made_small() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(range(1, 3), 1))
+@pytest.mark.parametrize("seed", [1, 2])
 def test_engines_agree_on_liveness(seed: int) -> None:
     campaign = compare(seed, specs=20, kind="liveness")
     assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)

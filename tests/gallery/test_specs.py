@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from catalogue import BUGS, PROTOCOLS, ROOT, by_spec, instance, loaded, names, sample
+from catalogue import BUGS, PROTOCOLS, ROOT, by_spec, instance, loaded, names
 from catalogue import SPECS as FILES
 from quorate.ci.plan import find_specs, plan
 from quorate.ci.run_job import perform
@@ -117,9 +117,9 @@ TAKEN_LATER = {name: ("apart", {"partition", "heal"}) for name in ("primary_back
 partitions."""
 
 
-@pytest.mark.parametrize("path", sample(5, by_spec(PROTOCOLS, quick=set())))
+@pytest.mark.slow
+@pytest.mark.parametrize("path", PROTOCOLS, ids=lambda path: path.stem)
 def test_every_action_is_taken_and_no_implication_is_vacuous(path: Path) -> None:
-    """In the first instance. For all instances of each spec together, `quorate ci` denies these warnings."""
     verdict = _explore(path, loaded(path).spec.instances[0].name)
     assert verdict.assurance is Assurance.EXHAUSTIVE
     assert _never_taken(verdict) == TAKEN_LATER.get(_name(path), ("", set()))[1]

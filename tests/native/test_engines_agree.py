@@ -97,7 +97,7 @@ def test_little_specs(source: Source, name: str) -> None:
 
 @pytest.mark.parametrize(
     ("source", "name"),
-    sample(5, instances(map(read_source, COMPARED), quick=lambda _, source: Path(source.name).stem == "paxos")),
+    sample(2, instances(map(read_source, COMPARED), quick=lambda _, source: Path(source.name).stem == "paxos")),
 )
 def test_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name)

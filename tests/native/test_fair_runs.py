@@ -177,7 +177,7 @@ def agreed(
     return runs[0]
 
 
-@pytest.mark.parametrize("seed", seeds(range(50), 15))
+@pytest.mark.parametrize("seed", range(50))
 @pytest.mark.slow
 def test_a_fair_run_is_found_exactly_if_there_is_one(seed: int, compiled: CompiledRuns | None) -> None:
     random, found = Random(seed), 0

@@ -268,7 +268,7 @@ def effect_cases() -> list[object]:
     return cases
 
 
-@pytest.mark.parametrize(("body", "effect"), sample(2, effect_cases()))
+@pytest.mark.parametrize(("body", "effect"), effect_cases())
 def test_effects(body: str, effect: str) -> None:
     statements = indent(effect.replace(" / ", "\n"), "    ")
     agree(body.format(statements) + INSTANCE + "    allow deadlock\n")

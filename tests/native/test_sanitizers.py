@@ -12,7 +12,6 @@ import sys
 from pathlib import Path
 
 import pytest
-from catalogue import seeds
 
 HERE = Path(__file__).parent
 FLAGS = "-fsanitize=address,undefined -fno-sanitize-recover=all"
@@ -79,9 +78,9 @@ def usable(tmp_path_factory: pytest.TempPathFactory) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("part", seeds(range(3), 1))
+@pytest.mark.parametrize("part", range(2))
 def test_generated_programs_use_only_their_own_memory(tmp_path: Path, part: int) -> None:
-    done = sanitized(tmp_path, EXPLORE, *map(str, sorted((HERE / "little").glob("*.spec"))[part::3]))
+    done = sanitized(tmp_path, EXPLORE, *map(str, sorted((HERE / "little").glob("*.spec"))[part::2]))
     assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
 
 

@@ -56,7 +56,7 @@ BROKEN_AT = {
 BROKEN = [path for path in MUTANTS if path.stem not in BROKEN_AT and is_proved(load_mutant(path).base)]
 
 
-@pytest.mark.parametrize("path", sample(6, by_spec(BROKEN)))
+@pytest.mark.parametrize("path", sample(3, by_spec(BROKEN)))
 def test_mutant_is_not_proved(path: Path) -> None:
     """Only the obligations that the mutation changes are tried. The others are proved for the original spec."""
     mutant = load_mutant(path)
