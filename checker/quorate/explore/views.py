@@ -1,4 +1,4 @@
-"""What a view means for an answer and its verdict.
+"""The effect of a view on an answer and its verdict.
 
 If a view may hide behaviour, the interpreter also explores the first states without it. This can show that the view
 hides something, but never that it does not. The work is counted, so the result is repeatable.

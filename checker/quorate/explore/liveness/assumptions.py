@@ -50,7 +50,7 @@ def _quoted(span: Span) -> str:
 
 
 def _of_handlers(network: ir.Network, handlers: Sequence[ir.ActionDecl]) -> Iterator[str]:
-    """What these fair handlers assume about their network."""
+    """The assumptions of these fair handlers about their network."""
     kinds = listed(dict.fromkeys(str(action.message) for action in handlers), "or")
     if network.fair:
         yield from _of_fair_links(network, handlers, kinds)
