@@ -1,5 +1,5 @@
-"""Measurements of the native engine against other explicit-state model checkers on the same state graphs.
+"""The measurements behind docs/performance.md, which has their commands. They are not part of the distribution.
 
-Run it with `python -m bench`. It is not part of the distribution. `python -m bench.runs` checks the example programs in
-`models/` instead, and `python -m bench.proofs` measures proofs.
+Times are CPU seconds. Compare only those of one run: `--baseline DIR` of `bench` and `bench.proofs` measures another
+checkout in turn with this one.
 """

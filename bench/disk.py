@@ -74,7 +74,7 @@ def measure(arguments: Sequence[str], parent: Path, limit: str | None) -> Measur
     """Run one search, on disk if there is a limit on memory."""
     with tempfile.TemporaryDirectory(dir=parent) as directory, tempfile.TemporaryFile() as output:
         options = ["--disk", directory, "--memory", limit] if limit else []
-        command = [sys.executable, "-m", "quorate", "check", *arguments, "--threads", "1", "--json", *options]
+        command = [sys.executable, "-m", "quorate", "check", *arguments, "--jobs", "1", "--json", *options]
         child, memory, disk, evicting = subprocess.Popen(command, stdout=output), 0, 0, 0.0
         while not (ended := os.wait4(child.pid, os.WNOHANG))[0]:
             memory, before = max(memory, private_memory(child.pid)), time.process_time()
@@ -110,7 +110,7 @@ def main(directory: Path, names: Sequence[str], memory: str | None) -> None:
     for name in names:
         arguments, states = case(name)
         with tempfile.TemporaryDirectory(dir=directory) as scratch:  # compiles the optimised code
-            warm = ["--disk", scratch, "--memory", "1M", "--timeout", "10", "--threads", "1"]
+            warm = ["--disk", scratch, "--memory", "1M", "--time-limit", "10", "--jobs", "1"]
             subprocess.run([sys.executable, "-m", "quorate", "check", *arguments, *warm], capture_output=True)
         base = measure(arguments, directory, memory)
         click.echo(row(f"{name}, " + (f"`--memory {memory}`" if memory else "in memory"), base, base, states))

@@ -1,10 +1,10 @@
 """`python -m bench.hunt [DIRECTORY]`: how soon `quorate hunt` finds deep bugs, and how short its runs are.
 
-Times are ratios to T, the CPU time of a plain search of Raft in the same run. Each hunt is a process with one thread,
-which loads the spec, compiles its model, and gives up after T. The bugs are those of `specs/bugs` that expect a hunt,
-and mutants of the gallery in larger instances. A DIRECTORY such as `bench/bugs` has other bugs. Its file `bugs.tsv`
-lists them in the columns `file`, `instance`, `property`, `known_length` and, if the instance is to be changed, `set`.
-Without a property, all are checked. With `--check`, the hunt takes turns with the other engines, as in `quorate check`.
+Each hunt is a process with one thread, which loads the spec and compiles its model. The bugs are those of `specs/bugs`
+that expect a hunt, and mutants of the gallery in larger instances. A DIRECTORY such as `bench/bugs` has other bugs. Its
+file `bugs.tsv` lists them in the columns `file`, `instance`, `property`, `known_length` and, if the instance is to be
+changed, `set`. Without a property, all are checked. With `--check`, the hunt takes turns with the other engines, as in
+`quorate check`.
 """
 
 from __future__ import annotations
@@ -34,15 +34,11 @@ from quorate.portfolio.turns import take_turns
 from quorate.support.budget import Budget
 from quorate.verdict import Verdict
 
-from bench.measure import Finished, python, run
-from bench.reach import PATIENCE, WARM_UP
+from bench.measure import Finished, python, run, time_limit
+from bench.reach import WARM_UP
 from tests.mutants import MUTANTS, load_mutant
 
 ROOT = Path(__file__).parent.parent
-PLAIN = (
-    *("check", "specs/raft.spec", "-i", "three_servers_at_length"),
-    *("--engine", "native", "--threads", "1", "--no-symmetry", "-q"),
-)
 DEEP_MUTANTS = (
     "raft_commits_entry_of_older_term",
     "raft_membership_skips_commit_in_own_term",
@@ -151,9 +147,10 @@ def speeds() -> tuple[float, float]:
 @click.option("--seeds", default=10, show_default=True, help="The number of hunts for each bug.")
 @click.option("--only", default="", metavar="TEXT", help="Only the bugs with this text in the name of their file.")
 @click.option("--check", is_flag=True, help="Run `check` without options instead of a hunt.")
+@time_limit(20)
 @click.option("--task", hidden=True)
-def main(directory: Path | None, seeds: int, only: str, check: bool, task: str | None) -> None:
-    """Hunt for each bug with several seeds, and print the times as ratios to a plain search."""
+def main(directory: Path | None, seeds: int, only: str, check: bool, limit: float, task: str | None) -> None:
+    """Hunt for each bug with several seeds, and print the CPU seconds."""
     if task is not None:
         fields, seed, seconds, check = json.loads(task)
         bug = Bug(**fields)
@@ -161,22 +158,20 @@ def main(directory: Path | None, seeds: int, only: str, check: bool, task: str |
         return
     with tempfile.TemporaryDirectory() as warm:
         run([*python(ROOT, warm), "-c", WARM_UP], ROOT)
-        plain = run([*python(ROOT, warm), "-m", "quorate", *PLAIN], ROOT)
-        unit, limit = plain.cpu, PATIENCE * plain.wall if check else plain.cpu
-        click.echo(f"T = {unit:.1f} CPU s\n{'bug':56} within T  median/T  most MB  known  steps")
-        ratios: list[float] = []
+        click.echo(f"{'bug':56}    found  median s  most MB  known  steps")
+        every: list[float] = []
         for bug in (bug for bug in (listed_bugs(directory) if directory else own_bugs()) if only in bug.file):
             hunts = [in_process(bug, seed, limit, Path(warm), check=check) for seed in range(1, seeds + 1)]
             lengths = [json.loads(each.output) for each in hunts]
-            times = [each.cpu / unit if steps else float("inf") for each, steps in zip(hunts, lengths, strict=True)]
-            ratios += times
+            times = [each.cpu if steps else float("inf") for each, steps in zip(hunts, lengths, strict=True)]
+            every += times
             click.echo(
-                f"{Path(bug.file).stem:56} {sum(t <= 1 for t in times):>2} of {seeds:<2} {median(times):9.2f}"
+                f"{Path(bug.file).stem:56} {sum(t <= limit for t in times):>2} of {seeds:<2} {median(times):9.2f}"
                 f" {max(each.memory for each in hunts) / 1e6:8.0f} {bug.known or '':>6}"
                 f"  {' '.join(map(str, sorted(filter(None, lengths))))}"
             )
-    if ratios:
-        click.echo(f"all: {sum(t <= 1 for t in ratios)} of {len(ratios)} within T, median {median(ratios):.2f} T")
+    if every:
+        click.echo(f"all: {sum(t <= limit for t in every)} of {len(every)} found, median {median(every):.2f} s")
     native, interpreted = speeds()
     click.echo(f"steps in a CPU second: {native:,.0f}, {native / interpreted:,.0f} times those of the interpreter")
 

@@ -1,13 +1,12 @@
-"""`python -m bench.inference`: how often `prove --repair` and `infer` find the lemmas that a spec lacks.
+"""`python -m bench.inference`: how often `quorate infer` finds the lemmas that a spec lacks.
 
-Each case is a whole command with one solver process and an empty cache. Its CPU time is given in R, the CPU time of
-`quorate prove specs/raft.spec`, so that figures from different machines are comparable.
+Each case is a whole command with one solver process and an empty cache.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from random import Random
@@ -19,7 +18,7 @@ from quorate.infer.text.patch import Premises, patched
 from quorate.language import ir
 from quorate.language.load import load
 
-from bench.measure import Failed, Finished, python, run
+from bench.measure import Failed, python, run, time_limit
 
 ROOT = Path(__file__).parent.parent
 SPECS, PROTOCOLS, EDITS = ROOT / "specs", ROOT / "bench" / "protocols", ROOT / "bench" / "edits"
@@ -126,33 +125,27 @@ def _reduced(text: str, properties: Sequence[str], ghosts: bool) -> str:
     return "\n".join(kept)
 
 
-def _prove(checkout: Path, path: Path, *options: str) -> Finished:
-    with TemporaryDirectory() as cache:
-        return run([*python(checkout, cache), "-m", "quorate", "prove", str(path), *options, "--jobs", "1"], checkout)
-
-
 def seconds(case: Case, patience: float) -> float | None:
     """The CPU seconds until the case is proved; None if it is not, or the search takes `patience` elapsed seconds."""
-    search = ("--repair", "--write", "--total", f"{patience:.0f}") if case.search else ()
-    with TemporaryDirectory() as directory:
+    command = ("infer", "--write", "--time-limit", f"{patience:g}") if case.search else ("prove",)
+    options = ("--seed", str(case.seed), "--jobs", "1")
+    with TemporaryDirectory() as directory, TemporaryDirectory() as cache:
         path = Path(copytree(SPECS, Path(directory) / "specs")) / "case.spec"
         path.write_text(case.text, encoding="utf-8")
         try:
-            return _prove(ROOT, path, *search, "--seed", str(case.seed)).cpu
+            return run([*python(ROOT, cache), "-m", "quorate", *command, str(path), *options], ROOT).cpu
         except Failed:
             return None
 
 
-def table(cases: Iterable[Case], limit: float, baseline: Path) -> None:
-    unit = _prove(baseline, baseline / "specs" / "raft.spec")
-    click.echo(f"R = {unit.cpu:.1f} CPU s\n\n| case | CPU s | R | within {limit:g} R |\n|---|--:|--:|---|")
+def table(cases: Iterable[Case], limit: float) -> None:
+    click.echo("| case | CPU s |\n|---|--:|")
     proved: list[bool] = []
     for case in cases:
-        cpu = seconds(case, limit * max(unit.wall, unit.cpu))  # the elapsed time of R shows the load of the machine
-        proved.append(cpu is not None and cpu <= limit * unit.cpu)
-        times = "- | -" if cpu is None else f"{cpu:.1f} | {cpu / unit.cpu:.1f}"
-        click.echo(f"| {case.name} | {times} | {'proved' if proved[-1] else 'no'} |")
-    click.echo(f"\n{sum(proved)} of {len(proved)} are proved within {limit:g} R")
+        cpu = seconds(case, limit)
+        proved.append(cpu is not None and cpu <= limit)
+        click.echo(f"| {case.name} | {'not proved' if cpu is None else round(cpu, 1)} |")
+    click.echo(f"\n{sum(proved)} of {len(proved)} are proved within {limit:g} s")
 
 
 @click.group()
@@ -160,54 +153,50 @@ def main() -> None:
     """Measure the search for lemmas."""
 
 
-def _measurement(limit: float) -> Callable[[Callable[..., None]], click.Command]:
-    """The decorator of a command with the options of `table`, and with this default limit."""
-    positive = click.FloatRange(0, min_open=True)
-    checkout = click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path)
-    limited = click.option("--limit", type=positive, default=limit, show_default=True, help="For each case, in R.")
-    compared = click.option("--baseline", type=checkout, default=ROOT, help="Measure R with this checkout of Quorate.")
-    return lambda function: main.command()(limited(compared(function)))
-
-
 def _stems(directory: Path) -> click.Choice[str]:
     return click.Choice(sorted(path.stem for path in directory.glob("*.spec")))
 
 
-@_measurement(limit=8)
+@main.command()
+@time_limit(120)
 @click.option("--first", type=click.IntRange(1, DRAWN), default=1, help="The first case of the draw to run.")
 @click.option("--last", type=click.IntRange(1, DRAWN), default=DRAWN, help="The last case of the draw to run.")
-def repair(first: int, last: int, limit: float, baseline: Path) -> None:
+def repair(first: int, last: int, limit: float) -> None:
     """Delete each of 60 lemmas of Paxos, Raft, Viewstamped Replication and Zab alone."""
-    table(map(Deletion.case, drawn()[first - 1 : last]), limit, baseline)
+    table(map(Deletion.case, drawn()[first - 1 : last]), limit)
 
 
-@_measurement(limit=50)
+@main.command()
+@time_limit(600)
 @click.argument("names", nargs=-1)
-def nothing(names: Sequence[str], limit: float, baseline: Path) -> None:
+def nothing(names: Sequence[str], limit: float) -> None:
     """Delete all lemmas of the specs NAMES (default: all that extend no other)."""
-    table(map(Deletion.case, [Deletion(name) for name in names] or gallery()), limit, baseline)
+    table(map(Deletion.case, [Deletion(name) for name in names] or gallery()), limit)
 
 
-@_measurement(limit=10)
+@main.command()
+@time_limit(60)
 @click.argument("names", nargs=-1, type=_stems(PROTOCOLS), metavar="[NAMES]...")
 @click.option("--seeds", type=click.IntRange(1), default=1, help="Run each protocol with this many seeds.")
-def protocols(names: Sequence[str], seeds: int, limit: float, baseline: Path) -> None:
+def protocols(names: Sequence[str], seeds: int, limit: float) -> None:
     """Prove the protocols NAMES of bench/protocols (default: all), which have no lemmas."""
     cases = files(PROTOCOLS, names)
     seeded = [replace(case, name=f"{case.name}, seed {seed}", seed=seed) for case in cases for seed in range(seeds)]
-    table(seeded if seeds > 1 else cases, limit, baseline)
+    table(seeded if seeds > 1 else cases, limit)
 
 
-@_measurement(limit=5)
+@main.command()
+@time_limit(90)
 @click.argument("names", nargs=-1, type=_stems(EDITS), metavar="[NAMES]...")
-def edits(names: Sequence[str], limit: float, baseline: Path) -> None:
+def edits(names: Sequence[str], limit: float) -> None:
     """Repair the proofs of Raft and Zab after the changes NAMES of bench/edits (default: all)."""
-    table(files(EDITS, names), limit, baseline)
+    table(files(EDITS, names), limit)
 
 
-@_measurement(limit=25)
+@main.command()
+@time_limit(300)
 @click.argument("parts", nargs=-1, type=click.Choice(RAFT_PARTS), metavar="[PARTS]...")
-def raft(parts: Sequence[str], limit: float, baseline: Path) -> None:
+def raft(parts: Sequence[str], limit: float) -> None:
     """Prove the PARTS of Raft (default: all).
 
     \b
@@ -217,7 +206,7 @@ def raft(parts: Sequence[str], limit: float, baseline: Path) -> None:
     insights    the four safety invariants, with the ghost state and the five lemmas that need insight
     four        the same without these lemmas
     """
-    table(map(raft_part, parts or RAFT_PARTS), limit, baseline)
+    table(map(raft_part, parts or RAFT_PARTS), limit)
 
 
 if __name__ == "__main__":

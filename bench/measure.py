@@ -10,6 +10,11 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
+from typing import TypeVar
+
+import click
+
+_F = TypeVar("_F", bound=Callable[..., object])
 
 
 class Failed(Exception):
@@ -66,6 +71,12 @@ def package(checkout: Path) -> Path:
     """The directory of Quorate's package. In early versions, it was `checker` itself."""
     current = checkout / "checker" / "quorate"
     return current if current.is_dir() else current.parent
+
+
+def time_limit(default: float) -> Callable[[_F], _F]:
+    """The option for the time after which a case counts as failed. Its parameter is `limit`."""
+    positive, text = click.FloatRange(0, min_open=True), "Seconds for each case."
+    return click.option("--time-limit", "limit", type=positive, default=default, show_default=True, help=text)
 
 
 def medians(samples: Sequence[Sample]) -> Sample:

@@ -1,9 +1,9 @@
 """`python -m bench.reach [NAME…]`: how far a check without options gets in larger instances of the gallery's specs.
 
-An instance is within reach if all its invariants and step properties are decided in T, the CPU time of a plain search
-of Raft in the same run. Each time is that of a whole process with one thread and 2 GB, which loads the spec and
-compiles its models. Where the plain search decides, the last column compares this time with that of the plain search
-alone. With `--deadlock`, the deadlock check must be decided too.
+An instance is within reach if all its invariants and step properties are decided within the time limit. Each time is
+that of a whole process with one thread and 2 GB, which loads the spec and compiles its models. Where the plain search
+decides, the last column compares this time with that of the plain search alone. With `--deadlock`, the deadlock check
+must be decided too.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from bench.measure import python, run
+from bench.measure import python, run, time_limit
 from bench.reach_instances import INSTANCES
 
 if TYPE_CHECKING:
@@ -27,14 +27,11 @@ ROOT = Path(__file__).parent.parent
 KINDS = ("invariant", "step")
 WITHOUT_DEADLOCK = ("raft", "multi_paxos", "paxos_proposers")
 """The specs for `--deadlock`, unless others are named."""
-PLAIN = ("specs/raft.spec", "-i", "three_servers_at_length", "--threads", "1", "--no-symmetry")
 WARM_UP = """import quorate
 spec = quorate.load("specs/paxos_proposers.spec")
 name = spec.typed.instances[0].name
 spec.check(name, engine="reduced"), spec.check(name, engine="native"), spec.hunt(name, timeout=5)"""
 """Compiles the searches, which happens once for each installation."""
-PATIENCE = 1.2
-"""The time limit of a check, as a multiple of the wall time of T."""
 
 
 def decide(name: str, engine: EngineName, seconds: float, kinds: tuple[str, ...] = KINDS) -> None:
@@ -68,32 +65,27 @@ def measured(
 
 @click.command(help=__doc__)
 @click.argument("names", nargs=-1, type=click.Choice(list(INSTANCES)))
-@click.option("--unit", type=float, metavar="SECONDS", help="Take this as T, instead of measuring it.")
+@time_limit(20)
 @click.option("--deadlock", is_flag=True, help="Also wait for the deadlock check.")
-def main(names: tuple[str, ...], unit: float | None, deadlock: bool) -> None:
+def main(names: tuple[str, ...], limit: float, deadlock: bool) -> None:
     kinds = (*KINDS, "deadlock") if deadlock else KINDS
     names = names or (WITHOUT_DEADLOCK if deadlock else tuple(INSTANCES))
     with tempfile.TemporaryDirectory() as scratch:
         cache = Path(scratch) / "cache"
         run([*python(ROOT, cache), "-c", WARM_UP], ROOT)
         alone = shutil.copytree(cache, Path(scratch) / "alone")
-        if unit is None:
-            done = run([*python(ROOT, cache), "-m", "quorate", "check", "-q", *PLAIN], ROOT)
-            unit, limit = done.cpu, PATIENCE * done.wall
-        else:
-            limit = PATIENCE * unit
-        print(f"T = {unit:.1f} s\n\n{'spec':24} {'decided':>8} {'engine':>8} {'CPU s':>6} {'/ T':>5} {'/ plain':>7}")
+        print(f"{'spec':24} {'decided':>8} {'engine':>8} {'CPU s':>6} {'/ plain':>7}")
         within = 0
         for name in names:
             engines, cpu = measured(name, "auto", limit, cache, kinds)
             decided = [engine for engine in engines if engine]
-            within += decided == engines and cpu <= unit
+            within += decided == engines and cpu <= limit
             by, ratio = "+".join(sorted(set(decided))), ""
             if by == "native" and decided == engines:
                 ratio = f"{cpu / measured(name, 'native', limit, alone, kinds)[1]:.2f}"
             count = f"{len(decided)} of {len(engines)}"
-            print(f"{name:24} {count:>8} {by:>8} {cpu:6.1f} {cpu / unit:5.2f} {ratio:>7}", flush=True)
-        print(f"\n{within} of {len(names)} are decided within T")
+            print(f"{name:24} {count:>8} {by:>8} {cpu:6.1f} {ratio:>7}", flush=True)
+        print(f"\n{within} of {len(names)} are decided within {limit:g} s")
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 """`python -m bench.reduction [NAME…]`: the time and memory of `quorate check --engine reduced` on large instances.
 
-Times are ratios to T, the CPU time of a plain search of Raft in the same run. Each is that of a whole command with one
-thread, which loads the spec and compiles its model. The last line compares the wall times of two threads and one.
+Each time is that of a whole command with one thread, which loads the spec and compiles its model. The last line
+compares the wall times of two threads and one.
 """
 
 from __future__ import annotations
@@ -17,7 +17,6 @@ from bench.measure import Finished, python, run
 from tests.mutants import load_mutant
 
 ROOT = Path(__file__).parent.parent
-PLAIN = ("specs/raft.spec", "-i", "three_servers_at_length", "--threads", "1", "--no-symmetry")
 AT_LENGTH = (
     "timeouts <= 2; crashes <= 1; "
     "check ElectionSafety, LeaderAppendOnly, LogMatching, TermsNeverDecrease, OneVoteInATerm, VoteIsKept, "
@@ -27,7 +26,7 @@ AT_LENGTH = (
 
 @dataclass(frozen=True)
 class Case:
-    """An instance of a spec or mutant, with its lines separated by `;`. `goal`: the most CPU time, as a ratio to T.
+    """An instance of a spec or mutant, with its lines separated by `;`.
 
     Without a `check` line, it checks all invariants and step properties. Orders have one more element than terms or
     entries, which is `zero`.
@@ -36,7 +35,6 @@ class Case:
     name: str
     file: str
     lines: str
-    goal: float
 
     def text(self) -> str:
         path = ROOT / self.file
@@ -49,16 +47,16 @@ class Case:
 
 RAFT, FIGURE_8 = "specs/raft.spec", "tests/mutants/raft_commits_entry_of_older_term.mutant"
 CASES = (
-    Case("raft-3-2-1", RAFT, f"Server = 3; Value = 1; Term = 3; Index = 2; {AT_LENGTH}", 0.1),
-    Case("raft-5-2-1", RAFT, "Server = 5; Value = 1; Term = 3; Index = 2", 4),
-    Case("raft-3-3-2", RAFT, "Server = 3; Value = 1; Term = 4; Index = 3", 2),
-    Case("raft-3-4-2", RAFT, "Server = 3; Value = 1; Term = 5; Index = 3", 8),
+    Case("raft-3-2-1", RAFT, f"Server = 3; Value = 1; Term = 3; Index = 2; {AT_LENGTH}"),
+    Case("raft-5-2-1", RAFT, "Server = 5; Value = 1; Term = 3; Index = 2"),
+    Case("raft-3-3-2", RAFT, "Server = 3; Value = 1; Term = 4; Index = 3"),
+    Case("raft-3-4-2", RAFT, "Server = 3; Value = 1; Term = 5; Index = 3"),
     Case("figure-8", FIGURE_8, "Server = 3; Value = 1; Term = 5; Index = 2; expect violated LeaderCompleteness; "
-         "check LeaderCompleteness", 1),
-    Case("paxos-5-4-2", "specs/paxos_proposers.spec", "Acceptor = 5; Ballot = 4; Value = 2", 1),
-    Case("zab-5-2-1", "specs/zab.spec", "Server = 5; Value = 1; Epoch = 3; Index = 2; timeouts <= 0; crashes <= 1", 1),
+         "check LeaderCompleteness"),
+    Case("paxos-5-4-2", "specs/paxos_proposers.spec", "Acceptor = 5; Ballot = 4; Value = 2"),
+    Case("zab-5-2-1", "specs/zab.spec", "Server = 5; Value = 1; Epoch = 3; Index = 2; timeouts <= 0; crashes <= 1"),
 )  # fmt: skip
-SMALLEST = Case("smallest", "specs/paxos_proposers.spec", "Acceptor = 1; Ballot = 1; Value = 1", 0)
+SMALLEST = Case("smallest", "specs/paxos_proposers.spec", "Acceptor = 1; Ballot = 1; Value = 1")
 
 
 def check(cache: Path, *arguments: str) -> Finished:
@@ -68,7 +66,7 @@ def check(cache: Path, *arguments: str) -> Finished:
 def measured(case: Case, directory: Path, threads: int = 1) -> Finished:
     path = directory / f"{case.name}.spec"
     path.write_text(case.text(), encoding="utf-8")
-    return check(directory / "cache", str(path), "-i", "measured", "--threads", str(threads), "--memory", "2G")
+    return check(directory / "cache", str(path), "-i", "measured", "--jobs", str(threads), "--memory", "2G")
 
 
 @click.command(help=__doc__)
@@ -78,15 +76,12 @@ def main(names: tuple[str, ...]) -> None:
     with tempfile.TemporaryDirectory() as scratch:
         directory = Path(scratch)
         measured(SMALLEST, directory)  # compiles the search, which happens once for each installation
-        unit = check(directory / "cache", *PLAIN).cpu
-        print(f"T = {unit:.1f} s\n")
-        print(f"{'instance':12} {'reduced states':>14} {'CPU s':>7} {'/ T':>6} {'goal':>5} {'MB':>6}")
+        print(f"{'instance':12} {'reduced states':>14} {'CPU s':>7} {'MB':>6}")
         for case in cases:
             done = measured(case, directory)
             states = "".join(re.findall(r"([\d,]+) reduced states", done.output)[:1])
-            times = f"{done.cpu:7.1f} {done.cpu / unit:6.2f} {case.goal:5}"
-            print(f"{case.name:12} {states:>14} {times} {done.memory >> 20:6}", flush=True)
-        case = next((case for case in cases if case.goal > 1), cases[0])
+            print(f"{case.name:12} {states:>14} {done.cpu:7.1f} {done.memory >> 20:6}", flush=True)
+        case = cases[-1]
         one, two = (measured(case, directory, threads).wall for threads in (1, 2))
         print(f"\n{case.name}: {one:.1f} s with one thread, {two:.1f} s with two: {two / one:.2f}")
 

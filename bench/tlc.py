@@ -1,12 +1,13 @@
-"""TLC on the modules that `quorate export` writes.
+"""Whole commands of TLC.
 
 TLC looks up a host for its statistics. So it runs only in a new network namespace, which has no route.
 """
 
 from __future__ import annotations
 
+import os
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -22,13 +23,9 @@ JAVA_FLAGS = ("-XX:+UseParallelGC", "-Xmx2g")
 
 
 def tlc_command(case: Case, jar: Path, scratch: Path) -> Iterator[Sample]:
-    """All of TLC with all properties and one worker, from the start of Java. The export is not timed.
-
-    If the properties need several modules, the times are their sums. The first one has the states of the instance.
-    """
+    """TLC on what `quorate export` writes, with all properties. The export is not timed."""
     if not jar.is_file():
         raise Failed(f"`{jar}` is not a file")
-    java = [*without_network(), "java", *JAVA_FLAGS, f"-Djava.io.tmpdir={scratch}", "-cp", str(jar), "tlc2.TLC"]
     spec = load(case.spec).spec
     decls = selected_instances(spec, [case.instance], {name: str(size) for name, size in case.sizes.items()})
     modules = export(spec, decls)
@@ -36,13 +33,23 @@ def tlc_command(case: Case, jar: Path, scratch: Path) -> Iterator[Sample]:
         (scratch / f"{module.name}.tla").write_text(module.text, encoding="utf-8")
         (configuration,) = module.configurations.values()
         (scratch / f"{module.name}.cfg").write_text(configuration, encoding="utf-8")
+    yield from tlc_samples([jar], [(each.name, each.name) for each in modules], case.states, scratch)
+
+
+def tlc_samples(jars: Sequence[Path], models: Sequence[tuple[str, str]], states: int, home: Path) -> Iterator[Sample]:
+    """All of TLC with one worker, from the start of Java, on modules with their configurations in the directory `home`.
+
+    The times are sums over the models. The first one must have so many states.
+    """
+    java = ["java", *JAVA_FLAGS, f"-Djava.io.tmpdir={home}", "-cp", os.pathsep.join(map(str, jars))]
+    tlc = [*without_network(), *java, "tlc2.TLC", "-workers", "1", "-noGenerateSpecTE", "-cleanup"]
     while True:
-        runs = [run([*java, "-workers", "1", "-noGenerateSpecTE", "-cleanup", each.name], scratch) for each in modules]
+        runs = [run([*tlc, "-config", f"{configuration}.cfg", module], home) for module, configuration in models]
         counts = re.findall(r"(\d+) states generated (\d+) distinct states", runs[0].output.replace(",", ""))
-        if not counts or int(counts[-1][1]) != case.states:
-            raise Failed(f"did not find {case.states:,} states")
+        if not counts or int(counts[-1][1]) != states:
+            raise Failed(f"did not find {states:,} states")
         cpu, wall = sum(each.cpu for each in runs), sum(each.wall for each in runs)
-        yield Sample(case.states, int(counts[-1][0]), cpu, wall, max(each.memory for each in runs), 0.0)
+        yield Sample(states, int(counts[-1][0]), cpu, wall, max(each.memory for each in runs), 0.0)
 
 
 def without_network() -> list[str]:

@@ -71,8 +71,8 @@ def quorate_command(case: Case, scratch: Path) -> Iterator[Sample]:
     while True:
         for library in scratch.rglob("*.so"):
             library.unlink()
-        finished = run([*check, *sizes, "--threads=1", "--no-symmetry"])
-        if f"holds: all {case.states:,} reachable states" not in finished.output:
+        finished = run([*check, *sizes, "--jobs=1", "--no-symmetry"])
+        if f" {case.states:,} states, " not in finished.output:
             raise Failed(f"did not find {case.states:,} states")
         steps = _number(r"(\d+) steps", finished.output.replace(",", ""))
         yield Sample(case.states, steps, finished.cpu, finished.wall, finished.memory, 0.0)
@@ -82,9 +82,9 @@ def quorate_compiled(case: Case, scratch: Path) -> Iterator[Sample]:
     """All of `quorate check` on one thread with a full cache. It uses symmetry, so the states are those it covers."""
     sizes = [f"--set={name}={size}" for name, size in case.sizes.items()]
     check = [*python(ROOT, scratch), "-m", "quorate", "check", str(case.spec), "-i", case.instance, *sizes]
-    run([*check, "--threads=1"])
+    run([*check, "--jobs=1"])
     while True:
-        finished = run([*check, "--threads=1"])
+        finished = run([*check, "--jobs=1"])
         steps = _number(r"(\d+) steps", finished.output.replace(",", ""))
         yield Sample(case.states, steps, finished.cpu, finished.wall, finished.memory, 0.0)
 
