@@ -1,4 +1,16 @@
-"""`python -m tests.fuzz`: compare all engines on random specs, and write the smallest spec on which they disagree."""
+"""`python -m tests.fuzz`: compare all engines on random specs, and write the smallest spec on which they disagree.
+
+The kinds `protocols`, `aggregates`, `bounded` and `guards` test the reduced search, and `hunted` the hunt for liveness.
+`mutated` changes the specs of the gallery and the manual. `combined` and `two-states` mix features in one protocol.
+A spec of `mappings` refines one in `tests/fuzz/abstract/`; copy that beside it to run it.
+
+The accounts at the end show how often each engine decided each pair of features, and what each check skipped or
+excused. A check reports this with `case.decided`, `case.skip` and `case.excuse`. `test_accounts.py` fails for a pair
+that an engine never decides, unless `refusals.py` gives the reason.
+
+`planted.py` lists faults that the comparison must find, each with the number of a random spec that shows it.
+`--plant NAME --seconds 3600` searches for another one.
+"""
 
 from __future__ import annotations
 

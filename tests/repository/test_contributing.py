@@ -1,9 +1,8 @@
-"""The changes that CONTRIBUTING.md describes work when they are applied to a copy of the package."""
+"""The changes in `new_operator.diff` work when they are applied to a copy of the package."""
 
 from __future__ import annotations
 
 import os
-import re
 import shutil
 import subprocess
 import sys
@@ -70,7 +69,8 @@ def change(package: Path, diff: str) -> None:
 def with_operator(copy: Path, *, allowed: bool) -> Path:
     """A copy of the package with the operator of the walkthrough, with or without its last step."""
     shutil.copytree(ROOT / "checker", copy / "checker", ignore=shutil.ignore_patterns("__pycache__"))
-    diffs = re.findall(r"^```diff\n(.*?)^```", (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"), re.M | re.S)
+    parts = Path(__file__).with_name("new_operator.diff").read_text(encoding="utf-8").split("\n\n")
+    diffs = [part for part in parts if part.startswith("--- ")]
     assert len(diffs) == 15
     for diff in diffs if allowed else diffs[:-1]:
         change(copy, diff)

@@ -1,6 +1,12 @@
 """The pages of `quorate explain`: one for each error code, and a few topics.
 
 Each page is a Markdown file in this folder. A new error code needs a page, and tests run the examples in it.
+
+The page of a code has a title, an explanation, a `spec` block with exactly this error, and a `spec ok` block with the
+repaired spec. For an error of the command line, it has a command in an `sh` block.
+
+The first two digits are the group: 01 syntax; 02 names; 03 types; 04 roles, networks and ghost state; 05 instances;
+06 undefined operations; 07 files, options and settings; 08 warnings; 09 proofs; 10 traces and histories.
 """
 
 from __future__ import annotations

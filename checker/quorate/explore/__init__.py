@@ -1,1 +1,7 @@
-"""The search through the states of an instance, and its verdict. The entry point is `check.check`."""
+"""The search through the states of an instance, and its verdict. The entry point is `check.check`.
+
+* An engine states what it preserves and accepts (`capabilities.py`): exact counts, shortest runs, deadlocks and
+  fairness. The choice of an engine, the expectations that a verdict decides, and its notes follow from this value.
+* A view belongs to a search, not to the spec. Only `check` puts it into a `Problem`, so all else sees every state.
+  Stored states are real ones, beside their view. Only `language/views.py` can show that a view hides nothing.
+"""

@@ -1,1 +1,23 @@
-"""The language: from text to the typed form that all engines share. The entry point is `load.load`."""
+"""The language: from text to the typed form that all engines share. The entry point is `load.load`.
+
+* New words are soft keywords, so that they remain usable as names (`syntax/soft_keywords.py`).
+* Extensions are combined before names are resolved. `extends` and `replace` are applied to syntax trees. So a variant
+  of a protocol is explored, proved and shown like any other spec, and its declarations still refer to their own files.
+* The elaborator moves or copies only total operands (`elaborate/totality.py`). The others are evaluated where the text
+  has them, on every network. In a loop, an undefined element wins over a bound, so the order of elements hides no
+  error.
+* Few operations on values reach the engines. Sums, filters and sends to bags are folds. An enum with fields is a record
+  with a case and optional fields. An assignment to many nodes is a map. A recursion is one expression inside its
+  definition, so definitions have no cycles. A fold needs an ordered domain unless the order cannot matter, which keeps
+  symmetry reduction sound.
+* A sparse map is a set of entries. `load` rewrites the maps with large key types (`sparse_maps/`), so searches need no
+  new operation. Proofs, refinements and editors start from `Loaded.written`, in which every map is total.
+* Sorts have no literals, except for the only node of a single role. So states that differ only in the names of elements
+  behave alike, unless the constants or quorums of an instance distinguish them, or a `choose` does
+  (`first_elements.py`). Quorate finds the sorts for which symmetry reduction is correct.
+* Ghost state is checked. Guards, other state and `reachable` properties cannot read it. So an exploration can omit it
+  if it checks no property about it. `history.py` keeps the parts of its updates that can be undefined, and
+  `ghost_start.py` has the condition that it excludes no initial state.
+* A private proof changes no meaning. Before a proof, `private_proofs.py` compares the typed form with that of an empty
+  extension of the file.
+"""
