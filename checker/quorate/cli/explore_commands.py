@@ -15,6 +15,7 @@ from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import selected_instances
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import load
+from quorate.report.arrivals import marks
 from quorate.report.formats.json import trace_to_json
 from quorate.report.text.conform import obstacle_lines
 from quorate.report.text.exploration import labelled, why_deadlock, witnesses
@@ -154,11 +155,12 @@ class Commands:
     def _show_since(self, position: int) -> None:
         """Print the steps after a state of the run, and the watched expressions."""
         trace = self.session.trace
-        rows: list[list[Cell]] = [
-            [(str(n), "soft"), (event(step), "strong"), (self._effects(trace, n), "plain")]
-            for n, step in enumerate(trace.steps, start=1)
-            if n > position
-        ]
+        marked = marks(trace)
+        rows: list[list[Cell]] = []
+        for n, step in enumerate(trace.steps[position:], start=position + 1):
+            rows.append([(str(n), "soft"), (event(step), "strong"), (self._effects(trace, n), "plain")])
+            if n in marked:
+                rows.append([("", "soft"), (f"  ! {marked[n]}", "warn")])
         if rows:
             self._print(table(rows, self.console.look, right=frozenset({0})))
         self._show_watched()

@@ -12,6 +12,7 @@ from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
 from quorate.explore.capabilities import Preserves
 from quorate.explore.engine import Engine, ReducedAnswer
 from quorate.explore.expectations import expectations, notes
+from quorate.explore.grouping import grouped
 from quorate.explore.history_errors import interpreter_of
 from quorate.explore.left_out import with_left_out
 from quorate.explore.liveness.check import LivenessResults, check_liveness, unknown
@@ -155,8 +156,20 @@ def extent(answer: Answer, options: Options) -> Extent:
 # --- verdicts ---------------------------------------------------------------------------------------
 
 
-def to_verdict(question: Problem, answer: Answer, reach: Extent, liveness: LivenessResults | None = None) -> Verdict:
-    """The verdict that follows from an engine's answer. Raises NotARun if a reported run is not a run of the spec."""
+def to_verdict(
+    question: Problem,
+    answer: Answer,
+    reach: Extent,
+    liveness: LivenessResults | None = None,
+    *,
+    keep_order: bool = False,
+) -> Verdict:
+    """The verdict that follows from an engine's answer. Raises NotARun if a reported run is not a run of the spec.
+
+    Unless `keep_order` is set, related steps of a counterexample are moved together before it is replayed.
+    """
+    if not keep_order:
+        answer = replace(answer, found=grouped(question, answer.found))
     liveness = liveness or LivenessResults(())
     instance = question.interpreter.instance
     if any(found.subject == FAULT for found in answer.found) and reach.assurance is not Assurance.SAMPLED:

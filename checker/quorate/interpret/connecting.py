@@ -39,6 +39,13 @@ def steps_between(interpreter: Interpreter, before: State, after: State) -> Iter
         yield from (step for step in attempts if step is not None and step.state == after)
 
 
+def repeated(interpreter: Interpreter, state: State, step: Taken) -> Taken | None:
+    """The step with the same action and choices from another state, or None if it is not enabled there."""
+    chosen = {value for _, value in step.choices}
+    attempts = _attempts(interpreter, state, step.action, lambda values: [each for each in values if each in chosen])
+    return next((each for each in attempts if each is not None and each.choices == step.choices), None)
+
+
 def _attempts(
     interpreter: Interpreter, state: State, action: int, select: Callable[[Sequence[Value]], Sequence[Value]]
 ) -> Iterator[Taken | None]:

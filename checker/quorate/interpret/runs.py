@@ -25,10 +25,15 @@ class Run:
         return (self.start, *(step.state for step in self.steps))
 
     @staticmethod
-    def from_states(interpreter: Interpreter, states: Sequence[State]) -> Run:
-        """The run with these states. If several steps connect two of them, it has the first. Raises NotARun."""
+    def from_states(interpreter: Interpreter, states: Sequence[State], *, may_leave: bool = False) -> Run:
+        """The run with these states. If several steps connect two of them, it has the first. Raises NotARun.
+
+        With `may_leave`, the last step can violate a constraint.
+        """
+        last = (interpreter, interpreter.beyond) if may_leave and interpreter.beyond is not None else (interpreter,)
         pairs = enumerate(pairwise(states), start=1)
-        return Run(states[0], tuple(step_between((interpreter,), *pair, number) for number, pair in pairs))
+        steps = (step_between(last if n == len(states) - 1 else (interpreter,), *pair, n) for n, pair in pairs)
+        return Run(states[0], tuple(steps))
 
     @staticmethod
     def following(

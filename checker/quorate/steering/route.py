@@ -76,7 +76,7 @@ def follow(
         wanted = checked_liveness(spec, decl)
         liveness = LivenessResults(tuple(unknown(p, "not checked: the search is steered") for p in wanted))
         answer = search.answer()
-        verdict = to_verdict(question, answer, reach, liveness)
+        verdict = to_verdict(question, answer, reach, liveness, keep_order=True)
     results = tuple(_beginning_with(saved, result) for result in verdict.properties)
     notes = (*answer.notes, *unchecked_history(spec, decl, question.interpreter.spec))
     return replace(verdict, properties=results, steered=True, notes=notes)

@@ -16,8 +16,10 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from quorate.report.arrivals import marks
 from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, diagram
 from quorate.report.results import Report, Result
+from quorate.report.shared_runs import SharedRun, length, shared_runs
 from quorate.report.text import exploration, proof
 from quorate.report.text.state_changes import brief
 from quorate.report.text.state_table import Table, tables
@@ -60,6 +62,7 @@ class StoryRow:
     place: str
     slice: DiagramRow
     color: int | None = None  # the colour of the received message
+    mark: str = ""  # why that message is repeated or late
 
 
 @frozen
@@ -83,11 +86,24 @@ class Summary:
 
 
 @frozen
+class _Violation:
+    """One of several violations in a run: its name, its headline, the step that shows it, and its reasons."""
+
+    label: str
+    title: str
+    step: int
+    why: tuple[Clause, ...]
+    error: str
+    place: Place | None
+
+
+@frozen
 class _Run:
     """A run and its texts, before it is drawn.
 
     `tone` is bad, expected, warn, plain or good. `why` has the clauses as a tree, `verb` says whether they fail or are
     reached. `handled` has the kinds of messages that actions receive, `given` facts about the first state.
+    If there are `several` violations, `why` has the clauses of those at the end of the run.
     """
 
     title: str
@@ -102,6 +118,7 @@ class _Run:
     handled: frozenset[str] | None = None
     start: str = "start"
     given: tuple[str, ...] = ()
+    several: tuple[_Violation, ...] = ()
 
 
 @frozen
@@ -203,12 +220,25 @@ def _with_code(text: str) -> Markup:
 def _runs(verdict: Verdict) -> Iterator[_Run]:
     """The runs of a verdict: counterexamples, counterexamples to induction, and witnesses."""
     about = _about(verdict)
-    for result in verdict.properties:
-        if result.trace is not None and not (verdict.obligations and result.status is not Status.REACHED):
-            yield _of_property(result, result.trace, verdict, about)
+    for run in shared_runs([p for p in verdict.properties if not verdict.obligations or p.status is Status.REACHED]):
+        if run.trace is not None:
+            yield _of_shared(run, run.trace, verdict, about)
     for o in verdict.obligations:
         if o.failure is not None:
             yield from _of_obligation(o, o.failure, verdict)
+
+
+def _of_shared(shared: SharedRun, trace: Trace, verdict: Verdict, about: str) -> _Run:
+    runs = [_of_property(result, trace, verdict, about) for result in shared.results]
+    if len(runs) == 1:
+        return runs[0]
+    several = tuple(
+        _Violation(printable(shared.label(result)), run.title, length(result), run.why, run.error, run.place)
+        for result, run in zip(shared.results, runs, strict=True)
+    )
+    title, tone = "; ".join(run.title for run in runs), min((run.tone for run in runs), key=_ORDER.index)
+    why = tuple(clause for each in several if each.step == len(trace.steps) for clause in each.why)
+    return _Run(title, about, tone, trace, why, handled=_handled(verdict), several=several)
 
 
 def _of_property(result: PropertyResult, trace: Trace, verdict: Verdict, about: str) -> _Run:
@@ -272,13 +302,13 @@ def _section(key: str, run: _Run) -> RunSection:
     drawn = diagram(run.trace, run.why, run.handled)
     facts = tuple(_facts(run.trace, run.why))
     across = max([*Counter(fact.variable for fact in facts).values(), 1])
-    mentioned = " ".join(exploration.texts(run.why))
+    mentioned = " ".join(exploration.texts(sum((each.why for each in run.several), run.why)))
     variables = tuple((i, v, View().shows(v, mentioned)) for i, v in enumerate(run.trace.variables))
     return RunSection(key, run, facts, across, variables, drawn, tuple(_rows(run, drawn)), tables(run.trace))
 
 
 def _rows(run: _Run, drawn: Diagram) -> Iterator[StoryRow]:
-    trace, colors = run.trace, dict(drawn.colors)
+    trace, colors, marked = run.trace, dict(drawn.colors), marks(run.trace)
     opening = [(-1, fact) for fact in run.given]
     opening += [(-1, f"{name} = {brief(value)}") for name, value in trace.constants]
     opening += [
@@ -294,7 +324,9 @@ def _rows(run: _Run, drawn: Diagram) -> Iterator[StoryRow]:
         )
         sent = tuple((line, colors.get(name, 0)) for name, line in sends(step))
         color = colors.get(step.received.name) if step.received is not None else None
-        yield StoryRow(n, event(step), changes, sent, exploration.location(step.place), drawn.slices[n], color)
+        yield StoryRow(
+            n, event(step), changes, sent, exploration.location(step.place), drawn.slices[n], color, marked.get(n, "")
+        )
 
 
 def _facts(trace: Trace, clauses: tuple[Clause, ...]) -> Iterator[RelevantFact]:

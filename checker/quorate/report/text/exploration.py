@@ -8,11 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from quorate.bounds import Bound, Constraint, Limit, stored_bound
+from quorate.report.shared_runs import SharedRun, shared_runs
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import TIED, Cell, Look, Tone, printable, seconds, sentence, table, wrap, wrap_advice
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
 from quorate.support.plurals import count
-from quorate.verdict import Assurance, Clause, Contribution, Expectation, Place, PropertyResult, Status, Verdict
+from quorate.verdict import Assurance, Clause, Contribution, Expectation, Place, PropertyResult, Status, Trace, Verdict
 from quorate.verdict.check import FAILED_ASSERTION
 
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
@@ -29,7 +30,7 @@ def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, witness: fro
     """
     against = (*verdict.violations, *verdict.doubts)
     traced = [p for p in verdict.properties if p in against or (p.name in witness and p.trace)]
-    blocks = [render_result(p, verdict, look, view) for p in traced] or [_title(verdict, look)]
+    blocks = render_results(traced, verdict, look, view) or [_title(verdict, look)]
     blocks.append(sentence(answer(verdict), look))
     if verdict.contributions or any(p not in traced for p in verdict.properties):
         blocks.append(_properties(verdict, look))
@@ -217,22 +218,43 @@ def _when(result: PropertyResult) -> str:
 
 def render_result(result: PropertyResult, verdict: Verdict, look: Look, view: View = DEFAULT_VIEW) -> str:
     """The report for one property: a headline, its trace, and the clauses that fail."""
-    expected = result in verdict.violations and result not in verdict.failures
-    opening = f"{headline(result, verdict)}{', as expected' if expected else ''} ({instance(verdict)})"
-    good = expected or result.status is Status.REACHED
-    parts = ["\n".join(look.paint(line, "good" if good else "bad") for line in wrap(opening, look.width, indent=2))]
-    if result.trace is not None:
-        mentioned = " ".join(texts(result.clauses))
-        parts.append(render_trace(result.trace, look, view, mentioned))
-        if not view.full and _needs_last_state(result):
-            last = state_lines(result.trace, len(result.trace.steps), look, view, indent=4)
-            which = (
-                "state before and after the loop" if result.trace.loop and not result.trace.repeats else "last state"
-            )
-            parts.append("\n".join([f"  The {which}:", *last]))
-    if why := "\n".join(_why(result, look)):
-        parts.append(why)
+    return _render_run(SharedRun(result.trace, (result,)), verdict, look, view)
+
+
+def render_results(
+    results: Sequence[PropertyResult], verdict: Verdict, look: Look, view: View = DEFAULT_VIEW
+) -> list[str]:
+    """The reports for several properties. Those that the same run violates share a report."""
+    return [_render_run(run, verdict, look, view) for run in shared_runs(results)]
+
+
+def _render_run(run: SharedRun, verdict: Verdict, look: Look, view: View) -> str:
+    parts = ["\n".join(_headlines(run, verdict, look))]
+    if run.trace is not None:
+        mentioned = " ".join(text for result in run.results for text in texts(result.clauses))
+        parts.append(render_trace(run.trace, look, view, mentioned))
+        ends = {len(p.trace.steps) for p in run.results if p.trace and _needs_last_state(p) and not view.full}
+        parts += [_state(run.trace, n, look, view) for n in sorted(ends)]
+    for result in run.results:
+        if why := list(_why(result, look)):
+            label = ["  " + look.paint(printable(run.label(result)), "strong")] if len(run.results) > 1 else []
+            parts.append("\n".join(label + why))
     return "\n\n".join(parts)
+
+
+def _headlines(run: SharedRun, verdict: Verdict, look: Look) -> Iterator[str]:
+    for result in run.results:
+        expected = result in verdict.violations and result not in verdict.failures
+        about = f" ({instance(verdict)})" if result is run.results[-1] else ""
+        opening = f"{headline(result, verdict)}{', as expected' if expected else ''}{about}"
+        good = expected or result.status is Status.REACHED
+        yield from (look.paint(line, "good" if good else "bad") for line in wrap(opening, look.width, indent=2))
+
+
+def _state(trace: Trace, n: int, look: Look, view: View) -> str:
+    last = "state before and after the loop" if trace.loop and not trace.repeats else "last state"
+    which = last if n == len(trace.steps) else f"state after step {n}"
+    return "\n".join([f"  The {which}:", *state_lines(trace, n, look, view, indent=4)])
 
 
 def _needs_last_state(result: PropertyResult) -> bool:

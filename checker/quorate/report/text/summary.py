@@ -31,7 +31,7 @@ def _failure(result: Result, look: Look) -> str:
     verdict = result.verdict
     if verdict is None or result.outcome in (Outcome.PASSED, Outcome.KNOWN):
         return ""
-    blocks = [exploration.render_result(p, verdict, look) for p in verdict.failures if result.is_new(p)]
+    blocks = exploration.render_results([p for p in verdict.failures if result.is_new(p)], verdict, look)
     blocks += [exploration.render_result(p, verdict, look) for p in verdict.doubts]
     blocks += proof.counterexamples(verdict, look, View(), printable(f"`quorate prove --full {result.file}`"))
     return "\n\n".join(blocks)

@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
+from quorate.report.arrivals import marks
 from quorate.report.text.state_changes import brief, changes
 from quorate.report.text.style import Look, flow, printable, wrap
 from quorate.support.frozen import frozen
@@ -43,13 +44,14 @@ DEFAULT_VIEW = View()
 
 @frozen
 class _Row:
-    """One step before layout: number or range, event, changes, messages sent, and the state after it."""
+    """One step before layout: number or range, event, changes, messages sent, the state after it, and its mark."""
 
     number: str
     event: str
     changed: tuple[str, ...] = ()
     sent: tuple[str, ...] = ()
     state: tuple[tuple[str, str, bool], ...] = ()
+    mark: str = ""
 
 
 def render_trace(trace: Trace, look: Look, view: View = DEFAULT_VIEW, mentioned: str = "") -> str:
@@ -78,7 +80,7 @@ def forever(trace: Trace) -> str:
 
 
 def _rows(trace: Trace, shown: tuple[int, ...], look: Look, view: View) -> Iterator[_Row]:
-    full = view.full
+    full, marked = view.full, marks(trace)
     opening = [(name, value) for name, value in trace.constants]
     opening += [(v.full_name, trace.states[0][i]) for i in shown if (v := trace.variables[i]).arbitrary]
     start = tuple(printable(f"{name} = {brief(value)}") for name, value in opening)
@@ -92,6 +94,7 @@ def _rows(trace: Trace, shown: tuple[int, ...], look: Look, view: View) -> Itera
             tuple(_changed(trace, n, shown, look, view)),
             tuple(text for _, text in sends(step)),
             state,
+            marked.get(n, ""),
         )
 
 
@@ -259,27 +262,45 @@ def _state(state: tuple[tuple[str, str, bool], ...], look: Look, indent: int) ->
 
 
 def _layout(rows: list[_Row], look: Look) -> list[str]:
-    """Columns for numbers, events, changes and sent messages. If the line is too narrow, messages are below changes."""
+    """Columns for numbers, events, changes and sent messages. If the line is too narrow, messages are below changes.
+
+    If the columns are still too narrow for many steps, the effects of each step are below its event.
+    """
     numbers = max((len(row.number) for row in rows), default=1)
     left = 2 + numbers + 2
     events = _widest([[row.event] for row in rows if row.changed or row.sent])
     changed = left + min(events, max(24, (look.width - left) * 45 // 100)) + 3
     sent = changed + _widest([row.changed for row in rows]) + 3
     three = sent + _widest([row.sent for row in rows]) <= look.width
+    stacked = 4 * sum(_is_cramped(row, changed - left, look.width - changed) for row in rows[1:]) >= max(len(rows), 5)
+    if stacked:
+        changed, three = left + 4, False
     lines: list[str] = []
     for row in rows:
         head = "  " + look.paint(row.number.rjust(numbers), "soft") + "  "
         # An event without effects can use the whole line. If an event is longer than its column, its effects are below.
         event_lines = wrap(row.event, look.width - left, indent=2)
-        beside = len(event_lines) == 1 and len(row.event) + 2 <= changed - left
+        beside = not stacked and len(event_lines) == 1 and len(row.event) + 2 <= changed - left
         effects = _beside(row, look, changed, sent if three else None)
         lines.append(head + look.paint(event_lines[0], "strong"))
         if beside and effects:
             lines[-1] += " " * (changed - left - len(row.event)) + effects.pop(0)
         lines.extend(" " * left + look.paint(part, "strong") for part in event_lines[1:])
-        lines.extend(" " * changed + line for line in effects)
+        below = [" " * changed + line for line in effects]
+        mark = _mark(row, look, left + 2)
+        lines.extend(below + mark if beside else mark + below)
         lines.extend(_state(row.state, look, left + 2))
     return lines
+
+
+def _is_cramped(row: _Row, events: int, effects: int) -> bool:
+    """Whether a step with effects does not fit into columns of these widths."""
+    return any(len(row.event) + 2 > events or len(item) > effects for item in (*row.changed, *row.sent))
+
+
+def _mark(row: _Row, look: Look, indent: int) -> list[str]:
+    pieces = wrap(f"! {row.mark}", look.width - indent, indent=2) if row.mark else []
+    return [" " * indent + look.paint(piece, "warn") for piece in pieces]
 
 
 def _widest(rows: Sequence[Sequence[str]]) -> int:

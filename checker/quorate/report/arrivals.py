@@ -1,0 +1,148 @@
+"""Marks for the messages of a run that arrive again or late. They follow from the trace alone.
+
+A message arrives *again* if its node has received an equal one before. It is *late* if, since it was sent,
+
+* its sender or its receiver has crashed, or
+* its receiver has got a message whose sending happened after its own, in Lamport's sense, or
+* its receiver has had a timeout, or an action outside of the roles was applied to its sender.
+
+Equal messages cannot be distinguished, so a message is late only if its latest copy is. A network that is a set does
+not record a second copy. So no mark says that a message was sent only once, or that the network has duplicated it.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections import defaultdict
+
+from quorate.source import printable
+from quorate.verdict import MapValue, RecordValue, Step, Trace, show
+
+MOST_MARKS = 6
+"""The most marks of one kind for one type of message. If there are more, the first and the last ones are kept."""
+
+
+def marks(trace: Trace) -> dict[int, str]:
+    """The marks by number of the step, such as `late: sent in step 2, before n0 crashed in step 4`."""
+    past = _Past(trace)
+    alike: dict[tuple[str, str], list[tuple[int, str]]] = defaultdict(list)
+    for n, step in enumerate(trace.steps, start=1):
+        if step.received is not None and (node := _node(step)) is not None and step.kind != "lose":
+            if again := past.again(step.received, node):
+                alike["again", step.received.name].append((n, again))
+            elif late := past.late(step.received, node):
+                alike["late", step.received.name].append((n, late))
+        past.add(n)
+    return {
+        n: printable(f"{kind}: {text}")
+        for (kind, _), found in alike.items()
+        for n, text in (found[0], *found[1 - MOST_MARKS :])
+    }
+
+
+class _Past:
+    """The numbers of the steps so far, by message and by node. A vector clock has a step number for each node."""
+
+    def __init__(self, trace: Trace) -> None:
+        self._trace = trace
+        self._sent: dict[RecordValue, list[int]] = defaultdict(list)
+        self._received: dict[tuple[RecordValue, str], list[int]] = defaultdict(list)
+        self._crashes: dict[str | None, list[int]] = defaultdict(list)
+        self._timeouts: dict[str, list[int]] = defaultdict(list)
+        self._interventions: dict[str | None, list[int]] = defaultdict(list)
+        self._latest: dict[str | None, int] = {}
+        self._clocks: dict[int, dict[str | None, int]] = {0: {}}
+        # For a receiver and a node, in rising order: the node's step in the clock of a received message, whether the
+        # message was sent after that step, and the step that received it.
+        self._news: dict[tuple[str, str | None], list[tuple[int, bool, int]]] = defaultdict(list)
+
+    def add(self, n: int) -> None:
+        """Record step `n`."""
+        step = self._trace.steps[n - 1]
+        if step.kind == "lose":
+            return
+        node = _node(step)
+        self._clocks[n] = {**self._clocks[self._latest.get(node, 0)], node: n}
+        self._latest[node] = n
+        if node is not None and step.received is not None:
+            self._receive(step.received, node, n)
+        for message in step.sent:
+            self._sent[message].append(n)
+        if step.kind == "crash" and node is not None:
+            self._crashes[node].append(n)
+        elif step.kind == "timeout" and node is not None:
+            self._timeouts[node].append(n)
+        elif step.kind == "action" and node is None:
+            for name in _changed_nodes(self._trace, n):
+                self._interventions[name].append(n)
+
+    def _receive(self, message: RecordValue, node: str, n: int) -> None:
+        self._received[message, node].append(n)
+        origin = next(iter(self._sent[message]), 0)  # the earliest copy overtakes the fewest messages
+        for other, known in self._clocks[origin].items():
+            self._clocks[n][other] = max(known, self._clocks[n].get(other, 0))
+            news, heard = self._news[node, other], (known, origin > known)
+            if not news or news[-1][:2] < heard:
+                news.append((*heard, n))
+
+    def again(self, message: RecordValue, node: str) -> str:
+        """When the message was sent and received before. Empty if the node gets it for the first time."""
+        sent, received = self._sent[message], self._received[message, node]
+        if not received:
+            return ""
+        return (f"sent in {_steps(sent)}, " if sent else "") + f"already received in {_steps(received)}"
+
+    def late(self, message: RecordValue, node: str) -> str:
+        """When the message was sent, and what has happened since then. Empty if it is not late."""
+        if not (sent := self._sent[message]):
+            return ""
+        steps, last, when = self._trace.steps, sent[-1], f"sent in {_steps(sent)}"
+        sender = _node(steps[last - 1])
+        for each in (node, sender):
+            if n := _first_after(self._crashes[each], last):
+                return f"{when}, before {each} crashed in step {n}"
+        news = self._news[node, sender]
+        if (at := bisect_left(news, (last, True, 0))) < len(news):
+            n = news[at][2]
+            other = steps[n - 1].received
+            assert other is not None
+            return f"{when}, overtaken by {other.name} in step {n}"
+        if n := _first_after(self._timeouts[node], last):
+            return f"{when}, before the timeout of {node} in step {n}"
+        if n := _first_after(self._interventions[sender], last):
+            return f"{when}, before {steps[n - 1].action} changed {sender} in step {n}"
+        return ""
+
+
+def _node(step: Step) -> str | None:
+    return None if step.node is None else _name(step.action.partition(".")[0], step.node)
+
+
+def _name(role: str, node: str) -> str:
+    """A unique name of a node. The nodes of all ordered roles are numbers."""
+    return f"{role} {node}" if node.isdigit() else node
+
+
+def _changed_nodes(trace: Trace, n: int) -> set[str]:
+    """The nodes among the arguments of step `n` with a field that it changes."""
+    arguments = [value for _, value in trace.steps[n - 1].arguments]
+    return {
+        _name(variable.role, show(key))
+        for variable, old, new in zip(trace.variables, trace.states[n - 1], trace.states[n], strict=True)
+        if variable.role is not None and not variable.ghost and isinstance(old, MapValue) and isinstance(new, MapValue)
+        for (key, before), (_, after) in zip(old.entries, new.entries, strict=False)
+        if key in arguments and before != after
+    }
+
+
+def _first_after(steps: list[int], start: int) -> int | None:
+    at = bisect_right(steps, start)
+    return steps[at] if at < len(steps) else None
+
+
+def _steps(numbers: list[int]) -> str:
+    """`step 2`, `steps 2 and 5`, or the first and the last of more."""
+    first, last = numbers[0], numbers[-1]
+    if first == last:
+        return f"step {first}"
+    return f"steps {first} and {last}" if len(numbers) == 2 else f"steps {first}, ..., {last}"

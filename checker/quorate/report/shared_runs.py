@@ -1,0 +1,61 @@
+"""Violations that one run shows, so that a report has this run only once."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from quorate.support.frozen import frozen
+from quorate.verdict import PropertyResult, Status, Trace
+
+
+@frozen
+class SharedRun:
+    """A run and its results, in the order in which they occur. The trace of each result is a prefix of the run."""
+
+    trace: Trace | None
+    results: tuple[PropertyResult, ...]
+
+    def label(self, result: PropertyResult) -> str:
+        """The name of a result, with its step unless all results are about the end of the run."""
+        if length(self.results[0]) == length(self.results[-1]):
+            return result.name
+        return f"{result.name}, {'in' if result.kind == 'step' else 'after'} step {length(result)}"
+
+
+def length(result: PropertyResult) -> int:
+    """The number of steps in the run of a result."""
+    return 0 if result.trace is None else len(result.trace.steps)
+
+
+def shared_runs(results: Sequence[PropertyResult]) -> list[SharedRun]:
+    """The results by run, in the order of the first result of each. Only violations share a run."""
+    groups: list[list[int]] = []
+    for i in sorted(range(len(results)), key=lambda i: -length(results[i])):
+        if group := next((each for each in groups if _contains(results[each[0]], results[i])), None):
+            group.append(i)
+        else:
+            groups.append([i])
+    return [_joined([results[i] for i in group]) for group in sorted(groups, key=min)]
+
+
+def _joined(results: list[PropertyResult]) -> SharedRun:
+    """The run of the first result, with the quorums that the formulas of the others use."""
+    constants = {name: value for each in results if each.trace for name, value in each.trace.constants}
+    trace = results[0].trace
+    whole = None if trace is None else replace(trace, constants=tuple(constants.items()))
+    return SharedRun(whole, tuple(sorted(results, key=length)))
+
+
+def _contains(longer: PropertyResult, shorter: PropertyResult) -> bool:
+    whole, part, steps = longer.trace, shorter.trace, length(shorter)
+    if whole is None or part is None or {longer.status, shorter.status} != {Status.VIOLATED}:
+        return False
+    if steps < len(whole.steps) and (whole.goes_on or not steps):
+        return False
+    constants = dict(whole.constants)
+    return (
+        (part.variables, part.loop_from, part.repeats) == (whole.variables, whole.loop_from, whole.repeats)
+        and (part.steps, part.states) == (whole.steps[:steps], whole.states[: steps + 1])
+        and all(constants.get(name, value) == value for name, value in part.constants)
+    )

@@ -1,0 +1,89 @@
+"""Marks for messages that arrive again or late."""
+
+from __future__ import annotations
+
+from random import Random
+
+from quorate.report.arrivals import MOST_MARKS, marks
+from quorate.report.html.page import page
+from quorate.report.text.style import Look
+from quorate.report.text.trace import render_trace
+from quorate.verdict import MapValue, RecordValue, Step, Trace, Variable
+
+A, B, C = (RecordValue(name, ()) for name in "ABC")
+
+
+def sends(node, *sent):
+    return Step("Node.act", "action", (), node, None, sent)
+
+
+def gets(node, received, *sent, role="Node"):
+    return Step(f"{role}.on {received.name}", "on", (), node, received, sent)
+
+
+def has(node, kind, *sent):
+    return Step(f"Node.{kind}", kind, (), node, None, sent)
+
+
+def run(*steps):
+    states = tuple((MapValue((("a", n),)),) for n in range(len(steps) + 1))
+    return Trace((Variable("Node.x", "Node"),), states, steps)
+
+
+def test_a_second_arrival_at_the_same_node_is_marked_in_text_and_html():
+    trace = run(sends("a", A), gets("b", A), gets("c", A), sends("a", A), gets("b", A))
+    mark = "again: sent in steps 1 and 4, already received in step 2"
+    assert marks(trace) == {5: mark}
+    assert f"! {mark}" in render_trace(trace, Look(80)) and mark in page(trace)
+
+
+def test_a_loss_is_not_an_arrival_and_ordered_roles_have_different_nodes():
+    lost = Step("Node.lose A", "lose", (), "0", A)
+    assert not marks(run(sends("a", A), lost, gets("0", A), gets("0", A, role="Other")))
+
+
+def test_a_late_message_names_what_happened_in_between():
+    for between, what in (
+        (has("a", "crash"), "a crashed"),
+        (has("b", "crash"), "b crashed"),
+        (has("b", "timeout"), "the timeout of b"),
+        (Step("wipe", "action", (("n", "a"),)), "wipe changed a"),
+    ):
+        assert marks(run(sends("a", A), between, gets("b", A))) == {3: f"late: sent in step 1, before {what} in step 2"}
+    assert not marks(run(sends("a", A), has("c", "crash"), gets("b", A)))
+
+
+def test_a_message_is_not_late_if_a_copy_may_be_in_time():
+    assert not marks(run(sends("a", A), has("a", "crash", A), gets("b", A)))
+    assert not marks(run(sends("a", A), sends("a", B), sends("a", A), gets("b", B), gets("b", A)))
+    assert not marks(run(sends("a", B), sends("a", A), sends("a", B), gets("b", B), gets("b", A)))
+
+
+def test_overtaking_agrees_with_the_transitive_closure_of_causes():
+    total = 0
+    for seed in range(100):
+        random, steps, past, origins, late = Random(seed), {}, {}, {}, {}
+        for n in range(1, 16):
+            node, own = random.choice("abc"), RecordValue(f"M{n}", ())
+            earlier = [k for k in steps if steps[k].node == node]
+            origin = random.choice([0, *(k for k in steps if k not in origins.values())])
+            steps[n] = gets(node, steps[origin].sent[0], own) if origin else sends(node, own)
+            past[n] = {j for k in (*earlier, origin) if k for j in (k, *past[k])}
+            origins[n] = origin
+            for k in [k for k in earlier if origin in past.get(origins[k], ())][:1]:
+                late[n] = f"late: sent in step {origin}, overtaken by M{origins[k]} in step {k}"
+        assert marks(run(*steps.values())) == late
+        total += len(late)
+    assert total > 50
+
+
+def test_a_long_run_has_only_the_first_and_the_last_marks():
+    found = marks(run(sends("a", C), *[gets("b", C)] * 99))
+    assert (len(found), min(found), max(found)) == (MOST_MARKS, 3, 100)
+
+
+def test_effects_are_below_their_events_if_the_columns_are_too_narrow():
+    long = RecordValue("AppendEntries", (("term", 1), ("previous", 0), ("committed", 0)))
+    trace = run(sends("a", long), gets("a", long, long))
+    assert "\n         sends AppendEntries(term: 1, previous: 0, committed: 0)\n" in render_trace(trace, Look(80))
+    assert len(render_trace(trace, Look(160)).splitlines()) == 3
