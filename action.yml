@@ -7,7 +7,7 @@ branding:
 
 inputs:
   arguments:
-    description: Arguments of `quorate ci`, separated by spaces, such as `--timeout 5m specs`
+    description: Arguments of `quorate ci`, separated by spaces, such as `--time-limit 5m specs`
     default: ""
   sarif:
     description: >-

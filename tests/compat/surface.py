@@ -29,7 +29,7 @@ def surface(package):
 def _command(name, command):
     yield f"command {name}"
     for option in (each for each in command.params if isinstance(each, click.Option)):
-        for flag in (*option.opts, *option.secondary_opts):
+        for flag in (*option.opts, *option.secondary_opts, *getattr(option, "former", ())):
             yield f"command {name} {flag}{'' if option.is_flag else ' VALUE'}"
             yield from (f"command {name} {flag} {choice}" for choice in getattr(option.type, "choices", ()))
 

@@ -121,7 +121,7 @@ def test_an_interrupted_search_keeps_candidates_and_continues(shell: Shell, monk
     monkeypatch.setattr(answers, "repair", watched)
     shell.path.write_text(text := LIGHTS + "# Interrupted.\n")
     assert shell("infer", "--write") == 130
-    assert "NOT proved" in shell.out and "\nlemma " not in shell.out and "--continue" in shell.err
+    assert "NOT proved" in shell.out and "\nlemma " not in shell.out and "--resume" in shell.err
     assert shell.path.read_text() == text
     assert shell("infer", "--write", "--continue") == 0
     assert known[0] == 0 < known[1]
@@ -152,8 +152,8 @@ def test_a_file_without_properties_does_not_stop_the_others(shell: Shell) -> Non
 @pytest.mark.parametrize(
     ("options", "message"),
     [
-        (["--write"], "`--write` needs `--repair`"),
-        (["--repair", "-i", "small"], "`--instance` cannot be used with `--repair`"),
+        (["--write"], "`--write` is an option of the search for lemmas"),
+        (["--repair", "-i", "small"], "`--finite` cannot be used with `--repair`"),
         (["--repair", "--only", "Safe"], "`--only` cannot be used with `--repair`"),
     ],
 )

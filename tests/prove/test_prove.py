@@ -442,7 +442,7 @@ def test_undecided_obligation_has_advice() -> None:
     found = verdict((SPECS / "ring_election.spec").read_text(encoding="utf-8"), timeout=0.001)
     unknown = [o for o in found.obligations if o.status is Status.UNKNOWN]
     assert unknown and found.assurance is Assurance.INCONCLUSIVE
-    assert any("--timeout" in o.diagnosis.advice for o in unknown)
+    assert any("--solver-limit" in o.diagnosis.advice for o in unknown)
 
 
 @pytest.mark.parametrize("code", ["Q0901", "Q0902"])

@@ -7,20 +7,21 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field, fields, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, Literal, get_args
 
 from quorate.files import read_toml
-from quorate.source import Diagnostic, SpecError, did_you_mean
+from quorate.source import Diagnostic, SpecError, most_similar
 from quorate.support.frozen import frozen
 from quorate.support.units import bytes_of, seconds_of
 
 Required = Literal["sampled", "bounded", "exhaustive", "proved"]
 
 FILES = ("quorate.toml", "pyproject.toml")
+_FORMER_NAMES = {"timeout": "time-limit"}
 
 
 @frozen
@@ -148,7 +149,7 @@ def read_settings(path: Path, table: Mapping[str, Any]) -> ProjectSettings:
             overrides.append(Override(given.pop("match"), given))
     if problems:
         raise SpecError(problems)
-    limits = JobLimits(**{name: values.pop(name) for name in _LIMITS if name in values})
+    limits = JobLimits(**{name: values.pop(name) for name in map(_field, _LIMITS) if name in values})
     return ProjectSettings(path.resolve().parent, path, limits=limits, overrides=tuple(overrides), **values)
 
 
@@ -156,16 +157,28 @@ def _read(
     path: Path, table: Mapping[str, Any], known: Mapping[str, Callable[[Any], Any]], problems: list[Diagnostic]
 ) -> dict[str, Any]:
     found = {}
-    for name, value in table.items():
+    for written, value in table.items():
+        name = _FORMER_NAMES.get(written, written)
+        if name != written and name in table:
+            problems.append(_problem(path, f"`{written}` and `{name}` are the same setting", f"remove `{written}`"))
         if name not in known:
-            hint = did_you_mean(name, known) or f"the settings are {', '.join(f'`{each}`' for each in known)}"
+            hint = _similar(name, known) or f"the settings are {', '.join(f'`{each}`' for each in known)}"
             problems.append(_problem(path, f"there is no setting `{name}`", hint))
             continue
         try:
-            found[name.replace("-", "_")] = known[name](value)
+            found[_field(name)] = known[name](value)
         except ValueError as error:
-            problems.append(_problem(path, f"`{name}`: {error}"))
+            problems.append(_problem(path, f"`{written}`: {error}"))
     return found
+
+
+def _similar(name: str, known: Iterable[str]) -> str | None:
+    close = most_similar(name, [*known, *_FORMER_NAMES])
+    return f"did you mean `{_FORMER_NAMES.get(close, close)}`?" if close else None
+
+
+def _field(setting: str) -> str:
+    return "timeout" if setting == "time-limit" else setting.replace("-", "_")
 
 
 def _problem(path: Path, message: str, hint: str | None = None) -> Diagnostic:
@@ -226,10 +239,10 @@ def _assurance(value: object) -> str:
 
 
 _LIMITS: dict[str, Callable[[Any], Any]] = {
-    "timeout": _timeout,
+    "time-limit": _timeout,
     "memory": lambda value: bytes_of(_text(value)),
     "depth": _depth,
     "assurance": _assurance,
     "hunt": _rounds,
 }
-assert set(_LIMITS) == {f.name for f in fields(JobLimits)}
+assert set(map(_field, _LIMITS)) == {f.name for f in fields(JobLimits)}

@@ -35,7 +35,6 @@ _BY_TASK = {
     },
     "Find and understand bugs": {
         "hunt": Verb("Search for deep bugs in instances too large to explore.", "hunting"),
-        "simulate": Verb("Take random walks through a spec's instances.", "hunting"),
         "explore": Verb("Take steps by hand, and see why others are disabled.", "debugger"),
         "show": Verb("Print a saved verdict or trace again.", "html-reports"),
     },
@@ -51,8 +50,11 @@ _BY_TASK = {
         "lint": Verb("Report errors and warnings in specs, without exploring them.", "language/errors"),
         "fmt": Verb("Format specs: indentation, spacing and empty lines.", "editors"),
         "lsp": Verb("Run the language server, for editors.", "editors"),
-        "parse": Verb("Print the outline of specs.", "language"),
         "export": Verb("Translate a spec to TLA+.", "from-tla"),
+    },
+    "Replaced, but still accepted": {
+        "simulate": Verb("Use `quorate hunt`.", "hunting"),
+        "parse": Verb("Use `quorate lint --outline`.", "language"),
     },
 }
 VERBS = {name: verb for verbs in _BY_TASK.values() for name, verb in verbs.items()}

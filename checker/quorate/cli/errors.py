@@ -13,8 +13,9 @@ import click
 
 from quorate.cli.app import VERBS
 from quorate.cli.exit_codes import Exit
+from quorate.cli.former_names import Renamed
 from quorate.cli.output.console import Console
-from quorate.source import Diagnostic, SpecError, did_you_mean, has_spec_suffix
+from quorate.source import Diagnostic, SpecError, did_you_mean, has_spec_suffix, most_similar
 from quorate.support.budget import Stopped
 from quorate.support.resource_limits import is_shortage
 from quorate.support.version import __version__
@@ -67,7 +68,7 @@ def check_variables(names: Iterable[str], variables: Iterable[Variable], complai
 
 def exceeded(error: Stopped) -> Diagnostic:
     """The error if time or memory ran out before there was a verdict."""
-    return Diagnostic("Q0722", str(error), hint="use smaller sizes, a longer `--timeout`, or more `--memory`")
+    return Diagnostic("Q0722", str(error), hint="use smaller sizes, a longer `--time-limit`, or more `--memory`")
 
 
 def usage_diagnostic(error: click.ClickException) -> Diagnostic:
@@ -76,8 +77,7 @@ def usage_diagnostic(error: click.ClickException) -> Diagnostic:
     help_hint = f"`{context.command_path if context else 'quorate COMMAND'} --help` lists the options"
     match error:
         case click.NoSuchOption():
-            options = [name for p in context.command.params for name in p.opts] if context else []
-            hint = did_you_mean(error.option_name, [*options, "--help"]) or help_hint
+            hint = (context and _option_hint(error.option_name, context.command)) or help_hint
             where = f" of `{context.command_path}`" if context else ""
             return Diagnostic("Q0712", f"there is no option `{error.option_name}`{where}", hint=hint)
         case click.MissingParameter():
@@ -95,6 +95,15 @@ def usage_diagnostic(error: click.ClickException) -> Diagnostic:
             return unknown_command(error.message.split("'")[1])
         case _:
             return Diagnostic("Q0713", _sentence(error.message), hint=help_hint)
+
+
+def _option_hint(name: str, command: click.Command) -> str | None:
+    """A hint with the present name of the most similar option."""
+    options = [each for each in command.params if isinstance(each, click.Option) and not each.hidden]
+    meant = {old: each.opts[-1] for each in options if isinstance(each, Renamed) for old in each.former}
+    meant |= {flag: flag for each in options for flag in (*each.opts, *each.secondary_opts)} | {"--help": "--help"}
+    close = most_similar(name, meant)
+    return f"did you mean `{meant[close]}`?" if close else None
 
 
 def unknown_command(name: str) -> Diagnostic:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import fields
 from pathlib import Path
 from typing import Any, TypeVar
@@ -13,6 +13,7 @@ import click
 
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
+from quorate.cli.former_names import Renamed
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import JsonCommand, format_options
 from quorate.source import has_spec_suffix
@@ -39,7 +40,7 @@ def _with_unit(read: Callable[[str], _N], value: str | None) -> _N | None:
         raise click.BadParameter(str(error)) from None
 
 
-def _threads(_: click.Context, __: click.Parameter, value: str) -> int | None:
+def _jobs(_: click.Context, __: click.Parameter, value: str) -> int | None:
     if value == "auto":
         return None
     if not (value.isascii() and value.isdigit() and 1 <= int(value[:6]) <= 1024):
@@ -63,12 +64,39 @@ def set_option(text: str) -> Callable[[_F], _F]:
     return click.option("--set", "overrides", multiple=True, callback=settings, metavar="NAME=VALUE", help=text)
 
 
+def time_limit_option(text: str, name: str = "timeout", former: Sequence[str] = ("--timeout",)) -> Callable[[_F], _F]:
+    """The option `--time-limit`, which is passed as `name`, with its help text."""
+    return click.option("--time-limit", name, cls=Renamed, former=former, callback=duration, metavar="TIME", help=text)
+
+
+def max_states_option(text: str, default: int | None = None) -> Callable[[_F], _F]:
+    """The option `--max-states`, which is passed as `states`, with its help text."""
+    return click.option(
+        "--max-states",
+        "states",
+        cls=Renamed,
+        former=["--states"],
+        type=click.IntRange(1),
+        default=default,
+        show_default=True,
+        metavar="N",
+        help=text,
+    )
+
+
+def jobs_option(name: str = "jobs", former: Sequence[str] = ()) -> Callable[[_F], _F]:
+    """The option `--jobs`, which is passed as `name`. None means all cores."""
+    text = "Number of cores to use; default: all."
+    return click.option(
+        "--jobs", name, cls=Renamed, former=former, callback=_jobs, default="auto", metavar="N", help=text
+    )
+
+
+threads_option = jobs_option("threads", former=["--threads"])
 color_option = click.option(
     "--color", type=click.Choice(["auto", "always", "never"]), default="auto", help="Colour on stdout and stderr."
 )
-threads_option = click.option(
-    "--threads", callback=_threads, default="auto", metavar="N", help="Number of threads; default: all cores."
-)
+memory_option = click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G.")
 quiet_option = click.option("-q", "--quiet", is_flag=True, help="Print no progress, warnings or tables.")
 
 
@@ -118,6 +146,11 @@ def _specs(context: click.Context, _: click.Parameter, files: tuple[str, ...]) -
     return found
 
 
+def specs_by_default(context: click.Context, parameter: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
+    """The names as they are given, or else the specs in the working directory."""
+    return files or _specs(context, parameter, files)
+
+
 def _specs_below(directory: str) -> tuple[str, ...]:
     from quorate.ci.spec_files import specs_at
 
@@ -127,7 +160,6 @@ def _specs_below(directory: str) -> tuple[str, ...]:
     return found
 
 
-files_argument = click.argument("files", nargs=-1, required=True, type=click.Path(), callback=_specs, metavar="FILE...")
 specs_argument = click.argument("files", nargs=-1, type=click.Path(), callback=_specs, metavar="[FILE]...")
 instance_option = click.option(
     "-i", "--instance", "instances", multiple=True, metavar="NAME", help="Use only this instance; repeatable."

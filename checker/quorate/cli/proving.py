@@ -18,7 +18,7 @@ from quorate.report.results import Result, interrupted, of_verdict, unknown
 from quorate.report.text.proof import answer, dot, report
 from quorate.report.text.style import seconds, sentence
 from quorate.report.text.trace import View
-from quorate.support.budget import Stopped
+from quorate.support.budget import Budget, Stopped
 from quorate.support.frozen import frozen
 from quorate.support.machine import cores
 from quorate.support.resource_limits import ResourceGuard
@@ -36,14 +36,14 @@ def proof_options(
 ) -> ProofOptions:
     """The options of the solver, with their defaults."""
     from quorate.engines import engine
-    from quorate.prove.solver.budget import Budget
+    from quorate.prove.solver.budget import Budget as Effort
     from quorate.prove.solver.discharge import ProofOptions
 
     return ProofOptions(
         timeout or 20.0,
         jobs=jobs or cores(),
         smt2=Path(smt2) if smt2 else None,
-        budget=Budget(suggest=10.0 if suggest else 0.0),
+        budget=Effort(suggest=10.0 if suggest else 0.0),
         failures=VerdictCache.default() if others["cache"] and not profile else None,
         engine=engine("auto"),
         **{name: value for name, value in others.items() if name != "hunt"},
@@ -75,6 +75,7 @@ class ProofRequest:
     k: int
     full: bool
     printed: bool
+    time_limit: float | None
 
 
 def _prove(loaded: Loaded, request: ProofRequest, console: Console) -> Verdict:
@@ -91,13 +92,13 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
     from quorate.prove.prove import ProofProgress, growing, prove
     from quorate.prove.solver.budget import patience, steps
 
-    options = proof_options(**request.solver)
+    options = proof_options(**request.solver, total=Budget(request.time_limit))
     options.profile.add("start and front end", time.process_time())
     # `timeout` is the time for each obligation. The time to generate obligations and check premises is not limited.
     hanging = _PREPARING + patience(steps(options.timeout))
     with (
         ProofProgressLine(console, f"{loaded.spec.name} obligations") as line,
-        ResourceGuard(hanging) as limits,
+        ResourceGuard(hanging, tick=options.total.check_time) as limits,
     ):
 
         def progress(now: ProofProgress) -> None:

@@ -1,4 +1,4 @@
-"""The work of `quorate prove --repair` and `quorate infer`: searches for lemmas, prints them, and writes them."""
+"""The work of `quorate infer`: searches for lemmas, prints them, and writes them."""
 
 from __future__ import annotations
 
@@ -91,7 +91,7 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
 
 
 class _FileSearch:
-    """The search in one file. The cache keeps its repair for `--write`, and its candidates for `--continue`."""
+    """The search in one file. The cache keeps its repair for `--write`, and its candidates for `--resume`."""
 
     def __init__(self, path: str, loaded: Loaded, request: RepairRequest, console: Console) -> None:
         self.path, self.loaded, self.request, self.console = path, loaded, request, console
@@ -149,9 +149,9 @@ class _FileSearch:
         if found.repaired is not None:
             return f"{self.path} is unchanged: add `--write` to put this into the file"
         if found.verdict.cut and found.candidates and self.store.place is not None:
-            return "add `--continue` to go on from these candidates"
+            return "add `--resume` to go on from these candidates"
         if found.verdict.cut == "time":
-            return "`--total` sets the time limit"
+            return "`--time-limit` sets the time limit"
         if found.proved or found.verdict.cut:
             return ""
         if len(found.false_lemmas) < len(found.verdict.violations):

@@ -10,7 +10,7 @@ import click
 
 from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import read
-from quorate.cli.options import duration, set_option
+from quorate.cli.options import max_states_option, set_option, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.language.ir import Spec
 from quorate.support.frozen import frozen
@@ -35,16 +35,16 @@ class SpecTask:
 def spec_task(
     *, overrides: str, states: int, most: str, timeout: str
 ) -> Callable[[Callable[..., Exit]], Callable[..., Exit]]:
-    """Adds the argument SPEC and the options `--set`, `--states` and `--timeout`, which are passed as one `task`.
+    """Adds the argument SPEC and the options `--set`, `--max-states` and `--time-limit`, passed as one `task`.
 
-    `overrides`, `most` and `timeout` are the help texts of the options, `states` is the default of `--states`.
+    `overrides`, `most` and `timeout` are the help texts of the options, `states` is the default of `--max-states`.
     """
 
     def decorate(body: Callable[..., Exit]) -> Callable[..., Exit]:
         @click.argument("spec", type=click.Path(), metavar="SPEC")
         @set_option(overrides)
-        @click.option("--states", type=click.IntRange(1), default=states, show_default=True, metavar="N", help=most)
-        @click.option("--timeout", callback=duration, metavar="SECONDS", help=timeout)
+        @max_states_option(most, states)
+        @time_limit_option(timeout)
         @functools.wraps(body)
         def command(spec: str, overrides: dict[str, str], states: int, timeout: float | None, **given: Any) -> Exit:
             return body(task=SpecTask(spec, overrides, states, timeout), **given)

@@ -79,7 +79,7 @@ class Module:
         yield from (*definitions[1:], "") if definitions else ()
 
     def comment(self) -> Iterator[str]:
-        yield f"\\* {self.spec.name}, written by `quorate export --tla`."
+        yield f"\\* {self.spec.name}, written by `quorate export`."
         yield from self.comments.of_module()
         if re.search(r"(?<!\w )-1\b", self.code):
             yield "\\*"

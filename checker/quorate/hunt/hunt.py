@@ -101,7 +101,7 @@ def hunted(
 
 def uncompiled(reason: Unavailable) -> SpecError:
     """The error for a hunt without compiled code."""
-    hint = "`quorate simulate` and `quorate check` also work without it, but are much slower"
+    hint = "`quorate check` also works without it, but is much slower"
     return SpecError([Diagnostic("Q0714", f"a hunt needs compiled code, but {reason}", hint=hint)])
 
 

@@ -46,13 +46,13 @@ def with_suggestions(
     goals, done = Goals(planned(spec)), ProofProgress(len(verdict.obligations), len(verdict.obligations))
     source = cache(lambda: ClauseSource(goals.plan.spec, options.seed, lambda _: progress(done)))
     found: dict[str, tuple[str, ...]] = {}
-    note = "suggestions are true in all explored states, but not proved; `--repair` proves what it finds"
+    note = "suggestions are true in all explored states, but not proved; `quorate infer` proves what it finds"
     try:
         source()
         for o in (o for o in goals.plan.obligations if o.name in wanted):
             progress(done)
             found[o.name] = clause_texts(spec, [clause.formula for clause in _support(goals, o, source, options)])
-        note = note if any(found.values()) else "no lemma was found to suggest; `--repair` tries harder"
+        note = note if any(found.values()) else "no lemma was found to suggest; `quorate infer` tries harder"
     except Unavailable as reason:
         note = f"no lemmas are suggested, because that needs native code: {reason}"
     except STOPS as stop:

@@ -24,7 +24,7 @@ from quorate.verdict import Assurance, ObligationResult, PropertyResult, Status,
 
 _BRIEF_SECONDS = 1.5  # seconds of work for an obligation, while a better lemma may still make it easy
 _OTHER_SEEDS = 2
-_UNCONFIRMED = "this proof was not repeated from an empty cache; with another seed, it may need a larger `--timeout`"
+_UNCONFIRMED = "this proof was not repeated from an empty cache; another seed may need a larger `--solver-limit`"
 
 
 class ProofEffort(Enum):

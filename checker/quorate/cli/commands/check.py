@@ -9,7 +9,7 @@ import click
 from quorate.cli.disk import advise, disk_options
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import duration, memory, run_options, threads_option
+from quorate.cli.options import memory_option, run_options, threads_option, time_limit_option
 from quorate.cli.output.graphs import Graphs
 from quorate.cli.output.report_files import output_file
 from quorate.cli.steering import steering_options
@@ -31,8 +31,8 @@ if TYPE_CHECKING:
     "fewer states, but no deadlocks or liveness; bmc: bounded model checking of --depth steps with a solver.",
 )
 @click.option("--depth", type=click.IntRange(0), metavar="N", help="Explore only runs of at most N steps.")
-@click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G.")
-@click.option("--timeout", callback=duration, metavar="SECONDS", help="Time limit for each instance: 90, 5m.")
+@memory_option
+@time_limit_option("Time limit for each instance: 90, 5m.")
 @threads_option
 @click.option(
     "--symmetry/--no-symmetry",

@@ -10,7 +10,7 @@ import click
 
 from quorate.cli.exit_codes import Exit
 from quorate.cli.next_command import recommend
-from quorate.cli.options import console_options, duration, memory
+from quorate.cli.options import console_options, jobs_option, memory, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options
 from quorate.support.machine import cores
@@ -21,8 +21,8 @@ from quorate.support.machine import cores
 @click.option(
     "--config", type=click.Path(), metavar="FILE", help="Settings file; default: quorate.toml or pyproject.toml."
 )
-@click.option("--jobs", type=click.IntRange(1, 256), metavar="N", help="Number of parallel jobs; default: all cores.")
-@click.option("--timeout", callback=duration, metavar="SECONDS", help="Time limit for each instance and proof: 90, 5m.")
+@jobs_option()
+@time_limit_option("Time limit for each instance and proof: 90, 5m.")
 @click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit for each instance, such as 2G.")
 @click.option(
     "--assurance",

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 import click
 
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import console_options, set_option
+from quorate.cli.options import console_options, max_states_option, set_option
 from quorate.cli.output.console import Console
 from quorate.source import SpecError, printable
 
@@ -26,11 +26,8 @@ if TYPE_CHECKING:
 @click.option(
     "--from", "saved", type=click.Path(), metavar="FILE.json", help="Begin at the end of a counterexample saved there."
 )
-@click.option(
-    "--states",
-    type=click.IntRange(1),
-    metavar="N",
-    help="The number of states after which `until` gives up; default: 10 million, or 100,000 without a C compiler.",
+@max_states_option(
+    "The number of states after which `until` gives up; default: 10 million, or 100,000 without a C compiler.",
 )
 @console_options
 def command(

@@ -16,14 +16,12 @@ from quorate.interpret.evaluation_errors import shallow
 
 @click.command("export")
 @click.argument("spec", type=click.Path(), metavar="SPEC")
-@click.option("--tla", "language", flag_value="tla", required=True, help="Write TLA+ modules, and a .cfg for TLC.")
+@click.option("--tla", is_flag=True, expose_value=False, hidden=True)
 @click.option("-o", "--out", type=click.Path(), default=".", metavar="DIR", help="Output directory; default: this one.")
 @instance_option
 @set_option(SET_IN_ALL)
 @console_options
-def command(
-    spec: str, language: str, out: str, instances: tuple[str, ...], overrides: dict[str, str], console: Console
-) -> Exit:
+def command(spec: str, out: str, instances: tuple[str, ...], overrides: dict[str, str], console: Console) -> Exit:
     """Translate SPEC to TLA+: a module, and a configuration of TLC for each instance.
 
     Instances that check different properties can need different modules. The command prints how to run TLC on each

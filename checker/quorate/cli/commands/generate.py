@@ -69,4 +69,4 @@ def _why(found: Scenarios, goal: CoverageGoal) -> str:
         return "which is excluded by the invariants, if they hold; check them with `quorate prove`"
     if found.exhausted:
         return "which is unreachable in these instances"
-    return "which was not found within the limit; try more `--states` or another instance"
+    return "which was not found within the limit; try a larger `--max-states` or another instance"

@@ -10,7 +10,7 @@ import click
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, worst
 from quorate.cli.next_command import recommend_manual
-from quorate.cli.options import console_options, duration, memory
+from quorate.cli.options import console_options, memory, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import STDOUT, JsonCommand, json_option
@@ -47,7 +47,7 @@ from quorate.verdict import Consistency
 @click.option("--negative-balances", is_flag=True, help="Allow the accounts of a bank to be negative.")
 @click.option("--merge", is_flag=True, help="Check the files as one history, ordered by the times of their events.")
 @click.option("--concatenate", is_flag=True, help="Check the files as one history, one file after the other.")
-@click.option("--timeout", callback=duration, metavar="SECONDS", help="Time limit for each check: 90, 5m.")
+@time_limit_option("Time limit for each check: 90, 5m.")
 @click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G; default: 80% of all.")
 @json_option
 @console_options

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import duration, memory, run_options, threads_option
+from quorate.cli.options import memory_option, run_options, threads_option, time_limit_option
 from quorate.cli.steering import steering_options
 from quorate.support.budget import Budget
 
@@ -17,8 +17,8 @@ if TYPE_CHECKING:
 
 
 @run_options("hunt")
-@click.option("--timeout", callback=duration, metavar="SECONDS", help="Time limit for each instance; default: 1m.")
-@click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G.")
+@time_limit_option("Time limit for each instance; default: 1m.")
+@memory_option
 @threads_option
 @click.option("--seed", type=click.IntRange(0), metavar="N", help="Seed of the random numbers, to repeat a hunt.")
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation, to find one for each property.")

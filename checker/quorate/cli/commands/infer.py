@@ -1,4 +1,4 @@
-"""`quorate infer`: finds the lemmas for a proof. `quorate prove --repair` shares its options."""
+"""`quorate infer`: finds the lemmas for a proof. `quorate prove` shares the options of the solver."""
 
 from __future__ import annotations
 
@@ -8,8 +8,9 @@ from typing import Any, TypeVar
 import click
 
 from quorate.cli.exit_codes import Exit
+from quorate.cli.former_names import Renamed
 from quorate.cli.load_specs import read
-from quorate.cli.options import console_options, duration, specs_argument
+from quorate.cli.options import console_options, duration, jobs_option, specs_argument, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
 from quorate.support.resource_limits import ResourceGuard
@@ -28,28 +29,32 @@ def _together(*options: Callable[[Any], Any]) -> Callable[[_F], _F]:
 
 solver_options = _together(
     click.option(
-        "--timeout",
+        "--solver-limit",
+        "timeout",
+        cls=Renamed,
+        former=["--timeout"],
         callback=duration,
         metavar="SECONDS",
         help="Work for each obligation, in seconds of an idle core; default: 20.",
     ),
     click.option("--seed", type=click.IntRange(0), default=0, metavar="N", help="Seed of the solver."),
-    click.option(
-        "--jobs", type=click.IntRange(1, 256), metavar="N", help="Number of solver processes; default: all cores."
-    ),
+    jobs_option(),
     click.option("--cache/--no-cache", default=True, help="Reuse earlier proofs."),
     click.option("--hunt/--no-hunt", default=True, help="Hunt briefly for a violation if an obligation fails."),
-)
-search_options = _together(
-    click.option("--write", is_flag=True, help="Add the lemmas that are found to the file."),
-    click.option("--total", callback=duration, metavar="TIME", help="Time for the search for lemmas; default: 10m."),
-    click.option("--continue", "resume", is_flag=True, help="Start from the candidates of an unfinished search."),
 )
 
 
 @click.command("infer", cls=JsonCommand)
 @specs_argument
-@search_options
+@click.option("--write", is_flag=True, help="Add the lemmas that are found to the file.")
+@time_limit_option("Time limit for each search; default: 10m.", "total", former=["--total"])
+@click.option(
+    "--resume",
+    cls=Renamed,
+    former=["--continue"],
+    is_flag=True,
+    help="Start from the candidates of an unfinished search.",
+)
 @solver_options
 @click.option("--full", is_flag=True, help="Show the whole proof, all counterexamples and all candidates.")
 @format_options

@@ -17,7 +17,7 @@ from quorate.report.text.style import Cell, table
 _SETTINGS = """\
 # The settings of `quorate ci` and of pytest. `quorate explain ci` describes all of them.
 paths = ["."]       # where the specs are
-timeout = "10m"     # for each instance, and for each proof
+time-limit = "10m"  # for each instance, and for each proof
 """
 _WORKFLOWS = {"github": ".github/workflows/specs.yml", "gitlab": ".gitlab-ci.yml"}
 

@@ -6,12 +6,13 @@ from typing import Any
 
 import click
 
-from quorate.cli.commands.infer import search_options, solver_options
+from quorate.cli.commands.infer import solver_options
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
+from quorate.cli.former_names import Renamed
 from quorate.cli.load_specs import read
 from quorate.cli.next_command import recommend
-from quorate.cli.options import console_options, specs_argument
+from quorate.cli.options import console_options, duration, specs_argument, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file, report_of
 from quorate.support.resource_limits import ResourceGuard
@@ -19,13 +20,20 @@ from quorate.support.resource_limits import ResourceGuard
 
 @click.command("prove", cls=JsonCommand)
 @specs_argument
-@click.option("-i", "--instance", metavar="NAME", help="Check induction for this finite instance only.")
+@click.option(
+    "--finite",
+    "instance",
+    cls=Renamed,
+    former=["-i", "--instance"],
+    metavar="INSTANCE",
+    help="Check induction for this instance, instead of all sizes.",
+)
 @click.option(
     "--k",
     type=click.IntRange(1, 100),
     default=1,
     metavar="K",
-    help="Use k-induction: assume the property in the last K states.",
+    help="With --finite, assume the property in the last K states.",
 )
 @click.option(
     "--only",
@@ -34,13 +42,24 @@ from quorate.support.resource_limits import ResourceGuard
     help="Try only the obligations of a property, or of 'PROPERTY by STEP'. * matches any text. Can be repeated.",
 )
 @click.option("--list", "listing", is_flag=True, help="Print the proof obligations without proving them.")
+@time_limit_option("Time limit for each proof: 90, 5m.", "time_limit", former=())
 @solver_options
-@click.option("--dot", callback=output_file, metavar="FILE", help="Write the proof graph for Graphviz.")
+@click.option(
+    "--proof-graph",
+    "dot",
+    cls=Renamed,
+    former=["--dot"],
+    callback=output_file,
+    metavar="FILE",
+    help="Write the proof graph for Graphviz.",
+)
 @click.option("--smt2", metavar="DIR", help="Write each proved obligation as SMT-LIB 2.")
 @click.option("--recheck", is_flag=True, help="Check each proved obligation with cvc5, if it is installed.")
 @click.option("--suggest", is_flag=True, help="Suggest lemmas and rankings for proofs that fail.")
-@click.option("--repair", is_flag=True, help="Search for the lemmas that the proof lacks.")
-@search_options
+@click.option("--repair", is_flag=True, hidden=True)  # with the next three, the former spelling of `quorate infer`
+@click.option("--write", is_flag=True, hidden=True)
+@click.option("--total", callback=duration, hidden=True)
+@click.option("--continue", "resume", is_flag=True, hidden=True)
 @click.option("--profile", is_flag=True, help="Prove again, and print the CPU time of each phase.")
 @click.option("--full", is_flag=True, help="Show all counterexamples to induction, with complete states.")
 @format_options
@@ -54,6 +73,7 @@ def command(
     repair: bool,
     write: bool,
     total: float | None,
+    time_limit: float | None,
     resume: bool,
     full: bool,
     formats: Formats,
@@ -78,16 +98,16 @@ def command(
     if repair:
         from quorate.cli.repairing import RepairRequest, repair_files
 
-        return repair_files(found, RepairRequest(solver, total, write, resume, full), formats, console)
+        return repair_files(found, RepairRequest(solver, total or time_limit, write, resume, full), formats, console)
     if listing:
         for _, loaded in found.loaded:
             list_obligations(loaded, solver["only"], console)
         return Exit.OK
     if k > 1 and instance is None:
-        raise usage("Q0713", "`--k` needs `--instance`", "k-induction is available only for a finite instance")
+        raise usage("Q0713", "`--k` needs `--finite`", "k-induction is available only for a finite instance")
     if solver["only"] and instance is not None:
-        raise usage("Q0713", "`--only` cannot be used with `--instance`", "it selects a part of a proof for every size")
-    request = ProofRequest(solver, instance, k, full, not formats.fill_stdout)
+        raise usage("Q0713", "`--only` cannot be used with `--finite`", "it selects a part of a proof for every size")
+    request = ProofRequest(solver, instance, k, full, not formats.fill_stdout, time_limit)
     results = list(proof_results(found, request, console))
     code = worst(of_outcome(result.outcome) for result in results)
     if dot is not None:
@@ -107,7 +127,7 @@ def _check_repair_options(repair: bool) -> None:
     for option in context.command.params:
         given = context.get_parameter_source(option.name or "") is click.core.ParameterSource.COMMANDLINE
         if given and repair and option.name in _NOT_WITH_REPAIR:
-            hint = "run `--repair --write` first, and then prove the file with this option"
+            hint = "run `quorate infer --write` first, and then prove the file with this option"
             raise usage("Q0713", f"`{option.opts[-1]}` cannot be used with `--repair`", hint)
         if given and not repair and option.name in _OF_REPAIR:
-            raise usage("Q0713", f"`{option.opts[-1]}` needs `--repair`", "it is an option of the search for lemmas")
+            raise usage("Q0713", f"`{option.opts[-1]}` is an option of the search for lemmas", "use `quorate infer`")

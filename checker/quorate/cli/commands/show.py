@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Literal
-
 import click
 
 from quorate.cli.errors import check_variables
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import color_option, witness_option
+from quorate.cli.former_names import Renamed
+from quorate.cli.options import console_options, witness_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
 from quorate.report.formats.json import read_results
@@ -21,11 +20,19 @@ from quorate.verdict import Trace, Verdict
 @click.command("show", cls=JsonCommand)
 @click.argument("file", type=click.Path(), metavar="FILE.json")
 @click.option("--full", is_flag=True, help="Show complete states, including networks and ghost state.")
-@click.option("--only", multiple=True, metavar="VARIABLE", help="Show only this variable; repeatable.")
+@click.option(
+    "--variable",
+    "only",
+    cls=Renamed,
+    former=["--only"],
+    multiple=True,
+    metavar="VARIABLE",
+    help="Show only this variable; repeatable.",
+)
 @click.option("--hide", multiple=True, metavar="VARIABLE", help="Hide this variable; repeatable.")
 @witness_option
 @format_options
-@color_option
+@console_options
 def command(
     file: str,
     full: bool,
@@ -33,10 +40,9 @@ def command(
     hide: tuple[str, ...],
     witness: tuple[str, ...],
     formats: Formats,
-    color: Literal["auto", "always", "never"],
+    console: Console,
 ) -> Exit:
     """Print a verdict or trace that `quorate check --json=FILE.json` has saved."""
-    console = Console(color)
     data = read_json(file)
     found = saved_results(file, data)
     check_variables((*only, *hide), [v for trace in _traces(found) for v in trace.variables], "no trace has a variable")

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import duration, run_options
+from quorate.cli.options import run_options, time_limit_option
 from quorate.support.budget import Budget
 from quorate.verdict import Verdict
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     help="Maximal number of steps of a walk.",
 )
 @click.option("--seed", type=click.IntRange(0), metavar="N", help="Seed of the random numbers, to repeat a run.")
-@click.option("--timeout", callback=duration, metavar="SECONDS", help="Time limit for each instance: 90, 5m.")
+@time_limit_option("Time limit for each instance: 90, 5m.")
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation.")
 def command(run: Exploration, walks: int, length: int, seed: int | None, timeout: float | None, go_on: bool) -> Exit:
     """Take random walks through the instances of each FILE.

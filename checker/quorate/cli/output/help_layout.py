@@ -1,4 +1,4 @@
-"""Help texts that do not break at hyphens, which are part of the names of options and values."""
+"""The layout of help texts: options in groups, and no line break at the hyphens in their names."""
 
 from __future__ import annotations
 
@@ -7,6 +7,22 @@ from collections.abc import Iterable
 import click
 
 _HYPHEN = "\N{NON-BREAKING HYPHEN}"
+
+_COLUMN = 22  # longer names of options get a line of their own
+_UNGROUPED = 10  # a list of so many options needs no headings
+_GROUPS = {
+    "Everyday": "--instance --set --write --only --invariant --watch --coverage --continue --changed --fail-fast "
+    "--trace --map --model --consistency --outline --variable --hide --witness --full --html",
+    "Limits": "--time-limit --solver-limit --memory --jobs --depth --max-states --window --walks --length",
+    "Input": "--config --format --ignore --follow --initial --negative-balances --merge --concatenate",
+    "Method": "--engine --deadlock --symmetry --hash-compact --assurance --finite --k --recheck --hunt --first "
+    "--seed --cache",
+    "Steering": "--from --run --via --waypoints",
+    "Long searches": "--disk --disk-space --resume --checkpoint --cluster --shards",
+    "Output": "--json --junit --sarif --gitlab --github --itf --dump --graph --dot --by --proof-graph --smt2 --list "
+    "--profile --color --quiet --help",
+}
+"""A name has one meaning in all commands, and so it has one place in their help."""
 
 
 class _WholeWords(click.HelpFormatter):
@@ -22,3 +38,21 @@ class _WholeWords(click.HelpFormatter):
 
 class HelpContext(click.Context):
     formatter_class = _WholeWords
+
+
+class GroupedCommand(click.Command):
+    """A command whose help lists the options under headings, if there are many."""
+
+    def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        options = [each for each in self.get_params(ctx) if isinstance(each, click.Option)]
+        rows = {max(each.opts, key=len): row for each in options if (row := each.get_help_record(ctx))}
+        if len(rows) <= _UNGROUPED:
+            super().format_options(ctx, formatter)
+            return
+        width = max(len(names) for names, _ in rows.values() if len(names) <= _COLUMN)
+        groups = {title: [rows.pop(n) for n in names.split() if n in rows] for title, names in _GROUPS.items()}
+        with formatter.section("Options"):  # scripts read this one section, up to the first empty line
+            for title, group in {**groups, "Other": list(rows.values())}.items():
+                if group:
+                    formatter.write(f" {title}:\n")
+                    formatter.write_dl([(names.ljust(width), text) for names, text in group], col_max=width)

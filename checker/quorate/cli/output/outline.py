@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
+from quorate.cli.load_specs import LoadedSpecs
 from quorate.language import ir
 from quorate.language.types import Type, show
+from quorate.report.formats.json import JsonObject, diagnostic_to_json
 from quorate.report.text.style import Look
+from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
 
 
@@ -118,6 +122,17 @@ def outline_text(spec: ir.Spec, look: Look) -> str:
         glue = "" if e.rest[:1] in ("(", ":", "") else " "
         lines.append("  " * (1 + inside) + f"{e.kind} {look.paint(name, 'name')}{glue}{e.rest}".replace("  ", " "))
     return "\n".join(lines)
+
+
+def outline_document(found: LoadedSpecs, diagnostics: Iterable[Diagnostic], exit_code: int) -> JsonObject:
+    """The JSON document with the outlines of all specs that could be loaded."""
+    return {
+        "format": "quorate.outline",
+        "version": 1,
+        "exit_code": exit_code,
+        "specs": [{"file": path, **outline_to_json(loaded.written)} for path, loaded in found.loaded],
+        "diagnostics": [diagnostic_to_json(d) for d in diagnostics],
+    }
 
 
 def outline_to_json(spec: ir.Spec) -> dict[str, Any]:

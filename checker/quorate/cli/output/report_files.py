@@ -14,6 +14,7 @@ import click
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
+from quorate.cli.output.help_layout import GroupedCommand
 from quorate.cli.output.output_files import make_directory, save_document, save_report, save_text
 from quorate.report.results import Report, Result
 from quorate.source import Diagnostic, has_spec_suffix
@@ -141,7 +142,7 @@ def output_file(_: click.Context, parameter: click.Parameter, value: str | None)
     return value
 
 
-class JsonCommand(click.Command):
+class JsonCommand(GroupedCommand):
     """A command with an option `--json` whose value is optional: `--json`, `--json=FILE` or `--json NAME.json`.
 
     Other arguments after `--json` are not its value, because they are probably specs.

@@ -53,7 +53,7 @@ def _from_instances(plan: ProofPlan, work: ObligationWork, session: QuerySession
     runaway = () if exhausted else _runaway(counts)
     adviser = Adviser(plan.spec, o, needed)
     if answer["answer"] == "unsat":
-        advice = f"`--timeout {2 * max(timeout, 1):g}`: a further attempt found a proof"
+        advice = f"`--solver-limit {2 * max(timeout, 1):g}`: a further attempt found a proof"
     elif exhausted:
         advice = adviser.for_too_few(idle)
         if any(has_count(with_axioms(f)) for f in (o.goal, *(f.formula for f in needed))):

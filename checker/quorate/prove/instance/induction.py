@@ -55,7 +55,7 @@ from quorate.verdict import (
     cut_text,
 )
 
-_TOO_LARGE = "not decided: the formulas are too large; choose a smaller instance or a larger `--timeout`"
+_TOO_LARGE = "not decided: the formulas are too large; choose a smaller instance or a larger `--solver-limit`"
 
 
 @frozen

@@ -374,7 +374,7 @@ def _recalled(verdict: Verdict) -> Iterator[str]:
     if recalled:
         again = "`--no-cache` or another `--seed`"
         if any(o.failure is None for o in recalled):
-            again = "`--no-cache`, another `--seed` or a larger `--timeout`"
+            again = "`--no-cache`, another `--seed` or a larger `--solver-limit`"
         yield f"{count(len(recalled), 'failure')} recalled from an earlier run: {again} tries again"
 
 

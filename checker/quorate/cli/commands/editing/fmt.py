@@ -11,7 +11,7 @@ import click
 
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, worst
-from quorate.cli.options import console_options
+from quorate.cli.options import console_options, specs_by_default
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
 from quorate.files import STANDARD_INPUT, compression, encoding_of, pipe_hint
@@ -20,15 +20,16 @@ from quorate.source import Source, SpecError
 
 
 @click.command("fmt")
-@click.argument("files", nargs=-1, required=True, type=click.Path(), metavar="FILE...")
+@click.argument("files", nargs=-1, type=click.Path(), callback=specs_by_default, metavar="[FILE]...")
 @click.option("--check", is_flag=True, help="Write no file. The exit code is 1 if a file is not formatted.")
 @click.option("--diff", is_flag=True, help="Write no file. Print the changes.")
 @console_options
 def command(files: tuple[str, ...], check: bool, diff: bool, console: Console) -> Exit:
     """Format specs: their indentation, the blanks between symbols, and empty lines.
 
-    FILE can be a directory, for all specs below it, or `-`, to format standard input and print the result. Comments,
-    line breaks and aligned columns are kept. Tabs and no-break spaces become spaces.
+    FILE can be a directory, for all specs below it, or `-`, to format standard input and print the result. The default
+    is the specs in this directory. Comments, line breaks and aligned columns are kept. Tabs and no-break spaces become
+    spaces.
     """
     codes = [_format(file, check, diff, console) for file in _files(files)]
     if not codes:

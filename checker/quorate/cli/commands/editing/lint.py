@@ -5,7 +5,9 @@ from __future__ import annotations
 import click
 
 from quorate.cli.exit_codes import Exit
+from quorate.cli.former_names import hide
 from quorate.cli.load_specs import read
+from quorate.cli.next_command import recommend
 from quorate.cli.options import console_options, specs_argument
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
@@ -14,18 +16,28 @@ from quorate.report.text.style import count_or_no
 
 @click.command("lint", cls=JsonCommand)
 @specs_argument
+@click.option("--outline", is_flag=True, help="Print all declarations with their types, also with --json.")
 @format_options
 @console_options
-def command(files: tuple[str, ...], formats: Formats, console: Console) -> Exit:
+def command(files: tuple[str, ...], outline: bool, formats: Formats, console: Console) -> Exit:
     """Report errors and warnings in specs, without exploring them.
 
     Warnings do not change the exit code.
     """
+    from quorate.cli.output.outline import outline_document, outline_text
+
     found = read(files)
     code = Exit.USAGE if found.errors else Exit.OK
     console.diagnose((*found.errors, *found.warnings))
-    formats.write(console, report_of(found.results, found.warnings, code))
+    document = outline_document(found, (*found.errors, *found.warnings), code) if outline else None
+    formats.write(console, report_of(found.results, found.warnings, code), document)
+    for _, loaded in found.loaded if outline and not formats.fill_stdout else ():
+        console.out(outline_text(loaded.written, console.look) + "\n")
     if not (formats.fill_stdout or console.quiet):
         errors, warnings = count_or_no(len(found.errors), "error"), count_or_no(len(found.warnings), "warning")
         console.out(f"{count_or_no(len(files), 'file')}: {errors}, {warnings}")
+    recommend(console, formats, found.results)
     return code
+
+
+hide(command, "--itf")  # there are no runs to write

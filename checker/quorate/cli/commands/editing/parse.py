@@ -1,4 +1,4 @@
-"""`quorate parse`: prints the outline of specs as text or JSON."""
+"""`quorate parse`: the former spelling of `quorate lint --outline`, which reports no warnings."""
 
 from __future__ import annotations
 
@@ -8,34 +8,26 @@ import click
 
 from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import read
-from quorate.cli.options import color_option, files_argument
+from quorate.cli.options import color_option, specs_argument
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.output.report_files import JsonCommand, json_option
 
 
 @click.command("parse", cls=JsonCommand)
-@files_argument
+@specs_argument
 @json_option
 @color_option
 def command(files: tuple[str, ...], json_target: str | None, color: Literal["auto", "always", "never"]) -> Exit:
     """Print the outline of specs: all declarations with their types."""
-    from quorate.cli.output.outline import outline_text, outline_to_json
-    from quorate.report.formats.json import diagnostic_to_json
+    from quorate.cli.output.outline import outline_document, outline_text
 
     console = Console(color)
     found = read(files)
     console.diagnose(found.errors)
     code = Exit.USAGE if found.errors else Exit.OK
     if json_target is not None:
-        data = {
-            "format": "quorate.outline",
-            "version": 1,
-            "exit_code": code,
-            "specs": [{"file": path, **outline_to_json(loaded.written)} for path, loaded in found.loaded],
-            "diagnostics": [diagnostic_to_json(d) for d in found.errors],
-        }
-        save_document(data, json_target, console)
+        save_document(outline_document(found, found.errors, code), json_target, console)
     if json_target != "-" and found.loaded:
         console.out("\n\n".join(outline_text(loaded.written, console.look) for _, loaded in found.loaded))
     return code
