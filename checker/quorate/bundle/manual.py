@@ -12,6 +12,21 @@ from quorate.support.frozen import frozen
 
 _PATTERNS = ("README.md", "docs/**/*.md", "specs/*.md", "models/*.md", "*.md", "docs/**/*.json")
 _DIRECTORY_PAGES = {"specs/README.md": "gallery", "models/README.md": "models"}
+_MERGED = {
+    "docs/checking.md": ("reduction",),
+    "docs/conformance.md": ("real-systems", "scenarios"),
+    "docs/editors.md": ("playground",),
+    "docs/finding-bugs.md": ("hunting", "steering"),
+    "docs/language.md": ("language/errors", "language/extending", "language/layout"),
+    "docs/language/faults.md": ("language/disks", "language/failure-models"),
+    "docs/language/steps.md": ("language/initial-states", "language/roles"),
+    "docs/language/types.md": ("language/maps",),
+    "docs/proofs.md": ("inference", "proof-control"),
+    "docs/runs.md": ("debugger", "html-reports"),
+    "docs/tutorial.md": ("tutorial-liveness",),
+    "specs/README.md": ("membership", "zab"),
+}
+"""The other names of pages. Releases had these topics in files of their own, in `docs`."""
 _FENCED = re.compile(r"(^```.*?^```$)", re.MULTILINE | re.DOTALL)
 _MARKUP = re.compile(r"^(?:<!--.*?-->|<picture>.*?</picture>)\n", re.MULTILINE | re.DOTALL)
 _REFERENCE = re.compile(r"\[(?P<label>[^\[\]]+)\]\((?P<link>[^)#:]*)(?:#[^)]*)?\)|`(?P<path>[\w/.-]+\.(?:md|json))`")
@@ -56,7 +71,9 @@ def find(name: str) -> ManualPage | None:
     """The page with this name or path, regardless of case. Its directories and the suffix `.md` are optional."""
     wanted = name.lower().removesuffix(".md")
     named = [page for page in pages() if page.name == wanted]
-    named += [page for page in pages() if f"/{page.path.lower().removesuffix('.md')}".endswith(f"/{wanted}")]
+    paths = [(page.path.lower().removesuffix(".md"), page) for page in pages()]
+    paths += [(f"docs/{other}", page) for page in pages() for other in _MERGED.get(page.path, ())]
+    named += [page for path, page in paths if f"/{path}".endswith(f"/{wanted}")]
     return next(iter(named), None)
 
 
