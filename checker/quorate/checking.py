@@ -53,6 +53,7 @@ def check_instance(
     instance cannot be explored in this way.
     """
     chosen = engines.engine(engine)
+    may_hunt = may_hunt and options.keep_states is None
     if storage is not None:
         if decl.view is not None:
             hint = "remove `--disk`, or delete this line"

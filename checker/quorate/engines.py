@@ -77,7 +77,7 @@ class Automatic:
 
     def explore(self, problem: Problem, options: Options, progress: OnProgress) -> Answer:
         named = problem.interpreter.instance.decl.engine or "auto"
-        if named != "auto" and (named != "reduced" or _is_whole(problem, options)):
+        if named != "auto" and (named != "reduced" or (_is_whole(problem, options) and options.keep_states is None)):
             return engine(named).answer(problem, options, progress)
         trial = () if problem.interpreter is self.compiled else (_TRIAL,)
         answer = _in_turn("auto", (*trial, _NATIVE, INTERPRETER), problem, options, progress)
@@ -139,7 +139,7 @@ def _is_whole(problem: Problem, options: Options) -> bool:
 def _reduced(problem: Problem, options: Options, progress: OnProgress) -> Answer:
     from quorate.reduction.engine import explore
 
-    return explore(problem, options, progress)
+    return explore(problem, replace(options, keep_states=None), progress)
 
 
 def _trial(problem: Problem, options: Options, _: OnProgress) -> Answer:

@@ -10,6 +10,7 @@ from quorate.explore.answer import DEADLOCK, FAULT
 from quorate.explore.capabilities import Preserves
 from quorate.explore.progress import Progress
 from quorate.explore.vacuity import probes
+from quorate.explore.visited import Visited
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
@@ -190,6 +191,8 @@ class Options:
     states: int | None = None
     may_optimise: Callable[[Progress], bool] | None = None
     """Whether a long search that has come this far may start to compile faster code. With None, it always may."""
+    keep_states: Callable[[Visited], None] | None = None
+    """Gets the states when a plain search ends, if it has begun and has stored them whole in memory."""
 
 
 def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) -> Problem:

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial
+from math import inf
 
-from quorate.explore.answer import Answer
+from quorate.explore.answer import Answer, End
 from quorate.explore.capabilities import Accepts, Preserves
 from quorate.explore.engine import Engine
 from quorate.explore.liveness.fair_steps import FairSteps
@@ -15,6 +16,7 @@ from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.explore.problem import Goal, Options, Problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.search import Limits, Watch, search
+from quorate.explore.visited import Visited
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.support.frozen import frozen
@@ -30,11 +32,17 @@ def explore(problem: Problem, options: Options, progress: OnProgress = None, sta
     )
     watches = [Watch() if problem.ignores(i) else watch(interpreter, goal) for i, goal in enumerate(problem.goals)]
     model = _Model(problem.initial, interpreter.expand, interpreter.may_stop)
-    answer = search(model, len(interpreter.spec.actions), watches, limits, progress)
+    visited: list[State] = []
+    actions = len(interpreter.spec.actions)
+    answer = search(model, actions, watches, limits, progress, visited if options.keep_states else None)
     sizes = interpreter.instance.worlds[0].domains.sizes
-    return replace(
+    answer = replace(
         answer, view=problem.view, up_to_symmetry=all(sizes[sort.name] == 1 for sort in interpreter.spec.sorts)
     )
+    is_trial = answer.end is End.STATES and answer.states <= (options.states or inf)
+    if options.keep_states is not None and not is_trial:
+        options.keep_states(Visited(interpreter, answer, visited.__getitem__))
+    return answer
 
 
 @frozen

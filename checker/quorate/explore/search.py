@@ -288,9 +288,15 @@ def search(
     watches: Sequence[Watch],
     limits: Limits,
     progress: OnProgress = None,
+    visited: list[Any] | None = None,
 ) -> Answer:
     """Visit all states of the model, level by level, within the limits.
 
-    `actions` is the number of actions of the model. A keyboard interrupt ends the search like a limit.
+    `actions` is the number of actions of the model. A keyboard interrupt ends the search like a limit. The states
+    are added to `visited`.
     """
-    return _Search(model, watches, limits, progress, [0] * actions, [0] * actions).run()
+    running = _Search(model, watches, limits, progress, [0] * actions, [0] * actions)
+    answer = running.run()
+    if visited is not None:
+        visited += running.parents
+    return answer

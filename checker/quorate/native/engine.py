@@ -6,6 +6,7 @@ ignored.
 
 from __future__ import annotations
 
+import weakref
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -16,6 +17,7 @@ from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
 from quorate.explore.engine import GOALS, require
 from quorate.explore.problem import Options, Problem
 from quorate.explore.progress import LEVELS, Growth, Progress
+from quorate.explore.visited import Visited
 from quorate.interpret.interpreter import State
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
@@ -181,6 +183,11 @@ def _search(
         search = library.search(replace(settings(problem, options), starts=starts))
     except OutOfMemory:
         return nothing(problem, End.MEMORY)
+
+    def state(number: int) -> State:
+        return state_of(program, search.state(number))
+
+    keep, is_kept = None if options.hash_compact else options.keep_states, False
     try:
         outcome = search.run(lambda: watch.look(search), EVERY)
         if outcome in (SearchEnd.TIME, SearchEnd.MEMORY):
@@ -190,10 +197,16 @@ def _search(
                 search.stopped = cause_of(stop)
         if outcome is SearchEnd.CAPACITY:
             return nothing(problem, End(search.stopped)) if search.stopped else None
-        return answer_of(problem, program, library, search, End(search.stopped) if search.stopped else outcome.end)
+        answer = answer_of(problem, program, library, search, End(search.stopped) if search.stopped else outcome.end)
+        if keep is not None:
+            is_kept = True
+            weakref.finalize(state, search.close)
+            keep(Visited(problem.interpreter, answer, state))
+        return answer
     finally:
         watch.close()
-        search.close()
+        if not is_kept:
+            search.close()
 
 
 def settings(problem: Problem, options: Options) -> Settings:

@@ -196,7 +196,7 @@ class Library:
         self._c = library
         library.search_new.restype = library.search_samples.restype = ctypes.c_void_p
         library.search_has.restype, library.search_successors.restype = ctypes.c_bool, ctypes.c_uint64
-        library.search_trace.restype = ctypes.c_int64
+        library.search_trace.restype, library.search_state.restype = ctypes.c_int64, ctypes.c_bool
         library.search_adopt.restype = library.search_choose_witness.restype = ctypes.c_bool
         self.shape = _Shape.in_dll(library, "kernel")
         self.code = ctypes.c_void_p(ctypes.addressof(self.shape))  # the whole descriptor
@@ -319,6 +319,13 @@ class Search:
     def has(self, packed: bytes) -> bool:
         """Whether the search has stored a state, which must be canonical."""
         return bool(self._c.search_has(self._search, _words(packed)))
+
+    def state(self, number: int) -> bytes:
+        """The packed state with a number, after the search. Raises IndexError if it is not stored."""
+        words = (ctypes.c_uint64 * ((self._shape.state_bytes + 7) // 8))()
+        if not self._c.search_state(self._search, ctypes.c_uint64(number), words):
+            raise IndexError(number)
+        return bytes(words)[: self._shape.state_bytes]
 
     def successors(self, packed: bytes, most: int) -> set[bytes] | None:
         """The canonical states after the steps from any state, or None if there are more than `most` steps.

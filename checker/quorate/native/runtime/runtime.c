@@ -376,6 +376,13 @@ bool search_has(const Search *search, const uint64_t *state)
     return find_entry(search, search->kernel.hash_state(state), by_hash ? NULL : state) != NO_INDEX;
 }
 
+bool search_state(const Search *search, uint64_t number, uint64_t *state)
+{
+    if (search->kernel.shape.hash_compact || number >= search->used) return false;
+    search->kernel.load_entry(search, entry_at(search, number), state);
+    return true;
+}
+
 uint64_t search_successors(Search *search, const uint64_t *state, uint64_t *out, uint64_t room)
 {
     Pursuit pursuit = {.all = out, .room = room};

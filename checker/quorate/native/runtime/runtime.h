@@ -81,6 +81,8 @@ bool search_choose_witness(Search *search, uint32_t finding, uint32_t number);
  * depth plus one, or 0 if it is empty, then the hash, then the words of the state. */
 const uint64_t *search_samples(const Search *search);
 bool search_has(const Search *search, const uint64_t *state); /* after the search: whether it has stored the state */
+/* After the search: write the stored state with a number. Returns false if there is none, or only its hash is stored. */
+bool search_state(const Search *search, uint64_t number, uint64_t *state);
 /* Write the canonical states after the steps from any state into `out`, at most `room`. Returns the number of all. Steps
  * to the same state may be missing. The search must be one that never runs. */
 uint64_t search_successors(Search *search, const uint64_t *state, uint64_t *out, uint64_t room);
