@@ -37,6 +37,10 @@ def test_a_second_arrival_at_the_same_node_is_marked_in_text_and_html():
     assert f"! {mark}" in render_trace(trace, Look(80)) and mark in page(trace)
 
 
+def test_a_heartbeat_that_changes_nothing_is_not_marked():
+    assert not marks(Trace((), ((),) * 5, (sends("a", A), gets("b", A)) * 2))
+
+
 def test_a_loss_is_not_an_arrival_and_ordered_roles_have_different_nodes():
     lost = Step("Node.lose A", "lose", (), "0", A)
     assert not marks(run(sends("a", A), lost, gets("0", A), gets("0", A, role="Other")))

@@ -28,7 +28,7 @@ def marks(trace: Trace) -> dict[int, str]:
     alike: dict[tuple[str, str], list[tuple[int, str]]] = defaultdict(list)
     for n, step in enumerate(trace.steps, start=1):
         if step.received is not None and (node := _node(step)) is not None and step.kind != "lose":
-            if again := past.again(step.received, node):
+            if again := past.again(step.received, node, n):
                 alike["again", step.received.name].append((n, again))
             elif late := past.late(step.received, node):
                 alike["late", step.received.name].append((n, late))
@@ -85,10 +85,10 @@ class _Past:
             if not news or news[-1][:2] < heard:
                 news.append((*heard, n))
 
-    def again(self, message: RecordValue, node: str) -> str:
-        """When the message was sent and received before. Empty if the node gets it for the first time."""
+    def again(self, message: RecordValue, node: str, n: int) -> str:
+        """When the message of step `n` was sent and received. Empty at first, and for a new copy without effect."""
         sent, received = self._sent[message], self._received[message, node]
-        if not received:
+        if not received or (len(sent) > len(received) and not _has_effect(self._trace, n)):
             return ""
         return (f"sent in {_steps(sent)}, " if sent else "") + f"already received in {_steps(received)}"
 
@@ -121,6 +121,11 @@ def _node(step: Step) -> str | None:
 def _name(role: str, node: str) -> str:
     """A unique name of a node. The nodes of all ordered roles are numbers."""
     return f"{role} {node}" if node.isdigit() else node
+
+
+def _has_effect(trace: Trace, n: int) -> bool:
+    values = zip(trace.variables, trace.states[n - 1], trace.states[n], strict=True)
+    return bool(trace.steps[n - 1].sent) or any(old != new for variable, old, new in values if not variable.network)
 
 
 def _changed_nodes(trace: Trace, n: int) -> set[str]:
