@@ -116,8 +116,11 @@ replace after Server.advance_commit(n, i)
 
 # --- proof ----------------------------------------------------------------------------------------
 #
-# docs/membership.md explains the argument, which has the same parts as in raft_membership.spec.
-# Here all configurations in use are committed, so an index identifies one.
+# The argument has the same parts as in raft_membership.spec. Here all configurations in use are
+# committed, so an index identifies one. The danger is a server that is far behind in their
+# sequence. But a server applies all changes that it knows to be committed before it starts an
+# election. The proof does not use the rule that a leader commits all entries of earlier terms
+# before it appends a change.
 
 private proof
 

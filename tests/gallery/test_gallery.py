@@ -6,7 +6,6 @@ from pathlib import Path
 
 import pytest
 from catalogue import loaded
-from mutants import MUTANTS
 from quorate.formatting.formatter import arranged
 from quorate.language.syntax.parser import read_source
 
@@ -25,10 +24,9 @@ def test_gallery_is_up_to_date(request: pytest.FixtureRequest, monkeypatch: pyte
     assert page.read_text(encoding="utf-8") == text, "python -m specs > specs/README.md"
 
 
-def test_gallery_has_all_specs_and_mutants() -> None:
+def test_gallery_has_all_specs() -> None:
     page = (SPECS / "README.md").read_text(encoding="utf-8")
     assert [path for path in SPECS.rglob("*.spec") if f"({path.relative_to(SPECS).as_posix()})" not in page] == []
-    assert [path.stem for path in MUTANTS if f"`{path.stem}`" not in page] == []
 
 
 @pytest.mark.slow

@@ -13,7 +13,7 @@ _BLOCK = re.compile(
     re.MULTILINE | re.DOTALL,
 )
 _HEAD = re.compile(r"^spec +(?P<name>\w+)(?P<extends> +extends\b)?", re.MULTILINE)
-_IN_GALLERY = re.compile(r"^The file: \[.*\]\((?P<example>[\w/]+)\.spec\)$", re.MULTILINE)
+_IN_GALLERY = re.compile(r"^\| \[[\w/*]+\]\((?P<example>[\w/]+)\.spec\)", re.MULTILINE)
 
 
 def fragment(name: str, text: str, files: Mapping[str, str] | None = None) -> str:

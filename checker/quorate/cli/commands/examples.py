@@ -61,7 +61,7 @@ def _overview(examples: list[Example], look: Look) -> str:
         + table([[(e.name.ljust(width), "name"), (e.summary, "plain")] for e in members], look)
         for group, members in groupby(examples, key=lambda example: example.group)
     ]
-    advice = "`quorate examples NAME` copies a spec. `quorate explain gallery` has the papers and the results."
+    advice = "`quorate examples NAME` copies a spec. `quorate explain gallery` shows which are proved."
     return "\n\n".join([*groups, advice])
 
 
