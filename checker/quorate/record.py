@@ -1,4 +1,4 @@
-"""Records the steps of a Python program as a trace for `quorate conform`; see `docs/real-systems.md`.
+"""Records the steps of a Python program as a trace for `quorate conform`; see `docs/conformance.md`.
 
 This module uses only the standard library, so a program can import it cheaply, or include a copy.
 """

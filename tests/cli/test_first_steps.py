@@ -97,7 +97,7 @@ def test_an_unknown_example_is_an_error(quorate, tmp_path, name, hint):
     [
         ("tutorial", "# Tutorial"),
         ("docs/trace-format.md", "# The trace format"),
-        ("ci", "ci: the settings"),
+        ("ci", "# Continuous integration"),
         ("docs/ci", "# Continuous integration"),
         ("failure-models", "# Time and failure models"),
         ("SECURITY.md", "# Security"),
@@ -122,7 +122,7 @@ def test_references_become_commands_except_in_code():
         "<!-- note -->\n[A](../ci.md#x), [B](#y), [C](https://a.example/b.md), `docs/api.md`\n```\n[D](../ci.md)\n```"
     )
     assert manual.for_terminal(text, "docs/language") == (
-        "A (`quorate explain docs/ci`), B, [C](https://a.example/b.md), `quorate explain api`\n```\n[D](../ci.md)\n```"
+        "A (`quorate explain ci`), B, [C](https://a.example/b.md), `quorate explain api`\n```\n[D](../ci.md)\n```"
     )
 
 

@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from quorate import explain
+from pages import ROOT, blocks
 from quorate.ci.settings import find_settings
 from quorate.source import SpecError
 
@@ -107,13 +107,13 @@ def test_a_size_has_a_stated_limit(quorate):
 
 
 def test_the_example_of_the_settings_works_in_both_files(tmp_path):
-    example = explain.page("ci").examples[0][1]
+    (example,) = (block.text for block in blocks(ROOT / "docs" / "ci.md") if block.language == "toml")
     for name in ("pyproject.toml", "quorate.toml"):
         (file := tmp_path / name).write_text(example)
         settings = find_settings(tmp_path, file)
         assert (settings.limits.timeout, len(settings.overrides)) == (600, 2)
-    file.write_text("timeout = 5\n" + example)
-    with pytest.raises(SpecError, match="`timeout` both inside and outside"):
+    file.write_text("time-limit = 5\n" + example)
+    with pytest.raises(SpecError, match="`time-limit` both inside and outside"):
         find_settings(tmp_path, file)
 
 

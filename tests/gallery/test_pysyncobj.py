@@ -1,4 +1,4 @@
-"""The case study of PySyncObj. `test_docs.py` compares the outcomes of all fixed schedules with its page."""
+"""The case study of PySyncObj."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 from catalogue import ROOT, loaded
 from quorate.verdict import Conforms
 
-from case_studies.pysyncobj.__main__ import SPEC, check
+from case_studies.pysyncobj.__main__ import SPEC, check, main
 from case_studies.pysyncobj.library import CORRECTIONS
 from case_studies.pysyncobj.processes import stalls_and_kills
 from case_studies.pysyncobj.schedules import repeated_entries
@@ -24,6 +24,25 @@ def test_the_page_shows_the_corrections_that_are_tested() -> None:
     page = (ROOT / "docs" / "case-studies" / "pysyncobj.md").read_text(encoding="utf-8")
     for old, new in CORRECTIONS:
         assert f"-{old}" + "".join(f"+{line}\n" for line in new.splitlines()) in page
+
+
+@pytest.mark.slow
+def test_the_corrections_repair_all_fixed_schedules(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr("sys.argv", ["pysyncobj"])
+    main()
+    assert capsys.readouterr().out.splitlines() == [
+        "repeated_entries",
+        "  released: does not conform at b.ndjson:7, on AppendEntries; acknowledged and lost: w5",
+        "  corrected: all 65 events conform; acknowledged and lost: nothing",
+        "late_reply",
+        "  released: does not conform at a.ndjson:47, on AppendReply; acknowledged and lost: w4",
+        "  corrected: all 118 events conform; acknowledged and lost: nothing",
+        "lagging_follower",
+        "  released: all 222 events conform; after 20 heartbeats, the follower has 0 of 3 writes",
+        "  corrected: all 168 events conform; after 20 heartbeats, the follower has 3 of 3 writes",
+    ]
 
 
 @pytest.mark.slow

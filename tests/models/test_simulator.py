@@ -220,7 +220,7 @@ for name, protocol in PROTOCOLS.items():
 
 
 def test_consistent_or_available(tmp_path: Path) -> None:
-    """The two commands of docs/histories.md."""
+    """In a partition, reads through the log stay linearizable, and local reads do not."""
     answers = []
     for options in ([], ["--local-reads"]):
         path = tmp_path / "history.ndjson"

@@ -117,7 +117,7 @@ def test_this_repository_is_a_hook_repository(project: Path) -> None:
     assert [[hook[key] for key in shared] for hook in hooks] == [[hook[key] for key in shared] for hook in local]
 
 
-@pytest.mark.parametrize("page", ["checker/quorate/explain/ci.md", "checker/quorate/explain/Q0731.md"])
+@pytest.mark.parametrize("page", ["docs/ci.md", "checker/quorate/explain/Q0731.md"])
 def test_settings_that_are_shown_are_understood(page: str) -> None:
     import tomllib
 

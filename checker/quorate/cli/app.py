@@ -25,7 +25,7 @@ _BY_TASK = {
     "Start with these": {
         "check": Verb("Explore every reachable state of a spec's instances.", "checking"),
         "prove": Verb("Prove a spec for all sizes.", "proofs"),
-        "ci": Verb("Check all specs of a project, for CI.", "docs/ci"),
+        "ci": Verb("Check all specs of a project, for CI.", "ci"),
     },
     "Learn": {
         "init": Verb("Start a project, with a small spec and settings.", "tutorial"),
@@ -44,7 +44,7 @@ _BY_TASK = {
     "Test an implementation": {
         "conform": Verb("Check whether a recorded run is a behaviour of a spec.", "conformance"),
         "history": Verb("Check the consistency of operations recorded by clients.", "histories"),
-        "generate": Verb("Generate test scenarios for an implementation.", "scenarios"),
+        "generate": Verb("Generate test scenarios for an implementation.", "conformance"),
     },
     "Edit and translate specs": {
         "lint": Verb("Report errors and warnings in specs, without exploring them.", "language/errors"),

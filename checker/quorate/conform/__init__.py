@@ -2,4 +2,8 @@
 
 A trace drives the spec. `quorate conform` does not explore an instance. Each event determines a step, on an instance
 that is as large as the trace requires, and only what the event leaves open is tried.
+
+The search is depth-first, with memoisation. It first assumes that nothing happened except the events. If an event is
+impossible, it tries the alternatives, the latest ones first. A step of a role uses only its node's fields and the
+message that it handles, so most events of different nodes commute and one order of them is enough.
 """

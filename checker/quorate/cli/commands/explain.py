@@ -16,8 +16,9 @@ from quorate.source import did_you_mean
 
 
 def _commands() -> list[str]:
-    """The commands that are not also a topic."""
-    return [name for name in VERBS if name not in names()]
+    """The commands that are not also a page of the manual."""
+    pages = {page.name for page in manual.pages()}
+    return [name for name in VERBS if name not in pages]
 
 
 def _names() -> list[str]:
@@ -54,11 +55,13 @@ def _text(name: str, look: Look) -> str:
     try:
         found = page(name)
     except KeyError:
-        return help_text(name.lower()) if name.lower() in VERBS else _manual_page(name)
+        verb = name.lower()
+        if verb in _commands():
+            return help_text(verb)
+        return _manual_page(name) + ("\n" + help_text(verb) if verb in VERBS else "")
     body = manual.for_terminal(found.text.partition("\n")[2], "checker/quorate/explain")
     operations = "\n" + _operations(look) if found.code == "trust" else ""
-    options = "\n" + help_text(found.code) if found.code in VERBS else ""
-    return look.paint(f"{found.code}: {found.title}", "strong") + "\n" + body + operations + options
+    return look.paint(f"{found.code}: {found.title}", "strong") + "\n" + body + operations
 
 
 def _manual_page(name: str) -> str:

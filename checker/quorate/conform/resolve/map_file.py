@@ -1,4 +1,4 @@
-"""Map files: translation of the names in a trace to those of the spec; see `docs/conformance.md`.
+"""Map files: translation of the names in a trace to those of the spec; see `docs/trace-format.md`.
 
 This module translates names and values without their types. Only `ValueReader` knows which values are nodes, so it
 translates the names of nodes within values.
