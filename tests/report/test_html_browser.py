@@ -217,7 +217,7 @@ def test_the_state_graph_can_be_walked(browser: Any, graph: Path) -> None:
     assert reader.text("#which") == "State 0"
     reader.click("[data-node='2']")
     assert reader.text("#which") == "State 2"
-    assert "[1: announcing, 2: climbing]" in reader.text("#values")
+    assert "[1 -> announcing, 2 -> climbing]" in reader.text("#values")
     reader.click("#from button")
     assert reader.text("#which") != "State 2"
     assert "2" in reader.text("#to")
@@ -230,7 +230,7 @@ def test_the_graph_can_be_searched_moved_and_filtered(browser: Any, graph: Path)
 
     reader = Reader(browser, graph)
     reader.press("/")
-    reader.press("phase = [1: critical")
+    reader.press("phase = [1 -> critical")
     assert reader.text("#hits") == "3 of 42"
     assert reader.count(".node:not(.miss)") == 3
     size = "document.querySelector('#sheet').viewBox.baseVal"

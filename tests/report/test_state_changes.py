@@ -64,10 +64,11 @@ def test_ascii_arrow() -> None:
     assert changes(None, 1, "->") == [Change("", "none -> 1")]
 
 
-def test_a_map_lists_equal_values_once() -> None:
-    assert brief(MapValue((("a0", None), ("a1", 3), ("a2", None)))) == "[a0, a2: none; a1: 3]"
-    assert brief(MapValue((("a0", None), ("a1", None), ("a2", None)))) == "[all: none]"
-    assert brief(MapValue((("a0", 1), ("a1", 2)))) == "[a0: 1, a1: 2]"
+def test_a_map_lists_its_most_frequent_value_once() -> None:
+    assert brief(MapValue((("a0", None), ("a1", 3), ("a2", None)))) == "[a0 -> none, a1 -> 3, a2 -> none]"
+    assert brief(MapValue((("a0", None), ("a1", None), ("a2", None)))) == "[_ -> none]"
+    assert brief(MapValue(((0, 1), (1, 2), (2, 1), (3, 1)))) == "[1 -> 2, _ -> 1]"
+    assert brief(MapValue((("a0", 1), ("a1", 2)))) == "[a0 -> 1, a1 -> 2]"
 
 
 def test_records_with_more_than_two_fields_show_field_names() -> None:

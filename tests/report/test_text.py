@@ -89,7 +89,7 @@ def test_a_deadlock_shows_its_last_state() -> None:
     )
     text = report(verdict, LOOK)
     assert text.startswith("Deadlock after 12 steps: no step is enabled (Paxos, instance small: Ballot 2)\n")
-    assert "    Acceptor.voted     [a0: Vote(0, v0); a1, a2: Vote(1, v1)]\n" in text
+    assert "    Acceptor.voted     [a0 -> Vote(0, v0), a1 -> Vote(1, v1), a2 -> Vote(1, v1)]\n" in text
 
 
 @pytest.mark.parametrize(("kind", "head"), [("undefined", "Undefined operation"), ("range", "Value out of its range")])

@@ -27,6 +27,7 @@ from quorate.steering.saved_runs import SavedRun, run_of
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import PropertyResult, Status, Trace
+from quorate.verdict.values import readable_sizes
 
 
 @frozen
@@ -69,7 +70,7 @@ class Commands:
     def greeting(self) -> str:
         """The instance, and how to begin."""
         session = self.session
-        sizes = ", ".join(f"{name} {size}" for name, size in session.sizes)
+        sizes = ", ".join(f"{name} {size}" for name, size in readable_sizes(session.sizes))
         title = f"{session.spec.name}, instance {session.decl.name}: {sizes}"
         others = "There are several initial states; `start 2` selects the second.\n" * session.has_other_starts
         return f"{printable(title)}\n{others}Press Enter for the enabled steps, or type `help`."

@@ -22,6 +22,7 @@ from quorate.language.traverse import everything
 from quorate.source import Diagnostic, Span, SpecError, did_you_mean
 from quorate.support.frozen import frozen_by_identity
 from quorate.verdict import SetValue, show
+from quorate.verdict.values import stored_text
 
 DEFAULT_NAME = "default"
 
@@ -66,7 +67,7 @@ class Instance:
         for constant in self.spec.constants:
             if constant.name not in self.open:
                 value = to_value(domains, constant.type, self.worlds[0].constants[constant.name])
-                found.append((constant.name, show(value)))
+                found.append((constant.name, stored_text(value)))
             elif isinstance(of_size := given.get(constant.name), ir.OfSize):
                 assert isinstance(constant.type, ty.Set)
                 found.append((constant.name, f"{of_size.size.span.text} of {ty.show(constant.type.item)}"))

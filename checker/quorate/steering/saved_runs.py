@@ -20,7 +20,7 @@ from quorate.language.fair_loss import is_fair_set
 from quorate.language.round_ends import FAULTS_END
 from quorate.report.formats.itf import value_to_itf
 from quorate.report.formats.saved import read_json, saved_results, unsuitable
-from quorate.report.text.trace import event
+from quorate.report.formats.step_names import stored_event
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.verdict import MapValue, ShownValue, Trace, Verdict
@@ -87,7 +87,7 @@ def run_of(trace: Trace) -> SavedRun:
     names = [variable.full_name for variable in trace.variables]
     states = [dict(zip(names, map(value_to_itf, state), strict=True)) for state in trace.states]
     states[0] |= {name: value_to_itf(value) for name, value in trace.constants}
-    return SavedRun(tuple(map(event, trace.steps)), tuple(states))
+    return SavedRun(tuple(map(stored_event, trace.steps)), tuple(states))
 
 
 def chosen_run(runs: Iterable[SavedRun], place: str, about: str | None, instances: Collection[str]) -> SavedRun:
@@ -148,7 +148,7 @@ def repeat(interpreter: Interpreter, run: SavedRun) -> Repeated:
     for name, saved in zip(run.steps, run.states[1:], strict=True):
         cut = list(interpreter.steps_beyond(state)) if len(taken) + 1 == len(run.steps) else []
         enabled = (each for each in chain(interpreter.steps(state), cut) if isinstance(each, Taken))
-        named = [each for each in enabled if event(writer.step(state, each)) == name]
+        named = [each for each in enabled if stored_event(writer.step(state, each)) == name]
         if not named:
             break
         state, different = _closest(interpreter, (each.state for each in named), saved)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any, TypeAlias, assert_never
 
 from quorate.support.frozen import frozen
@@ -50,7 +51,7 @@ ShownValue: TypeAlias = bool | int | str | RecordValue | SetValue | BagValue | S
 
 
 def show(value: ShownValue) -> str:
-    """A value on one line, as in traces."""
+    """A value on one line, in the notation of the language. A bag is a map to the numbers of copies."""
     match value:
         case None:
             return "none"
@@ -63,13 +64,23 @@ def show(value: ShownValue) -> str:
         case SetValue(items):
             return "{" + ", ".join(map(show, items)) + "}"
         case BagValue(items):
-            return "{" + ", ".join(show(v) + (f" x{n}" if n > 1 else "") for v, n in items) + "}"
+            return show(MapValue(items))
         case SeqValue(items):
             return "[" + ", ".join(map(show, items)) + "]"
         case MapValue(entries):
-            return "[" + ", ".join(f"{show(k)}: {show(v)}" for k, v in entries) + "]"
+            return "[" + ", ".join(f"{show(k)} -> {show(v)}" for k, v in entries) + "]"
         case _:
             assert_never(value)
+
+
+def stored_text(value: ShownValue) -> str:
+    """A value as text in formats for programs, which write a map as `[a0: 1]`."""
+    return show(value).replace(" -> ", ": ")
+
+
+def readable_sizes(sizes: Iterable[tuple[str, str]]) -> list[tuple[str, str]]:
+    """The sizes of an instance, with the `stored_text` of each constant in the notation of the language."""
+    return [(name, text if name == "constraint" else text.replace(": ", " -> ")) for name, text in sizes]
 
 
 def value_to_json(value: ShownValue) -> Any:

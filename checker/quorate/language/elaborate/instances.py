@@ -258,7 +258,7 @@ class _Instance:
         prefix = self.prefixes.get(sort, "")
         return f"{prefix}0, {prefix}1"
 
-    def _given(self, tree: s.ExprTree | s.MapDisplay, type_: t.Type) -> ir.Expr | ir.Entries:
+    def _given(self, tree: s.ExprTree, type_: t.Type) -> ir.Expr | ir.Entries:
         """The value of a constant, which may be a map with a value for each key."""
         match tree, type_:
             case s.MapDisplay(span, entries), t.Map(key, value):

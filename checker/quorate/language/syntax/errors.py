@@ -436,7 +436,7 @@ def _wanted(failure: Failure) -> str:
         return "a type" if previous is not None and previous.text in (":", "[", ",") else "a number"
     if {":", "="} <= expected and failure.first == "define":
         return "`=`"
-    closing = [text for text in _CLOSING if text in expected]
+    closing = [text for text in _CLOSING if text in expected and not (text == "->" and "]" in expected)]
     if closing and closing[0] in (")", "]", "}") and "," in expected:
         closing.insert(0, ",")
     if "and" in expected or "*" in expected:

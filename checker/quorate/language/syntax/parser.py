@@ -59,7 +59,7 @@ def source_of(name: str, content: bytes, errors: str = "replace") -> Source:
     if b"\0" in content:
         raise _unreadable("Q0703", f"`{name}` is not a text file", "save it as plain text, encoded as UTF-8")
     if len(content) > MAX_BYTES:
-        raise _unreadable("Q0704", f"`{name}` is larger than 4 MiB", "check that it is a spec")
+        raise _unreadable("Q0704", f"`{name}` is larger than {MAX_BYTES >> 20} MiB", "check that it is a spec")
     return Source(name, text_of(content, errors))
 
 
@@ -326,7 +326,7 @@ def _failure(symbols: list[_Symbol], stopped: int, start: str) -> Failure:
     parser: Any = grammar.lark.parse_interactive(start=start)
     for position in range(stopped):
         parser.feed_token(cast(Token, grammar.terminal(symbols, position, parser.choices())))
-    expected = frozenset(grammar.spellings.get(name, name) for name in parser.accepts())
+    expected = frozenset(grammar.spellings.get(name, name) for name in parser.accepts()) - {"LABEL"}
     symbol = symbols[stopped]
     head = symbols[stopped - 1].line if stopped else symbol.line
     found = symbol.leaf.text or symbol.leaf.type
@@ -369,6 +369,8 @@ class _Grammar:
         """The symbol as a terminal. A word is a keyword where the parser accepts that keyword, otherwise a name."""
         leaf = symbols[position].leaf
         match leaf.type:
+            case "word" if "LABEL" in choices and symbols[position + 1].leaf.text == ":":
+                return Leaf("LABEL", leaf.text, leaf.span)
             case "word" if leaf.text not in self.terminals:
                 return Leaf("NAME", leaf.text, leaf.span)
             case "word":

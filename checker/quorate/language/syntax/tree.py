@@ -303,6 +303,29 @@ class Reach(Tree):
 
 
 @frozen
+class MapEntry(Tree):
+    """`n0 -> 1`"""
+
+    key: ExprTree
+    value: ExprTree
+
+
+@frozen
+class MapDisplay(Tree):
+    """`[n0 -> 1, n1 -> 2]`"""
+
+    entries: tuple[MapEntry, ...]
+
+
+@frozen
+class Labelled(Tree):
+    """`term: 1`, as an argument"""
+
+    label: Word
+    value: ExprTree
+
+
+@frozen
 class Wildcard(Tree):
     """`_` in the pattern of a message or a step."""
 
@@ -328,7 +351,7 @@ class Taken(Tree):
 ExprTree: TypeAlias = (
     Number | Name | Dot | Apply | Method | Subscript | Slice | Unary | BinaryOperation | Connective | Comparison
     | Conditional | Quantifier | SetFilter | SetImage | MapImage | SetDisplay | SeqDisplay | Extremum | Wildcard
-    | Sent | SentDomain | Suffix | Is | SeqImage | Sum | Fold | Reach | Choose | Taken
+    | Sent | SentDomain | Suffix | Is | SeqImage | Sum | Fold | Reach | Choose | Taken | MapDisplay | Labelled
 )  # fmt: skip
 
 # --- statements -------------------------------------------------------------------------------------
@@ -866,26 +889,11 @@ class ProofItem(Tree):
 
 
 @frozen
-class MapEntry(Tree):
-    """`n0 -> 1`"""
-
-    key: ExprTree
-    value: ExprTree | MapDisplay
-
-
-@frozen
-class MapDisplay(Tree):
-    """`[n0 -> 1, n1 -> 2]`, as the value of a constant"""
-
-    entries: tuple[MapEntry, ...]
-
-
-@frozen
 class Setting(Tree):
     """`Acceptor = 3`, `N = 3`. The right side is an expression; in `Quorum = majority` it is a Name."""
 
     name: Word
-    value: ExprTree | MapDisplay
+    value: ExprTree
 
 
 @frozen

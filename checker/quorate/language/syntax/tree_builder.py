@@ -55,7 +55,7 @@ def _parts(symbols: Iterable[ParsedSymbol]) -> Iterator[Any]:
             yield symbol.value
         elif not isinstance(symbol, Leaf):
             yield symbol
-        elif symbol.type == "NAME":
+        elif symbol.type in ("NAME", "LABEL"):
             yield s.Word(symbol.span, symbol.text)
         elif symbol.type == "NUMBER":
             yield int(symbol.text)
@@ -369,7 +369,7 @@ class Builder(Transformer[Any, Any]):
     def map_display(self, span: Span, *entries: s.MapEntry) -> s.MapDisplay:
         return s.MapDisplay(span, entries)
 
-    def setting(self, span: Span, name: s.Word, *values: s.ExprTree | s.MapDisplay) -> s.Setting | s.QuorumListed:
+    def setting(self, span: Span, name: s.Word, *values: s.ExprTree) -> s.Setting | s.QuorumListed:
         members = tuple(_set_of_names(value) for value in values)
         if all(members):
             return s.QuorumListed(span, name, members)
@@ -481,6 +481,7 @@ class Builder(Transformer[Any, Any]):
     number = s.Number
     name = first_word(s.Name)
     wildcard = s.Wildcard
+    labelled = s.Labelled
     apply = s.Apply
     dot = s.Dot
     method = s.Method
@@ -557,7 +558,7 @@ def _block_name(keyword: str, first: s.Tree, lines: Trees) -> s.Word:
     return s.Word(first.span, first.text)
 
 
-def _set_of_names(value: s.ExprTree | s.MapDisplay) -> tuple[s.Word, ...]:
+def _set_of_names(value: s.ExprTree) -> tuple[s.Word, ...]:
     """The names of the elements in `{a0, a1}` or `{0, 1}`; empty for all other expressions."""
     if not isinstance(value, s.SetDisplay):
         return ()

@@ -15,8 +15,8 @@ from hashlib import blake2b
 from typing import Any, assert_never
 
 from quorate.report.formats.json import JsonObject
+from quorate.report.formats.step_names import stored_event
 from quorate.report.results import Report, Result
-from quorate.report.text.trace import event
 from quorate.support.frozen import frozen
 from quorate.verdict import (
     BagValue,
@@ -30,8 +30,8 @@ from quorate.verdict import (
     Status,
     Step,
     Trace,
-    show,
 )
+from quorate.verdict.values import stored_text
 
 DESCRIPTION = "https://apalache-mc.org/docs/adr/015adr-trace.html"
 
@@ -134,7 +134,10 @@ def _meta(shown: ExportedTrace, report: Report) -> JsonObject:
 
 
 def _clause(clause: Clause) -> JsonObject:
-    found: JsonObject = {"text": clause.text, "witnesses": {name: show(value) for name, value in clause.witnesses}}
+    found: JsonObject = {
+        "text": clause.text,
+        "witnesses": {name: stored_text(value) for name, value in clause.witnesses},
+    }
     return found if clause.place is None else {**found, "location": _location(clause.place)}
 
 
@@ -147,7 +150,7 @@ def _state_meta(n: int, step: Step | None) -> JsonObject:
     meta: JsonObject = {"index": n}
     if step is None:
         return meta
-    meta |= {"action": step.action, "kind": step.kind, "event": event(step)}
+    meta |= {"action": step.action, "kind": step.kind, "event": stored_event(step)}
     meta["picks"] = {name: value_to_itf(value) for name, value in step.arguments}
     if step.node is not None:
         meta["node"] = step.node

@@ -15,6 +15,7 @@ from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace,
 from quorate.support.plurals import count
 from quorate.verdict import Assurance, Clause, Contribution, Expectation, Place, PropertyResult, Status, Trace, Verdict
 from quorate.verdict.check import FAILED_ASSERTION
+from quorate.verdict.values import readable_sizes
 
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
 _LIMITS = ("crashes", "timeouts", "partitions", "messages")
@@ -49,7 +50,8 @@ def _title(verdict: Verdict, look: Look) -> str:
 def instance(verdict: Verdict) -> str:
     """The spec, the instance and its sizes, as text for `wrap`."""
     sizes = ", ".join(
-        TIED.join((name, "<=", size) if name in _LIMITS else (name, size)) for name, size in verdict.sizes
+        TIED.join((name, "<=", size) if name in _LIMITS else (name, size))
+        for name, size in readable_sizes(verdict.sizes)
     )
     return f"{printable(verdict.spec)}, instance {printable(verdict.instance)}" + (f": {sizes}" if sizes else "")
 

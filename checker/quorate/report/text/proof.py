@@ -25,6 +25,7 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.check import FAILED_ASSERTION
+from quorate.verdict.values import readable_sizes
 
 _SLOW = 0.5  # seconds; a slower obligation is named
 _MOST_NAMED = 4  # further obligations that a short report names
@@ -105,7 +106,7 @@ def _others(label: str, texts: list[str], look: Look, option: str = "--full") ->
 
 
 def _sizes(sizes: tuple[tuple[str, str], ...]) -> str:
-    return ", ".join(f"{name} {size}" for name, size in sizes)
+    return ", ".join(f"{name} {size}" for name, size in readable_sizes(sizes))
 
 
 def render_failure(o: ObligationResult, look: Look, view: View = DEFAULT_VIEW) -> str:

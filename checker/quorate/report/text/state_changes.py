@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from quorate.support.frozen import frozen
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, show
 
@@ -53,11 +55,11 @@ def brief(value: ShownValue) -> str:
         case SetValue(items):
             return "{" + ", ".join(map(brief, items)) + "}"
         case BagValue(items):
-            return "{" + ", ".join(brief(v) + (f" x{n}" if n > 1 else "") for v, n in items) + "}"
+            return brief(MapValue(items, sparse=True))
         case SeqValue(items):
             return "[" + ", ".join(map(brief, items)) + "]"
         case MapValue(entries, sparse=True):
-            return "[" + ", ".join(f"{brief(k)}: {brief(v)}" for k, v in entries) + "]"
+            return "[" + ", ".join(f"{brief(k)} -> {brief(v)}" for k, v in entries) + "]"
         case MapValue(entries):
             return _brief_map(entries)
         case _:
@@ -65,22 +67,15 @@ def brief(value: ShownValue) -> str:
 
 
 def _brief_map(entries: tuple[tuple[ShownValue, ShownValue], ...]) -> str:
-    """A map in which keys with equal values are grouped: `[a0, a1: none; a2: 3]`, `[all: none]`, `[9: 3; others:
-    none]`."""
-    groups: dict[str, list[str]] = {}
-    for key, value in entries:
-        groups.setdefault(brief(value), []).append(brief(key))
-    if len(groups) == 1 and len(entries) > 2:
-        return f"[all: {next(iter(groups))}]"
-    most = max(groups, key=lambda text: len(groups[text]), default="")
-    if len(groups.get(most, ())) > _MOST_KEYS:
-        del groups[most]
-        return "[" + "".join(f"{', '.join(keys)}: {text}; " for text, keys in groups.items()) + f"others: {most}]"
-    separator = "; " if any(len(keys) > 1 for keys in groups.values()) else ", "
-    return "[" + separator.join(f"{', '.join(keys)}: {text}" for text, keys in groups.items()) + "]"
+    """A map in which `_` stands for the keys with the most frequent value: `[a2 -> 3, _ -> none]`."""
+    pairs = [(brief(key), brief(value)) for key, value in entries]
+    for usual, keys in Counter(value for _, value in pairs).most_common(1):
+        if keys > _MOST_KEYS:
+            pairs = [*(pair for pair in pairs if pair[1] != usual), ("_", usual)]
+    return "[" + ", ".join(f"{key} -> {value}" for key, value in pairs) + "]"
 
 
-_MOST_KEYS = 8
+_MOST_KEYS = 2
 """The most keys with the same value that are listed one by one."""
 
 
@@ -105,9 +100,9 @@ def _sparse_entries(old: dict[ShownValue, ShownValue], new: dict[ShownValue, Sho
     """Entries that were added, changed and removed."""
     both = [key for key in old if key in new]
     return [
-        *(Change("", f"+ {brief(key)}: {brief(value)}") for key, value in new.items() if key not in old),
+        *(Change("", f"+ {brief(key)} -> {brief(value)}") for key, value in new.items() if key not in old),
         *_entries(tuple((key, old[key]) for key in both), tuple((key, new[key]) for key in both), arrow),
-        *(Change("", f"- {brief(key)}: {brief(value)}") for key, value in old.items() if key not in new),
+        *(Change("", f"- {brief(key)} -> {brief(value)}") for key, value in old.items() if key not in new),
     ]
 
 

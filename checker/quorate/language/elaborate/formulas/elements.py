@@ -1,16 +1,18 @@
 """Literals for the elements of an instance: `a0` for a sort, `1` for an order.
 
 Specs do not have them, because a spec must not distinguish the elements of a sort. Expressions about the states of one
-instance do.
+instance do, and they also accept the other notations of reports (`printed_values`).
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import Scope
+from quorate.language.elaborate.formulas import printed_values
 from quorate.language.elaborate.formulas.coercions import plain
 from quorate.language.elaborate.formulas.expressions import Expressions, TypingRules
 from quorate.language.elaborate.formulas.typing_rules import typed
@@ -30,6 +32,15 @@ def with_elements(sizes: Mapping[str, int]) -> TypingRules:
                 for sort, prefix in prefixes(ex.symbols.sort_names()).items():
                     if sort in sizes and (place := position(text, prefix)) is not None:
                         return _element(ex, t.Sort(sort), place, sizes, span, prefix)
+            case s.MapDisplay(), context:
+                return printed_values.listed_map(ex, tree, scope, context, sizes)
+            case s.SetDisplay(), t.Quorum() as family:
+                return printed_values.quorum(ex, tree, scope, family)
+            case s.Apply(_, word), t.Message(name) as kind if word.text == name:
+                return printed_values.message(ex, tree, scope, kind)
+            case ((s.Apply(_, word, arguments) | s.Sent(_, word, arguments)), _) if arguments:
+                bare = printed_values.unlabelled(ex, word, arguments)
+                return typed(ex, replace(tree, arguments=bare), scope, wanted)
         return typed(ex, tree, scope, wanted)
 
     return rules

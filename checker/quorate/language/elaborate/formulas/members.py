@@ -152,7 +152,7 @@ def suggested(symbols: Symbols, tree: s.ExprTree, wanted: t.Type | None) -> t.Ty
             kind = SETS
         case s.Name(_, text) if isinstance(named := symbols.names.get(text), TypeName) and not named.single:
             kind = SETS
-        case s.SeqDisplay() | s.SeqImage() | s.MapImage() | s.BinaryOperation(_, "+"):
+        case s.SeqDisplay() | s.SeqImage() | s.MapImage() | s.MapDisplay() | s.BinaryOperation(_, "+"):
             kind = INDEXED
         case s.Apply(_, s.Word(_, "append" | "merge" | "updated")):
             kind = INDEXED

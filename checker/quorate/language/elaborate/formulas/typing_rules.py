@@ -78,6 +78,11 @@ def typed(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None
             return messages.sent(ex, s.Sent(span, word, None, None, None, flying), scope)
         case s.SentDomain(span, word, flying):
             return messages.message_set(ex, span, word, scope, flying)
+        case s.MapDisplay(span):
+            hint = "write `[k in K -> …]` or `updated(m, k, v)`; for an implication, write `=>`"
+            ex.report.error("Q0101", "the entries of a map cannot be listed here", span, hint)
+        case s.Labelled(_, label):
+            ex.report.error("Q0101", "this argument cannot have a name", label.span, f"delete `{label.text}:`")
         case s.Wildcard(span):
             ex.report.error("Q0312", "`_` is allowed only as an argument of `sent M(…)`", span, "write a value")
         case _:

@@ -1,0 +1,125 @@
+"""Values as reports print them, in expressions about one instance.
+
+These are maps by their entries, fields with their names, messages, and quorums by their members.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.defaults import has_default
+from quorate.language.elaborate.context import EnumValue, NeedsType, Scope, TypeName
+from quorate.language.elaborate.formulas import maps, operators, unions
+from quorate.language.elaborate.formulas.binders import local
+from quorate.language.elaborate.formulas.coercions import value_of
+from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.name_resolution import fields_of
+from quorate.language.elaborate.totality import has_integers
+from quorate.language.ir import build
+from quorate.language.syntax import tree as s
+
+
+def listed_map(
+    ex: Expressions, tree: s.MapDisplay, scope: Scope, type_: t.Type | None, sizes: Mapping[str, int]
+) -> ir.Expr:
+    """`[a0 -> 1, _ -> 2]`. Without `_`, the other keys have the default value."""
+    span = tree.span
+    if not isinstance(type_, t.Map):
+        raise NeedsType("[… -> …]", span)
+    _require_distinct(ex, tree)
+    listed = [entry for entry in tree.entries if not isinstance(entry.key, s.Wildcard)]
+    rest = next((ex.check(e.value, type_.value, scope) for e in tree.entries if isinstance(e.key, s.Wildcard)), None)
+    keys = ex.checks([(entry.key, type_.key) for entry in listed], scope)
+    values = ex.checks([(entry.value, type_.value) for entry in listed], scope)
+    if rest is None and has_default(type_.value, ex.symbols.orders.values()):
+        key = ex.symbols.fresh("key", type_.key, span, _set_of(ex, keys))
+        return maps.over_set(ex, key, _selected(ex, key, keys, values), type_, span)
+    item = value_of(type_.value)
+    if rest is None:
+        if isinstance(type_.key, t.Sort | t.Order) and len(keys) < sizes.get(type_.key.name, 0):
+            problem = f"this map lacks a key, and `{t.show(type_.value)}` has no default value"
+            ex.report.error("Q0315", problem, span, "add `_ -> …` with the value of all other keys")
+        rest = build.unwrapped(ir.NoneValue(type=t.Option(item), span=span))  # a missing key is undefined
+    key = ex.symbols.fresh("key", type_.key, span)
+    if not keys:
+        return ir.MapOf(key, rest, type=type_, span=span)
+    body = ir.If(_among(ex, key, keys), _selected(ex, key, keys, values), rest, type=item, span=span)
+    return _with_valid_keys(ex, ir.MapOf(key, body, type=type_, span=span), keys)
+
+
+def _require_distinct(ex: Expressions, tree: s.MapDisplay) -> None:
+    seen: set[str] = set()
+    for span in (entry.key.span for entry in tree.entries):
+        if (text := "".join(span.text.split())) in seen:
+            ex.report.error("Q0101", f"the key `{span.text}` is listed twice", span, "delete one of the entries")
+        seen.add(text)
+
+
+def _with_valid_keys(ex: Expressions, whole: ir.Expr, keys: Sequence[ir.Expr]) -> ir.Expr:
+    """The map, which is undefined if a key has an integer outside of its range."""
+    assert isinstance(whole.type, t.Map)
+    if not has_integers(ex.symbols, whole.type.key):
+        return whole
+    key = ex.symbols.fresh("key", keys[0].type, whole.span, _set_of(ex, keys))
+    one, other = (build.at(ex.symbols.another(whole), build.use(key)) for _ in range(2))
+    checked = build.quantified("forall", [key], build.compare(one, "==", other))
+    return ir.If(checked, whole, ex.symbols.another(whole), type=whole.type, span=whole.span)
+
+
+def _set_of(ex: Expressions, items: Sequence[ir.Expr]) -> ir.Expr:
+    return build.set_of(t.Set(items[0].type), [*map(ex.symbols.another, items)], items[0].span)
+
+
+def _among(ex: Expressions, key: ir.Binder, keys: Sequence[ir.Expr]) -> ir.Expr:
+    return build.compare(local(key, key.span), "in", _set_of(ex, keys))
+
+
+def _selected(ex: Expressions, key: ir.Binder, keys: Sequence[ir.Expr], values: Sequence[ir.Expr]) -> ir.Expr:
+    """The value of a listed key. The tests form a balanced tree, so that a long map is not deeply nested."""
+    if not (half := len(keys) // 2):
+        return values[0]
+    first, second = _selected(ex, key, keys[:half], values[:half]), _selected(ex, key, keys[half:], values[half:])
+    return ir.If(_among(ex, key, keys[:half]), first, second, type=first.type, span=key.span)
+
+
+def quorum(ex: Expressions, tree: s.SetDisplay, scope: Scope, family: t.Quorum) -> ir.Expr:
+    """The quorum with these members. It is undefined if there is none."""
+    members = ex.check(tree, t.Set(ex.symbols.quorums[family.name].of), scope)
+    each = ex.symbols.fresh("quorum", family, tree.span)
+    same = build.compare(operators.as_set(ex, build.use(each)), "==", members)
+    return ir.First(build.where(each, same), type=family, span=tree.span)
+
+
+def message(ex: Expressions, tree: s.Apply, scope: Scope, kind: t.Message) -> ir.Expr:
+    """`Vote(term: 1, from: n0, to: n1)`"""
+    fields, given = fields_of(ex, kind), unlabelled(ex, tree.name, tree.arguments)
+    if len(given) != len(fields):
+        ex.arity(kind.name, [name for name, _ in fields], len(given), tree.span)
+    values = ex.checks([(each, type_) for each, (_, type_) in zip(given, fields, strict=True)], scope)
+    return ir.Construct(values, type=kind, span=tree.span)
+
+
+def unlabelled(ex: Expressions, name: s.Word, arguments: Sequence[s.ExprTree]) -> tuple[s.ExprTree, ...]:
+    """The arguments of a record, case or message without their names, which must be those of its fields in order."""
+    bare = list(arguments)
+    for i, (argument, (field, _)) in enumerate(zip(arguments, _fields(ex, name), strict=False)):
+        if isinstance(argument, s.Labelled):
+            if argument.label.text != field:
+                problem = f"field {i + 1} of `{name.text}` is `{field}`, got `{argument.label.text}`"
+                ex.report.error("Q0303", problem, argument.label.span, "write all fields in their declared order")
+            bare[i] = argument.value
+    return tuple(bare)
+
+
+def _fields(ex: Expressions, name: s.Word) -> Sequence[tuple[str, t.Type]]:
+    match ex.symbols.names.get(name.text):
+        case TypeName(t.Record() as record):
+            return fields_of(ex, record)
+        case EnumValue(type_, position) if union := unions.declared(ex, type_):
+            return union.cases[position]
+        case ir.MessageDecl() as declared:
+            return declared.layout
+        case _:
+            return ()
