@@ -87,6 +87,7 @@ class Spec:
         deadlock: bool = True,
         symmetry: bool | None = None,
         hash_compact: bool = False,
+        coverage: bool = False,
         progress: Callable[[Progress], None] | None = None,
         start: Trace | Verdict | str | os.PathLike[str] | None = None,
         via: Sequence[str] = (),
@@ -98,6 +99,7 @@ class Spec:
         verdict is inconclusive or bounded. Raises SpecError if there is no such instance, or if it cannot be explored.
 
         `start` and `via` steer the search, like `--from` and `--via`: it then covers only some of the states.
+        With `coverage`, the verdict has the `coverage` that `--coverage` shows.
         """
         from quorate.checking import Invocation, check_instance
         from quorate.explore.problem import Options
@@ -110,6 +112,7 @@ class Spec:
             threads=threads,
             symmetry=symmetry,
             hash_compact=hash_compact,
+            coverage=coverage,
         )
         decl = self._instance(instance, sizes)
         sets = [word for name, size in (sizes or {}).items() for word in ("--set", f"{name}={_text(size)}")]

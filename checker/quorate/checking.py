@@ -53,7 +53,9 @@ def check_instance(
     instance cannot be explored in this way.
     """
     chosen = engines.engine(engine)
-    may_hunt = may_hunt and options.keep_states is None
+    may_hunt = may_hunt and not options.inspects_states
+    if options.coverage:
+        check_coverable(engine, route, storage)
     if storage is not None:
         if decl.view is not None:
             hint = "remove `--disk`, or delete this line"
@@ -75,6 +77,15 @@ def check_instance(
 
         return take_turns(spec, decl, options, progress, chosen, POLICY.for_instance(decl, options))
     return check(spec, decl, options, progress, engine=advised)
+
+
+def check_coverable(engine: ir.EngineChoice, route: Route | None, storage: Storage | None) -> None:
+    """Raises SpecError (Q0713) unless this is a plain search in memory, which coverage needs."""
+    if route is not None:
+        raise unsteerable("--coverage")
+    if storage is not None or engine not in ("auto", "interpreter", "native"):
+        other = f"--engine {engine}" if storage is None else "--disk"
+        raise SpecError([Diagnostic("Q0713", f"`--coverage` does not work with `{other}`", hint=f"remove `{other}`")])
 
 
 def unsteerable(option: str) -> SpecError:

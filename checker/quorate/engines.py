@@ -77,7 +77,7 @@ class Automatic:
 
     def explore(self, problem: Problem, options: Options, progress: OnProgress) -> Answer:
         named = problem.interpreter.instance.decl.engine or "auto"
-        if named != "auto" and (named != "reduced" or (_is_whole(problem, options) and options.keep_states is None)):
+        if named != "auto" and (named != "reduced" or (_is_whole(problem, options) and not options.inspects_states)):
             return engine(named).answer(problem, options, progress)
         trial = () if problem.interpreter is self.compiled else (_TRIAL,)
         answer = _in_turn("auto", (*trial, _NATIVE, INTERPRETER), problem, options, progress)

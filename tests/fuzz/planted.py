@@ -21,7 +21,7 @@ from quorate.interpret.instance import _Worlds
 from quorate.language.control_paths import _Lowering
 from quorate.language.elaborate.system.network import Networking
 from quorate.native.compiler.lower import quantifiers
-from quorate.native.compiler.lower.functions.actions import _Steps
+from quorate.native.compiler.lower.functions.actions import ActionSteps
 from quorate.native.compiler.optimise.masks import _Masks
 from quorate.prove import counterexample, obligations, prove
 from quorate.prove.counting import linear, regions
@@ -117,7 +117,7 @@ FAULTS = {
         "history_changes_nothing",
         34,
         (Executor.step, "_uncut(self.block(action.history))", "self.block(action.history)"),
-        (_Steps.under, "if history", "if False"),
+        (ActionSteps.under, "if history", "if False"),
         (_Taking.must_be_defined, "if history", "if False"),
     ),
     "lie_again": fault("induction_agrees", 538, (Networking.is_absent, "if self._forgets(decl) and", "if False and")),

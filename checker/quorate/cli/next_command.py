@@ -35,8 +35,18 @@ def recommend(console: Console, formats: Formats, results: Sequence[Result]) -> 
     if result is None or formats.fill_stdout:
         return
     can_resume = context.params.get("disk") and result.outcome is Outcome.BUDGET  # it has its own advice
+    if result.verdict is not None and _lacks_coverage(result.verdict, context):
+        console.note("  `--coverage` shows which variables make the states grow")
     if code not in _WITHOUT_ADVICE and not can_resume:
         console.note(str(_after(result, context) or _manual(context)))
+
+
+def _lacks_coverage(verdict: Verdict, context: click.Context) -> bool:
+    """Whether a check was cut short, and the same command with `--coverage` would measure its states."""
+    given = context.params
+    is_plain = given.get("engine") not in ("reduced", "bmc") and not (given.get("disk") or given.get("hash_compact"))
+    is_large = bool(verdict.cut and verdict.census.states and not verdict.failures)
+    return given.get("coverage") is False and is_plain and is_large and not verdict.steered
 
 
 def recommend_manual(console: Console, code: Exit) -> None:

@@ -11,6 +11,7 @@ from quorate.explore.capabilities import Preserves
 from quorate.language.views import AppliedView
 from quorate.support.budget import cause_of
 from quorate.support.frozen import frozen
+from quorate.verdict.coverage import Spread
 
 MOST_WITNESSES = 64
 """The most runs to a target, as in runtime.h."""
@@ -81,6 +82,9 @@ class Answer:
     preserves: Preserves = Preserves.NOTHING
     up_to_symmetry: bool = False
     view: AppliedView | None = None
+    branches: frozenset[int] = frozenset()
+    """If the problem is `marked`, the numbers of the branches that were taken."""
+    spread: Spread | None = None
 
 
 class TooManyStates(Exception):

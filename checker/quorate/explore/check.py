@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from quorate.explore.answer import DEADLOCK, FAULT, Answer, End, Found
 from quorate.explore.capabilities import Preserves
+from quorate.explore.coverage import coverage_of
 from quorate.explore.engine import Engine, ReducedAnswer
 from quorate.explore.expectations import expectations, notes
 from quorate.explore.grouping import grouped
@@ -29,6 +30,7 @@ from quorate.interpret.replay import NotARun, place, text, trace_from_states
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
 from quorate.language.analysis import has_assertions
+from quorate.language.branches import marked
 from quorate.language.first_elements import ordered_sorts
 from quorate.language.liveness import checked_liveness, without_liveness
 from quorate.language.senders import delivery_notes
@@ -63,6 +65,7 @@ def check(
             question = problem(interpreter, replace(options, deadlock=False), whole=whole)
             question = replace(question, deadlock=wanted.deadlock)
         question = replace(question, view=applied_view(interpreter.spec, decl))
+        question = replace(question, marked=marked(interpreter.spec) if options.coverage else None)
         answer = with_left_out(question, options, lambda: engine.answer(question, options, progress))
         answer = with_hidden_findings(question, answer)
         if wanted.deadlock and Preserves.DEADLOCKS not in answer.preserves:
@@ -70,6 +73,8 @@ def check(
             question, answer = replace(question, deadlock=False), replace(answer, notes=(unchecked, *answer.notes))
         found = _liveness_results(spec, decl, engine, answer, options, progress)
         verdict = to_verdict(question, answer, extent(answer, options), found)
+        if question.marked is not None:
+            verdict = replace(verdict, coverage=coverage_of(spec, question.marked, answer))
     if wanted.deadlock and not question.deadlock and decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
     remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"

@@ -16,6 +16,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import fault_in_step
 from quorate.language import ir
+from quorate.language.branches import Marked
 from quorate.language.views import AppliedView
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.budget import UNLIMITED, Budget
@@ -65,6 +66,8 @@ class Problem:
     """Whether states must be counted with symmetry reduction."""
     view: AppliedView | None = None
     """Only the first state that is found with each view is counted, checked and expanded."""
+    marked: Marked | None = None
+    """With it, a plain search in memory also reports the branches that it takes, and the spread of its states."""
 
     @property
     def evaluated(self) -> tuple[Goal, ...]:
@@ -193,6 +196,12 @@ class Options:
     """Whether a long search that has come this far may start to compile faster code. With None, it always may."""
     keep_states: Callable[[Visited], None] | None = None
     """Gets the states when a plain search ends, if it has begun and has stored them whole in memory."""
+    coverage: bool = False
+
+    @property
+    def inspects_states(self) -> bool:
+        """Whether the caller needs the steps or states of the plain search, and not only its verdict."""
+        return self.coverage or self.keep_states is not None
 
 
 def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) -> Problem:

@@ -9,6 +9,7 @@ from math import inf
 
 from quorate.explore.answer import Answer, End
 from quorate.explore.capabilities import Accepts, Preserves
+from quorate.explore.coverage import BranchRecorder
 from quorate.explore.engine import Engine
 from quorate.explore.liveness.fair_steps import FairSteps
 from quorate.explore.liveness.questions import FairRuns
@@ -16,6 +17,7 @@ from quorate.explore.liveness.reference import ReferenceRuns
 from quorate.explore.problem import Goal, Options, Problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.search import Limits, Watch, search
+from quorate.explore.spread import spread_of
 from quorate.explore.visited import Visited
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import Interpreter, State
@@ -31,15 +33,18 @@ def explore(problem: Problem, options: Options, progress: OnProgress = None, sta
         limits, enough=problem.enough, target=problem.target, view=problem.view_of if problem.view else None
     )
     watches = [Watch() if problem.ignores(i) else watch(interpreter, goal) for i, goal in enumerate(problem.goals)]
-    model = _Model(problem.initial, interpreter.expand, interpreter.may_stop)
+    recorder = None if problem.marked is None else BranchRecorder(interpreter, problem.marked)
+    model = _Model(problem.initial, (recorder or interpreter).expand, interpreter.may_stop)
     visited: list[State] = []
     actions = len(interpreter.spec.actions)
-    answer = search(model, actions, watches, limits, progress, visited if options.keep_states else None)
+    answer = search(model, actions, watches, limits, progress, visited if options.inspects_states else None)
     sizes = interpreter.instance.worlds[0].domains.sizes
     answer = replace(
         answer, view=problem.view, up_to_symmetry=all(sizes[sort.name] == 1 for sort in interpreter.spec.sorts)
     )
     is_trial = answer.end is End.STATES and answer.states <= (options.states or inf)
+    if recorder is not None and not is_trial:
+        answer = replace(answer, branches=frozenset(recorder.taken), spread=spread_of(interpreter.spec, visited))
     if options.keep_states is not None and not is_trial:
         options.keep_states(Visited(interpreter, answer, visited.__getitem__))
     return answer

@@ -23,9 +23,11 @@ from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import BuildError, Compilation, Work, build, compiler_notes, kept
 from quorate.native.comparison import StoredStates, compare
+from quorate.native.compiler.lower.functions.branches import branch_findings
 from quorate.native.compiler.program import Program, generate
 from quorate.native.kernels import TooManyItems, compiling, rooms
 from quorate.native.library import Counts, Library, OutOfMemory, Search, SearchEnd, Settings, Stop
+from quorate.native.spread import stored_spread
 from quorate.native.symmetric_runs import unfold
 from quorate.support import machine
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch, cause_of
@@ -198,6 +200,10 @@ def _search(
         if outcome is SearchEnd.CAPACITY:
             return nothing(problem, End(search.stopped)) if search.stopped else None
         answer = answer_of(problem, program, library, search, End(search.stopped) if search.stopped else outcome.end)
+        if problem.marked is not None:
+            taken = frozenset(i for i, number in enumerate(branch_findings(problem)) if search.finding(number))
+            spread = None if options.hash_compact else stored_spread(problem.interpreter.spec, program.layout, search)
+            answer = replace(answer, branches=taken, spread=spread)
         if keep is not None:
             is_kept = True
             weakref.finalize(state, search.close)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import field
 
 from quorate.support.frozen import frozen
+from quorate.verdict.coverage import Coverage
 from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
 from quorate.verdict.proof import ObligationResult, ProofGraph, Validation
 from quorate.verdict.trace import Clause, Place, Trace
@@ -146,6 +147,7 @@ class Verdict:
     view: str = ""
     assumes_view: bool = False
     checks_assertions: bool = False
+    coverage: Coverage | None = None
 
     @property
     def assumption(self) -> str:

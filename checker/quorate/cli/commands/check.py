@@ -45,6 +45,7 @@ if TYPE_CHECKING:
     help="Store hashes instead of states. The report shows how many may be missed.",
 )
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation, to find one for each property.")
+@click.option("--coverage", is_flag=True, help="Show branches never taken, and which variables make the states grow.")
 @steering_options
 @disk_options
 @click.option("--dot", callback=output_file, metavar="FILE", help="Write the state graph for Graphviz.")
@@ -68,7 +69,7 @@ def command(
     the verdict says otherwise. If the plain search takes long, the reduced search and a hunt take turns with it. A
     search that is steered by --from, --via or --waypoints covers only some states.
     """
-    from quorate.checking import check_instance, unsteerable
+    from quorate.checking import check_coverable, check_instance, unsteerable
     from quorate.engines import engine as by_name
     from quorate.engines import with_storage
     from quorate.explore.problem import Options
@@ -79,6 +80,8 @@ def command(
     unsteered = wanted.option or ("--disk" if storage else "--engine bmc" if engine == "bmc" else "")
     if run.route is not None and unsteered:
         raise unsteerable(unsteered)
+    if options["coverage"]:
+        check_coverable(engine, run.route, storage)
     if storage is not None:
         with_storage(by_name(engine), storage)  # one error, and not one for each file
 

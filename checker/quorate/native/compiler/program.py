@@ -16,6 +16,7 @@ from quorate.native.compiler.interchangeable_sorts import Permuted, for_liveness
 from quorate.native.compiler.lower.encoding import WORLD, Encoding, encoding_of
 from quorate.native.compiler.lower.functions import symmetry
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL, action_function
+from quorate.native.compiler.lower.functions.branches import branch_findings, branch_functions
 from quorate.native.compiler.lower.functions.constraints import beyond_functions
 from quorate.native.compiler.lower.functions.initial_states import initial_function
 from quorate.native.compiler.lower.functions.properties import (
@@ -101,7 +102,7 @@ def generate(problem: Problem, room: int, symmetric: bool, *, fairness: bool = F
     macros = {
         "STATE_BYTES": encoding.layout.state_bytes,
         "ACTIONS": max(1, len(spec.actions)),
-        "FINDINGS": FIRST_GOAL + len(problem.goals),
+        "FINDINGS": branch_findings(problem).stop,
         "STILL": touch.still,
         **({"FAIRNESS": 1} if fairness else {}),
         **({"WALKS": 1} if walks else {}),
@@ -140,7 +141,8 @@ def _functions(
     faults = [i for i, action in enumerate(spec.actions) if not action.prevents_deadlock]
     yield _each("expand", steps)
     yield _each("expand_protocol", own)
-    yield _each("expand_faults", [steps[i] for i in faults])
+    yield from (branches := list(branch_functions(encoding, problem, touch)))
+    yield _each("expand_faults", [*(steps[i] for i in faults), *branches])
     if nodes is not None:
         calls = (c.When(c.operation("==", ACTION, i), (_call(step, STATE_BEFORE),)) for i, step in enumerate(steps))
         yield c.Function("expand_action", "void", (THE_WORKER, ACTION, STATE_BEFORE), tuple(calls))

@@ -6,6 +6,7 @@
 #define _GNU_SOURCE
 #include "search.h"
 
+#include "spread.h"
 #include "store.h"
 #include "trace.h"
 

@@ -48,7 +48,7 @@ def action_function(
     counters = frozenset(v.name for v in encoding.analysis.spec.variables if v.kind == "limit")
     gates = None if nodes is None else Gates(nodes, action, counters)
     if found and fairness and action.fairness is not None:
-        steps = _Steps(ExpressionLowering(encoding, escape, state), number, touch, gates)
+        steps = ActionSteps(ExpressionLowering(encoding, escape, state), number, touch, gates)
         spec = encoding.analysis.spec
         leader = fair_leaders(spec)[number]
         if leader != number and parameter_shapes(encoding, action) != parameter_shapes(encoding, spec.actions[leader]):
@@ -57,7 +57,7 @@ def action_function(
     elif found:
         parameters, found = without_defined(action.parameters, found, encoding.analysis)
         empty = _may_be_empty(encoding, parameters)
-        body = _Steps(ExpressionLowering(encoding, escape, state), number, touch, gates).function_body(
+        body = ActionSteps(ExpressionLowering(encoding, escape, state), number, touch, gates).function_body(
             parameters, empty, fork(found)
         )
         body = (_group(number, 0), *body) if fairness else body
@@ -70,11 +70,8 @@ def leaving_function(encoding: Encoding, number: int, action: ir.ActionDecl, tou
     """The function that passes each step of an action of `constraints.beyond` to the function `check`."""
     state = c.Name("s", c.STATE)
     escape = Escape(_left("undefined", FAULT, number), lambda bound: (c.Leave(),))
-    body: c.Body = ()
-    if found := cp.paths(encoding.analysis.spec, action):
-        parameters, found = without_defined(action.parameters, found, encoding.analysis)
-        steps = _Steps(ExpressionLowering(encoding, escape, state), number, touch, check=check)
-        body = steps.function_body(parameters, _may_be_empty(encoding, parameters), fork(found))
+    steps = ActionSteps(ExpressionLowering(encoding, escape, state), number, touch, check=check)
+    body = steps.of(encoding.analysis.spec, action)
     return c.Function(c.identifier("leave", number, action.qualified), "void", (THE_WORKER, state), body)
 
 
@@ -119,7 +116,7 @@ def parameter_shapes(encoding: Encoding, action: ir.ActionDecl) -> list[Shape]:
 
 
 @frozen
-class _Steps:
+class ActionSteps:
     """The steps of one action. They go to the kernel, or else to the function `check`."""
 
     lower: ExpressionLowering
@@ -128,6 +125,13 @@ class _Steps:
     gates: Gates | None = None
     check: str | None = None
     postponed: cp.Guard | None = None
+
+    def of(self, spec: ir.Spec, action: ir.ActionDecl) -> c.Body:
+        """The statements that take all steps of an action of this spec."""
+        if not (found := cp.paths(spec, action)):
+            return ()
+        parameters, found = without_defined(action.parameters, found, self.lower.encoding.analysis)
+        return self.function_body(parameters, _may_be_empty(self.lower.encoding, parameters), fork(found))
 
     def function_body(self, parameters: Sequence[ir.Binder], empty: Sequence[bool], tree: Fork) -> c.Body:
         analysis, last = self.lower.encoding.analysis, None
@@ -225,6 +229,16 @@ class _Steps:
         if not path.updates and not path.limits and self.check is None:
             return (*offer, still)
         layout, state, after = self.lower.encoding.layout, self.lower.state, c.Name("n", c.STATE)
+        computed = self.next_state(path, after)
+        if self.check is not None:
+            return (*computed, c.Do(c.operation(self.check, THE_WORKER, state, self.number, after)))
+        emit = c.Do(c.operation("emit", THE_WORKER, self.number, self.touched(path), after))
+        changed = _differ(state, after, layout.words_of(path.writes))
+        return (*offer, *computed, c.When(changed, (emit,), (still,)))
+
+    def next_state(self, path: cp.Path, after: c.Name) -> c.Body:
+        """Statements that compute the state after the step, and leave if it fails or passes a bound."""
+        layout = self.lower.encoding.layout
         updates = [
             statement
             for update in path.updates
@@ -232,12 +246,7 @@ class _Steps:
         ]
         then = replace(self.lower, state=after)
         limits = [then.cut_unless(then.condition(limit.condition), limit.bound) for limit in path.limits]
-        if self.check is not None:
-            checked = c.Do(c.operation(self.check, THE_WORKER, state, self.number, after))
-            return (c.Next(after, state), *updates, *limits, checked)
-        emit = c.Do(c.operation("emit", THE_WORKER, self.number, self.touched(path), after))
-        changed = _differ(state, after, layout.words_of(path.writes))
-        return (*offer, c.Next(after, state), *updates, *limits, c.When(changed, (emit,), (still,)))
+        return (c.Next(after, self.lower.state), *updates, *limits)
 
     def touched(self, path: cp.Path) -> c.Term:
         """The properties that the step can affect, with the node that takes it (see `affected_properties`)."""

@@ -1,0 +1,192 @@
+"""The branches that the user wrote in steps, and a copy of the spec in which each step records those that it takes.
+
+The copy has one more variable for each branch, its flag. An engine takes the steps of the copy beside the real ones,
+reads the flags after each step that completes, and forgets the new state. So the copy cannot change a result.
+
+Copies of a text, as in a crash within a step, have the same position, and so they are one branch.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from typing import Literal, assert_never
+
+from quorate.language import ir
+from quorate.language import types as t
+from quorate.language.analysis import Analysis
+from quorate.language.ir import build
+from quorate.language.preconditions import Preconditions
+from quorate.language.traverse import binders, everything, free, freshened, reached, subterms, unused_uids
+from quorate.source import Span
+from quorate.support.frozen import frozen
+
+_IF = re.compile(r"[( ]*if\b")
+
+
+@frozen
+class WrittenBranch:
+    """A branch of an `if` statement or expression, which begins at `span`.
+
+    For an `else`, `condition` is the last one before it. `no else` is the way past a statement without one.
+    """
+
+    kind: Literal["if", "elif", "then", "else", "no else"]
+    condition: Span
+    span: Span
+
+
+@frozen
+class Marked:
+    """A spec whose last variables are the flags of the `branches`. A step assigns only those that it can reach."""
+
+    spec: ir.Spec
+    branches: tuple[WrittenBranch, ...]
+    inexact: frozenset[WrittenBranch]
+    """The branches that a step may take without setting the flag."""
+
+    def flags(self, action: ir.ActionDecl) -> dict[str, int]:
+        """The flags that an action of this spec can set, each with the number of its branch."""
+        assigned = {part.variable for part in reached(self.spec, action) if isinstance(part, ir.Assign)}
+        return {_flag(i): i for i in range(len(self.branches)) if _flag(i) in assigned}
+
+
+def marked(spec: ir.Spec) -> Marked:
+    """The spec with a flag for each branch in its actions and procedures."""
+    marker, false = _Marker(spec), build.truth(False, spec.span)
+    actions = tuple(map(marker.action, spec.actions))
+    procedures = tuple(replace(each, body=marker.body(each.body)) for each in spec.procedures)
+    flags = (ir.VariableDecl(_flag(i), spec.span, t.Bool(), false, "ghost") for i in marker.numbers.values())
+    spec = replace(spec, variables=(*spec.variables, *flags), actions=actions, procedures=procedures)
+    found = Marked(spec, tuple(marker.numbers), frozenset(marker.inexact))
+
+    def cleared(action: ir.ActionDecl) -> ir.ActionDecl:
+        return replace(action, body=(*(ir.Assign(f, false, action.span) for f in found.flags(action)), *action.body))
+
+    return replace(found, spec=replace(spec, actions=tuple(map(cleared, actions))))
+
+
+def _flag(number: int) -> str:
+    return f"branch {number}"
+
+
+class _Marker:
+    def __init__(self, spec: ir.Spec) -> None:
+        self.numbers: dict[WrittenBranch, int] = {}
+        self.inexact: set[WrittenBranch] = set()
+        self._analysis, self._uids = Analysis(spec), unused_uids(spec)
+
+    def action(self, action: ir.ActionDecl) -> ir.ActionDecl:
+        first = self._marks(binder.domain for binder in action.parameters)
+        return replace(action, body=(*first, *self.body(action.body)), history=self.body(action.history))
+
+    def body(self, body: Iterable[ir.Statement]) -> tuple[ir.Statement, ...]:
+        return tuple(each for statement in body for each in self._statement(statement))
+
+    def _statement(self, statement: ir.Statement) -> tuple[ir.Statement, ...]:
+        match statement:
+            case ir.Within():
+                return (statement,)
+            case ir.Require(value) | ir.Let(_, value):
+                return (statement, *self._marks([value]))
+            case ir.Pick(binder, where):
+                return (statement, *self._marks([binder.domain, where]))
+            case ir.Assign(_, value):
+                return (*self._marks([value]), statement)
+            case ir.Invoke(_, arguments):
+                return (*self._marks(arguments), statement)
+            case ir.Choice():
+                return (self._choice(statement),)
+            case _:
+                assert_never(statement)
+
+    def _choice(self, choice: ir.Choice) -> ir.Choice:
+        tests, true = [test for test, _ in choice.branches], build.truth(True, choice.span)
+        own = [ir.Assign(self._flag_of(each), true, choice.span) for each in _of_statement(choice)]
+        *bodies, otherwise = (
+            (*own[i : i + 1], *self._marks(tests[: i + 1]), *self.body(body))
+            for i, body in enumerate((*(body for _, body in choice.branches), choice.otherwise))
+        )
+        return ir.Choice(tuple(zip(tests, bodies, strict=True)), otherwise, choice.span)
+
+    def _flag_of(self, branch: WrittenBranch) -> str:
+        return _flag(self.numbers.setdefault(branch, len(self.numbers)))
+
+    def _marks(self, values: Iterable[ir.Expr | None]) -> Iterator[ir.Statement]:
+        """Statements that set the flag of each branch that the evaluation of these values takes."""
+        for value in filter(None, values):
+            for branch in dict.fromkeys(each for part in subterms(value) for each in _of_expression(part)):
+                flag, avoidance = self._flag_of(branch), _Avoidance(self._analysis, self._uids, branch, value)
+                conditions = [freshened(each, self._uids) for each in avoidance.conditions(value)]
+                if not avoidance.is_exact:
+                    self.inexact.add(branch)
+                    continue
+                taken = ir.Binder("taken", next(self._uids), t.Bool(), None, value.span)
+                before = ir.Read(flag, type=t.Bool(), span=value.span)
+                yield ir.Let(taken, build.not_(build.all_of(conditions)), value.span)
+                yield ir.Assign(flag, build.any_of([before, build.use(taken)]), value.span)
+
+
+class _Avoidance(Preconditions):
+    """The conditions under which the evaluation of an expression does not take a branch."""
+
+    def __init__(self, analysis: Analysis, uids: Iterator[int], branch: WrittenBranch, whole: ir.Expr) -> None:
+        super().__init__(analysis, uids)
+        self._branch, self.is_exact = branch, True
+        self._skips_keys = any(isinstance(part, t.Entry) for part in everything(whole))  # of a sparse map
+
+    def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
+        if not isinstance(operation, ir.If) or self._branch not in _of_expression(operation):
+            return ()
+        return (build.not_(operation.condition) if self._branch.kind == "then" else operation.condition,)
+
+    def may_fail(self, expr: ir.Expr) -> bool:
+        return any(map(self.needs, subterms(expr)))
+
+    def unhandled(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+        self.is_exact = False
+        return ()
+
+    def conditions(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+        if self._skips_keys and binders(expr) and self.may_fail(expr):
+            return self.unhandled(expr)
+        if isinstance(expr, ir.Call):
+            return tuple(each for argument in expr.arguments for each in self.conditions(argument))
+        return self.needs(expr) or super().conditions(expr)
+
+    def _folded(self, expr: ir.Fold) -> tuple[ir.Expr, ...]:
+        element, accumulator = expr.binders
+        conditions = self._for_each((element,), expr.where, expr.body)
+        if any(accumulator.uid in free(each) for each in conditions):
+            return self.unhandled(expr)
+        return (*self.conditions(expr.initial), *conditions)
+
+
+# --- positions --------------------------------------------------------------------------------------
+
+
+def _of_statement(choice: ir.Choice) -> list[WrittenBranch]:
+    """All branches in order, or none if the statement is generated."""
+    span = choice.span
+    if not _IF.match(span.text):
+        return []
+    tests = [test.span for test, _ in choice.branches]
+    found = [WrittenBranch("elif" if i else "if", test, test) for i, test in enumerate(tests)]
+    for number in range(tests[-1].end_line + 1, span.end_line + 1):
+        if span.source.line(number).partition("#")[0].rstrip() == " " * (span.column - 1) + "else":
+            word = Span(span.source, number, span.column, number, span.column + len("else"))
+            return [*found, WrittenBranch("else", tests[-1], word)]
+    return [*found, WrittenBranch("no else", tests[-1], tests[-1])]
+
+
+def _of_expression(expr: ir.Expr) -> tuple[WrittenBranch, ...]:
+    """Both branches, if the user wrote the expression. A generated one has the position of some other text."""
+    if not isinstance(expr, ir.If):
+        return ()
+    whole, test = expr.span, expr.condition.span
+    opening = replace(whole, end_line=test.line, end_column=test.column)
+    parts = [test, expr.then.span, expr.otherwise.span]
+    if whole in parts or not _IF.fullmatch(opening.text.rstrip("( ")):
+        return ()
+    return WrittenBranch("then", test, test), WrittenBranch("else", test, test)

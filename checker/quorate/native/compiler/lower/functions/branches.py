@@ -1,0 +1,69 @@
+"""C functions that report branches as findings: they take the steps of a marked spec, and forget the new states."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from quorate.explore.problem import Problem
+from quorate.language import control_paths as cp
+from quorate.language import ir
+from quorate.native.compiler import code_tree as c
+from quorate.native.compiler.affected_properties import Touch
+from quorate.native.compiler.lower.context import Escape
+from quorate.native.compiler.lower.encoding import Encoding
+from quorate.native.compiler.lower.expressions import ExpressionLowering
+from quorate.native.compiler.lower.functions.actions import FIRST_GOAL, ActionSteps
+from quorate.native.compiler.lower.functions.properties import STATE_BEFORE
+from quorate.native.compiler.lower.values import THE_WORKER
+from quorate.support.frozen import frozen
+
+
+def branch_findings(problem: Problem) -> range:
+    """The number of the finding for each branch. They come after all others."""
+    first = FIRST_GOAL + len(problem.goals)
+    return range(first, first + (len(problem.marked.branches) if problem.marked else 0))
+
+
+def branch_functions(encoding: Encoding, problem: Problem, touch: Touch) -> Iterator[c.Function]:
+    """A function for each action with branches. It does nothing when all of them are found."""
+    if (marked := problem.marked) is None:
+        return
+    silent = Escape((c.Leave(),), lambda bound: (c.Leave(),))
+    for number, action in enumerate(marked.spec.actions):
+        findings = tuple((flag, branch_findings(problem)[i]) for flag, i in marked.flags(action).items())
+        if findings:
+            steps = _MarkedSteps(ExpressionLowering(encoding, silent, STATE_BEFORE), number, touch, findings=findings)
+            body = (_only_if(_wanted(finding) for _, finding in findings), *steps.of(marked.spec, action))
+            yield c.Function(c.identifier("cover", number, action.qualified), "void", (THE_WORKER, STATE_BEFORE), body)
+
+
+def _wanted(finding: int) -> c.Term:
+    return c.operation("wanted", THE_WORKER, finding)
+
+
+def _only_if(alternatives: Iterator[c.Term]) -> c.When:
+    return c.When(c.negated(c.either(*alternatives)), (c.Leave(),))
+
+
+@frozen
+class _MarkedSteps(ActionSteps):
+    """`findings` has the flags of the action, each with its finding."""
+
+    findings: tuple[tuple[str, int], ...] = ()
+
+    def step(self, path: cp.Path) -> c.Body:
+        findings, state, after = dict(self.findings), self.lower.state, c.Name("n", c.STATE)
+        flags = {
+            findings[each.variable]: each.value
+            for each in path.updates
+            if each.variable in findings and not (isinstance(each.value, ir.Const) and not each.value.value)
+        }
+        if not flags:
+            return ()
+        real = replace(path, updates=tuple(each for each in path.updates if each.variable not in findings))
+        reports = (
+            c.When(self.lower.condition(value), (c.Do(c.operation("found_step", THE_WORKER, i, state, 0, after)),))
+            for i, value in flags.items()
+        )
+        return (_only_if(map(_wanted, flags)), *self.next_state(real, after), *reports)

@@ -1,0 +1,49 @@
+"""`explore.spread` for the packed states of a compiled search, which spread.h counts."""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Iterable
+
+from quorate.explore.spread import parts_of, ranked
+from quorate.language import ir
+from quorate.native.compiler.shapes import bits
+from quorate.native.compiler.state_packing import Field, Layout
+from quorate.native.library import Search
+from quorate.support.budget import Stopwatch
+from quorate.verdict.coverage import Spread, VariableSpread
+
+MOST_SECONDS = 3.0
+_AT_ONCE = 1 << 16  # states
+_NOISE = 0.02  # three standard deviations of an estimate
+
+
+class _Sketch(ctypes.Structure):
+    _fields_ = (("count", ctypes.c_uint64), ("level", ctypes.c_uint64), ("slots", ctypes.c_uint64 * (1 << 16)))
+
+
+def stored_spread(spec: ir.Spec, layout: Layout, search: Search) -> Spread | None:
+    """The spread of as many states of a search that has ended as can be read in `MOST_SECONDS`."""
+    parts = parts_of(spec)
+    groups = [layout.fields, *(tuple(layout.fields[i] for i in part) for part in parts.values())]
+    masks = [_mask(group).to_bytes(8 * layout.state_words, "little") for group in groups]
+    try:
+        sketches = (_Sketch * (1 + 2 * len(parts)))()
+    except MemoryError:
+        return None
+    clock, stored, done = Stopwatch(), search.counts().states, 0
+    while done < stored and (not done or clock.seconds < MOST_SECONDS):
+        first, done = done, min(stored, done + _AT_ONCE)
+        search.spread(range(first, done), masks, ctypes.addressof(sketches))
+
+    def distinct(sketch: _Sketch) -> int:
+        """An estimate that is near the number of all states is that number, so that chance does not decide a rank."""
+        count: int = sketch.count << sketch.level
+        return done if sketch.level and count > done * (1 - _NOISE) else count
+
+    variables = map(VariableSpread, parts, map(distinct, sketches[1::2]), map(distinct, sketches[2::2]))
+    return ranked(done, variables, estimated=any(each.level for each in sketches)) if done else None
+
+
+def _mask(fields: Iterable[Field]) -> int:
+    return sum(((1 << bits(field.shape)) - 1) << field.at for field in fields)

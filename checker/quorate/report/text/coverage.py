@@ -1,0 +1,72 @@
+"""The coverage of a search as text: the branches that no step took, and the variables that make the states grow."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from quorate.report.text.style import Cell, Look, Tone, printable, table, wrap
+from quorate.support.plurals import count
+from quorate.verdict import Census, Verdict
+from quorate.verdict.coverage import BranchCoverage, Coverage, Spread
+
+_MOST_VARIABLES = 8
+_BRANCHES = {
+    "if": "if {}",
+    "elif": "elif {}",
+    "then": "`then` after `{}`",
+    "else": "`else` after `{}`",
+    "no else": "the case that `{}` is false",
+}
+
+
+def coverage_blocks(verdict: Verdict, look: Look, *, full: bool = False) -> Iterator[str]:
+    """The paragraphs about coverage, if it was measured. With `full`, the table has all variables."""
+    if verdict.coverage is not None:
+        yield "\n".join(_branches(verdict.coverage, look))
+        yield "\n".join(_spread(verdict.coverage.spread, verdict.census, look, full))
+
+
+def _lines(text: str, look: Look, tone: Tone = "plain") -> Iterator[str]:
+    return ("  " + look.paint(line, tone) for line in wrap(text, look.width - 2, indent=2))
+
+
+def _branches(coverage: Coverage, look: Look) -> Iterator[str]:
+    taken, missed, unknown = ([b for b in coverage.branches if b.taken is each] for each in (True, False, None))
+    share = f"{len(taken):,} of {len(coverage.branches):,} taken" if coverage.branches else "the steps have no `if`"
+    yield from _lines(f"branches: {share}", look)
+    if missed:
+        yield from _lines("never taken in this instance:" if coverage.complete else "not taken so far:", look, "warn")
+        yield from _listed(missed, look)
+    if unknown:
+        yield from _lines("not measured (in unused ghost state, a sparse map, a fold or a `reach`):", look)
+        yield from _listed(unknown, look)
+
+
+def _listed(branches: Sequence[BranchCoverage], look: Look) -> Iterator[str]:
+    for branch in branches:
+        where = printable(f"{branch.place.file}:{branch.place.line}")
+        what = printable(_BRANCHES[branch.kind].format(branch.condition))
+        if len(where) + len(what) + 6 <= look.width:
+            yield f"    {look.paint(where, 'soft')}  {what}"
+        else:
+            yield f"    {look.paint(where, 'soft')}"
+            yield from (f"      {line}" for line in wrap(what, look.width - 6, indent=2))
+
+
+def _spread(spread: Spread | None, census: Census, look: Look, full: bool) -> Iterator[str]:
+    if spread is None:
+        yield from _lines("variables: not measured; this needs whole states in memory (no `--hash-compact`)", look)
+        return
+    states = ("the first " if spread.states < census.states else "") + count(spread.states, "state")
+    yield from _lines(f"variables in {states}{' (large counts are estimates)' * spread.estimated}:", look)
+    shown = spread.variables if full else spread.variables[:_MOST_VARIABLES]
+    rows: list[list[Cell]] = [[(title, "soft") for title in ("variable", "values", "states without it", "")]]
+    for each in shown:
+        share = f"{round(100 * each.without / spread.states) or '<1'}%"
+        cells = (printable(each.name), f"{each.values:,}", f"{each.without:,}", share)
+        rows.append([(cell, "plain") for cell in cells])
+    yield table(rows, look, indent=4, right=frozenset({1, 2, 3}))
+    if more := len(spread.variables) - len(shown):
+        yield "    " + look.paint(f"and {more:,} more, which `--full` shows", "soft")
+    if census.symmetry:
+        yield from _lines("symmetry reduction distorts these counts; `--no-symmetry` turns it off", look, "soft")
