@@ -41,6 +41,7 @@ from quorate.verdict import (
     value_from_json,
     value_to_json,
 )
+from quorate.verdict.coverage import BranchCoverage, Coverage, Spread, VariableSpread
 from report_examples import disagreement, holding, violated, violated_as_expected
 
 SCHEMA = json.loads((Path(__file__).parents[2] / "docs" / "verdict.schema.json").read_text())
@@ -120,6 +121,11 @@ def everything() -> Verdict:
         view="view x",
         assumes_view=True,
         checks_assertions=True,
+        coverage=Coverage(
+            True,
+            (BranchCoverage("no else", "x > 1", Place("a.spec", 3, 8, "    if x > 1"), None),),
+            Spread(9, (VariableSpread("x", 3, 4),), estimated=True),
+        ),
         validation=Validation(9, 8, 2, ("on M",), 4, 3, 1),
         contributions=(Contribution("hunt", ("P",), census, 5),),
     )  # fmt: skip

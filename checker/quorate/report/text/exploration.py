@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from quorate.bounds import Bound, Constraint, Limit, stored_bound
 from quorate.report.shared_runs import SharedRun, shared_runs
+from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import TIED, Cell, Look, Tone, printable, seconds, sentence, table, wrap, wrap_advice
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
@@ -38,6 +39,7 @@ def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, witness: fro
     counted = verdict.census.actions and verdict.census.states and not verdict.census.reduced
     if counted and (view.full or verdict.assurance is not Assurance.VIOLATED):
         blocks.append(_actions(verdict, look))
+    blocks += coverage_blocks(verdict, look, full=view.full)
     blocks.append("\n".join(_remarks(verdict, look)))
     blocks.append("\n".join(look.paint(line, "soft") for line in _numbers(verdict)))
     return "\n\n".join(block for block in blocks if block)
