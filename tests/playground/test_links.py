@@ -21,7 +21,7 @@ def links(page: str, kind: str) -> list[str]:
     return re.findall(rf'href="there/#{kind}=(.*?)"', with_links(text, "there/", parent))
 
 
-@pytest.mark.parametrize("page", ["docs/tutorial-liveness.md", "docs/language/extending.md"])
+@pytest.mark.parametrize("page", ["docs/tutorial.md", "docs/language/extending.md"])
 def test_additions_and_extensions_come_with_the_earlier_blocks(page: str) -> None:
     shown = [block for block in blocks(ROOT / page) if block.language == "spec" or block.mark.endswith(".spec")]
     assert shown

@@ -30,16 +30,16 @@ _BY_TASK = {
     "Learn": {
         "init": Verb("Start a project, with a small spec and settings.", "tutorial"),
         "examples": Verb("List the example specs, or copy one.", "gallery"),
-        "explain": Verb("Explain an error code, or print a page of the manual.", "readme"),
-        "help": Verb("Print the options of a command.", "readme"),
+        "explain": Verb("Explain an error code, or print a page of the manual.", "commands"),
+        "help": Verb("Print the options of a command.", "commands"),
     },
     "Find and understand bugs": {
-        "hunt": Verb("Search for deep bugs in instances too large to explore.", "hunting"),
-        "explore": Verb("Take steps by hand, and see why others are disabled.", "debugger"),
-        "show": Verb("Print a saved verdict or trace again.", "html-reports"),
+        "hunt": Verb("Search for deep bugs in instances too large to explore.", "finding-bugs"),
+        "explore": Verb("Take steps by hand, and see why others are disabled.", "runs"),
+        "show": Verb("Print a saved verdict or trace again.", "runs"),
     },
     "Complete a proof": {
-        "infer": Verb("Find the lemmas that a proof needs.", "inference"),
+        "infer": Verb("Find the lemmas that a proof needs.", "proofs"),
     },
     "Test an implementation": {
         "conform": Verb("Check whether a recorded run is a behaviour of a spec.", "conformance"),
@@ -47,13 +47,13 @@ _BY_TASK = {
         "generate": Verb("Generate test scenarios for an implementation.", "conformance"),
     },
     "Edit and translate specs": {
-        "lint": Verb("Report errors and warnings in specs, without exploring them.", "language/errors"),
+        "lint": Verb("Report errors and warnings in specs, without exploring them.", "language"),
         "fmt": Verb("Format specs: indentation, spacing and empty lines.", "editors"),
         "lsp": Verb("Run the language server, for editors.", "editors"),
         "export": Verb("Translate a spec to TLA+.", "from-tla"),
     },
     "Replaced, but still accepted": {
-        "simulate": Verb("Use `quorate hunt`.", "hunting"),
+        "simulate": Verb("Use `quorate hunt`.", "finding-bugs"),
         "parse": Verb("Use `quorate lint --outline`.", "language"),
     },
 }

@@ -158,7 +158,7 @@ class _FileSearch:
             return f"repair the protocol, then run: quorate check {shlex.quote(self.path)}"
         if lacks_only_rankings(found):
             return "`quorate prove --suggest` searches for one"
-        return "what to try next: `quorate explain inference`"
+        return "what to try next: `quorate explain proofs`"
 
 
 class _SearchLine(ProgressLine):

@@ -12,6 +12,9 @@ random actions, as in swarm testing (Groce et al., 2012).
 A step is *costly* if it is a fault, counts towards a limit of the instance, or uses up an element of an order outside
 of a handler, such as a new ballot. The *cost* of a run is its number of costly steps, and then its length.
 
+Most walks first repeat a part of another run with other nodes, such as an election. Often only some nodes act, so the
+others fall behind and their messages arrive late. Some rounds search breadth first, to find the shallow bugs too.
+
 Rounds for `liveness` properties take turns with these (`alternation`). Such a round continues from rare states with
 a fair scheduler, and gives all states that it has passed to the compiled search for fair runs (`fair_walker`).
 

@@ -15,7 +15,7 @@ test uses those that it can decide for the whole future, and counts an undefined
   message is ever taken back, so they stay false. The kinds that they read are never dropped.
 
 A state without messages that fail a test therefore has the same steps and findings as the state with them, and so have
-the successors. docs/reduction.md has the rest of the argument.
+the successors. The docstring of the package has the rest of the argument.
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ from quorate.support.frozen import frozen
 
 
 class Reductions(Flag):
-    """The reductions, which work in any combination. docs/reduction.md explains them."""
+    """The reductions, which work in any combination. The docstring of `quorate.reduction` explains them."""
 
     NONE = 0
     EAGER = 1

@@ -1,4 +1,4 @@
-/* The data of a search. docs/reduction.md explains the method.
+/* The data of a search. reduction/__init__.py explains the method.
  *
  * Nearly all values are interned (table.h), so equal values have equal addresses. The fields after the comment `key`
  * identify a value. Its atomic fields are caches: if two threads fill one at once, both write equal values.
