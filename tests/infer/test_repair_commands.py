@@ -132,7 +132,7 @@ def test_a_missing_ranking_is_not_blamed_on_lemmas(shell: Shell) -> None:
         "spec Once\nstate x: Bool = false\naction set\n    fair\n    x := true\nliveness Set_\n    eventually x\n"
     )
     assert shell("infer") == 4
-    assert "a liveness property needs a ranking" in shell.out and "--suggest" in shell.err
+    assert "a liveness property needs a ranking" in shell.out and "suggestion for `proof Set_`" in shell.out
 
 
 def test_a_search_without_time_is_inconclusive(shell: Shell) -> None:

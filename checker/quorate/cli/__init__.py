@@ -45,7 +45,12 @@ def run(arguments: Sequence[str]) -> int:
     except (Exception, Stopped) as error:
         if debug and not errors.is_expected(error):
             raise
-        return errors.explain(error, arguments)
+        failure, diagnostics = errors.explain(error, arguments)
+        if failure is Exit.USAGE:  # after other failures, there may be no memory for an import
+            from quorate.cli.next_command import recommend_after_errors
+
+            recommend_after_errors(diagnostics, arguments)
+        return failure
 
 
 def _open_missing_streams() -> None:

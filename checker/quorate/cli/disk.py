@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import functools
 import shlex
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
+from quorate.cli import command_line
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import duration, memory
@@ -73,18 +74,9 @@ def advise(console: Console, verdict: Verdict, storage: Storage) -> None:
     if verdict.cut == "memory" and census is not None and census.states and not census.frontier:
         say("Liveness properties are checked in memory, also with `--disk`. Use more memory or a smaller instance.")
         return
-    given: Sequence[str] = click.get_current_context().obj
     limit, need = _SHORTAGES.get(verdict.cut, ("", ""))
-    words = list(_without(limit, given) if limit else given)
-    if len(words) < len(given):
+    dropped = [limit] if limit else []
+    if command_line.adding(without=dropped) != command_line.given():
         need = f" without the limit of `{limit}`"
-    if not storage.resume:
-        words.insert(words.index("--") if "--" in words else len(words), "--resume")
+    words = command_line.adding(*[] if storage.resume else ["--resume"], without=dropped)
     say(f"To continue{need}: quorate {shlex.join(words)}")
-
-
-def _without(option: str, words: Sequence[str]) -> Iterator[str]:
-    """A command line without an option and its value."""
-    for before, word in zip(["", *words], words, strict=False):
-        if option not in (before, word.partition("=")[0]):
-            yield word

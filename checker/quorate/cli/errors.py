@@ -27,29 +27,29 @@ def is_expected(error: BaseException) -> bool:
     return isinstance(error, SpecError | Stopped | click.ClickException | click.exceptions.Exit | click.Abort)
 
 
-def explain(error: BaseException, arguments: Sequence[str]) -> Exit:
-    """Prints an exception to stderr and returns its exit code."""
-    console = Console()
+def explain(error: BaseException, arguments: Sequence[str]) -> tuple[Exit, Sequence[Diagnostic]]:
+    """Prints an exception to stderr. Returns its exit code, and what it has printed."""
+    code, diagnostics = _meaning(error, arguments)
+    Console().diagnose(diagnostics)
+    return code, diagnostics
+
+
+def _meaning(error: BaseException, arguments: Sequence[str]) -> tuple[Exit, Sequence[Diagnostic]]:
     match error:
         case click.exceptions.Exit():
-            return Exit(error.exit_code)
+            return Exit(error.exit_code), ()
         case click.Abort():
-            return Exit.INTERRUPTED
+            return Exit.INTERRUPTED, ()
         case SpecError():
-            console.diagnose(error.diagnostics)
-            return Exit.USAGE
+            return Exit.USAGE, error.diagnostics
         case click.ClickException():
-            console.diagnose([usage_diagnostic(error)])
-            return Exit.USAGE
+            return Exit.USAGE, [usage_diagnostic(error)]
         case Stopped():
-            console.diagnose([exceeded(error)])
-            return Exit.INCONCLUSIVE
+            return Exit.INCONCLUSIVE, [exceeded(error)]
         case _ if is_shortage(error):
-            console.diagnose([exceeded(Stopped("memory"))])
-            return Exit.INCONCLUSIVE
+            return Exit.INCONCLUSIVE, [exceeded(Stopped("memory"))]
         case _:
-            console.diagnose([_internal(error, arguments)])
-            return Exit.INTERNAL
+            return Exit.INTERNAL, [_internal(error, arguments)]
 
 
 def usage(code: str, message: str, hint: str | None = None) -> SpecError:

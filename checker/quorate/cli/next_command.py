@@ -3,23 +3,27 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
 import click
 
+from quorate.cli import command_line
 from quorate.cli.app import VERBS
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats
 from quorate.report.results import Result
+from quorate.source import Diagnostic
 from quorate.verdict import Outcome, Status, Verdict
 
 _WITHOUT_ADVICE = (Exit.OK, Exit.INTERRUPTED, Exit.INTERNAL)
 
 
-class _Next(NamedTuple):
+class Next(NamedTuple):
+    """A command line after `quorate`, and what it is for."""
+
     purpose: str
     words: Sequence[str]
 
@@ -27,17 +31,27 @@ class _Next(NamedTuple):
         return f"\nTo {self.purpose}: quorate {shlex.join(self.words)}"
 
 
-def recommend(console: Console, formats: Formats, results: Sequence[Result]) -> None:
-    """Prints the command for the first result that determines the exit code, unless a program reads the output."""
+def recommend(
+    console: Console, formats: Formats, results: Sequence[Result], by_file: Mapping[str, Next | None] | None = None
+) -> None:
+    """Prints the command for the first result that determines the exit code, unless a program reads the output.
+
+    The advice in `by_file` takes precedence.
+    """
     results = [each for each in results if each.outcome is not Outcome.SKIPPED]
     code, context = worst(of_outcome(each.outcome) for each in results), click.get_current_context()
     result = next((each for each in results if of_outcome(each.outcome) is code), None)
-    if result is None or formats.fill_stdout:
+    if formats.fill_stdout or code is Exit.OK:
+        return
+    if result is None:
+        recommend_manual(console, code)
         return
     can_resume = context.params.get("disk") and result.outcome is Outcome.BUDGET  # it has its own advice
     if result.verdict is not None and _lacks_coverage(result.verdict, context):
         console.note("  `--coverage` shows which variables make the states grow")
-    if code not in _WITHOUT_ADVICE and not can_resume:
+    if by_file and (advice := by_file.get(result.file)):
+        console.note(str(advice))
+    elif code not in _WITHOUT_ADVICE and not can_resume:
         console.note(str(_after(result, context) or _manual(context)))
 
 
@@ -55,19 +69,39 @@ def recommend_manual(console: Console, code: Exit) -> None:
         console.note(str(_manual(click.get_current_context())))
 
 
-def _manual(context: click.Context) -> _Next:
-    return _Next("understand this result", ["explain", VERBS[str(context.info_name)].page])
+def recommend_page(console: Console, errors: Sequence[Diagnostic]) -> None:
+    """Prints the command that explains the first error, if there is one."""
+    if errors:
+        console.note(str(_page(errors[0])))
 
 
-def _after(result: Result, context: click.Context) -> _Next | None:
+def recommend_after_errors(errors: Sequence[Diagnostic], arguments: Sequence[str]) -> None:
+    """Like `recommend_page`, for errors that have ended a command, unless the last hint already says what to type."""
+    if errors and not any(words in (errors[-1].hint or "") for words in ("`quorate ", "did you mean")):
+        recommend_page(Console(quiet=not {"-q", "--quiet"}.isdisjoint(arguments)), errors)
+
+
+def _page(error: Diagnostic) -> Next:
+    return Next("understand the error", ["explain", error.code])
+
+
+def _manual(context: click.Context) -> Next:
+    return Next("understand this result", ["explain", VERBS[str(context.info_name)].page])
+
+
+def _after(result: Result, context: click.Context) -> Next | None:
     from quorate.interpret.instance import DEFAULT_NAME
     from quorate.report.text.verdicts import is_proof
 
     verdict = result.verdict
     if result.outcome is Outcome.INVALID and result.diagnostics:
-        return _Next("understand the error", ["explain", result.diagnostics[0].code])
+        return _page(result.diagnostics[0])
     if result.outcome is Outcome.NOTHING:
-        return _Next("add a property", ["explain", "language/properties"])
+        return Next("add a property", ["explain", "language/properties"])
+    if result.outcome is Outcome.BUDGET and (verdict is None or is_proof(verdict)):
+        words = command_line.adding(without=("--time-limit", "--memory"))
+        if words != command_line.given():
+            return Next("try with the default limits", words)
     if verdict is None or result.outcome is Outcome.WEAK or not Path(result.file).is_file():
         return None
     if is_proof(verdict):
@@ -75,31 +109,32 @@ def _after(result: Result, context: click.Context) -> _Next | None:
     sizes = [word for pair in context.params.get("overrides", {}).items() for word in ("--set", "=".join(pair))]
     instance = [result.file, *(["-i", verdict.instance] if verdict.instance != DEFAULT_NAME else []), *sizes]
     if result.outcome is Outcome.VIOLATED:
-        return _as_page(verdict, context) or _Next("take steps by hand", ["explore", *instance])
+        return _as_page(verdict, context) or Next("take steps by hand", ["explore", *instance])
     if verdict.cut and verdict.engine == "hunt":
-        return _Next("try a proof for every size", ["prove", result.file])
+        return Next("try a proof for every size", ["prove", result.file])
     if verdict.cut:
-        return _Next("look for deeper violations", ["hunt", *instance])
+        return Next("look for deeper violations", ["hunt", *instance])
     if verdict.steered or verdict.depth_bound is not None or verdict.seed is not None:
-        return _Next("explore all states", ["check", *instance])
+        return Next("explore all states", ["check", *instance])
     return None
 
 
-def _after_proof(verdict: Verdict, file: str, context: click.Context) -> _Next | None:
+def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | None:
     if any(p.kind != "lemma" for p in verdict.violations):
         return _as_page(verdict, context)
+    if context.info_name == "infer" or context.params.get("repair"):
+        return None
     if {p.kind for p in verdict.properties if p.status is not Status.HOLDS} == {"liveness"}:
-        return None if context.params.get("suggest") else _Next("look for a ranking", ["prove", file, "--suggest"])
+        return None if context.params.get("suggest") else Next("look for a ranking", ["infer", file])
     if any(o.failure or o.diagnosis for o in verdict.obligations):
-        return _Next("find the missing lemmas", ["infer", file])
+        return Next("find the missing lemmas", ["infer", file])
     return None
 
 
-def _as_page(verdict: Verdict, context: click.Context) -> _Next | None:
+def _as_page(verdict: Verdict, context: click.Context) -> Next | None:
     """The same command with `--html`, if there is a run that it can find again."""
-    given, words = context.params, list(context.obj)
+    given = context.params
     if given.get("html") or given.get("disk") or not any(p.trace for p in verdict.failures):
         return None
     seed = ["--seed", str(verdict.seed)] if verdict.seed is not None and given.get("seed", 0) is None else []
-    end = words.index("--") if "--" in words else len(words)
-    return _Next("step through the run", [*words[:end], *seed, "--html", "run.html", *words[end:]])
+    return Next("step through the run", command_line.adding(*seed, "--html", "run.html"))

@@ -15,12 +15,13 @@ from quorate.ci.job_results import denied, is_failure, not_run, result_of, skipp
 from quorate.ci.jobs import Job
 from quorate.ci.plan import JobPlan, find_specs, in_order, plan
 from quorate.ci.settings import ProjectSettings
+from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import now, report_of
 from quorate.report.formats.cache import VerdictCache, distrusted
 from quorate.report.results import Report, Result
-from quorate.source import Diagnostic
+from quorate.source import Diagnostic, did_you_mean
 from quorate.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
@@ -35,16 +36,21 @@ class ProjectRun:
         self.cache = VerdictCache.default() if cache else VerdictCache(None)
         console.diagnose(distrusted() if cache else ())
 
-    def report(self, paths: Sequence[str], revision: str | None) -> Report:
-        """The results for the specs at these paths, or of the project, that differ from a revision."""
+    def report(self, paths: Sequence[str], revision: str | None, names: Sequence[str] = ()) -> Report:
+        """The results for the specs at these paths, or of the project, that differ from a revision.
+
+        With `names`, jobs of other names are skipped.
+        """
         started, settings = now(), self.settings
-        results, warnings = self._run(find_specs(settings, paths), _changed(settings, revision), whole=not paths)
+        results, warnings = self._run(
+            find_specs(settings, paths), _changed(settings, revision), names, whole=not (paths or names)
+        )
         if not results and revision is not None:
             self.console.note(f"no spec differs from {revision}")
         return _finished(settings, report_of(results, warnings, started=started), nothing_is_fine=revision is not None)
 
     def _run(
-        self, files: Iterable[str], changed: frozenset[Path] | None, *, whole: bool
+        self, files: Iterable[str], changed: frozenset[Path] | None, names: Sequence[str], *, whole: bool
     ) -> tuple[list[Result], list[Diagnostic]]:
         """The results in order of files and instances, and all warnings. `whole`: these are all files of the
         project.
@@ -53,6 +59,11 @@ class ProjectRun:
         self.console.diagnose([*(d for r in planned.refused for d in r.diagnostics), *planned.warnings])
         found = {job: skipped(job) for job in planned.jobs if job.skipped}
         found |= self._cached(planned)
+        if names:
+            if changed is None and not planned.refused:  # otherwise a name may be in a spec that has no jobs
+                _check_names(names, planned.jobs)
+            others = (job for job in planned.jobs if job.name not in names)
+            found |= {job: replace(skipped(job), message="not selected by `--instance`") for job in others}
         rest = [job for job in planned.jobs if job not in found]
         failed = bool(planned.refused) or any(map(is_failure, found.values()))
         found |= self._done(rest, stopped=self.fail_fast and failed)
@@ -101,6 +112,15 @@ class ProjectRun:
                 self.console.diagnose(result.diagnostics)
                 board.done(event.job, result)
                 yield event.job, result
+
+
+def _check_names(names: Iterable[str], jobs: Iterable[Job]) -> None:
+    """Raises SpecError (Q0501) for a name that no job has."""
+    known = {job.name for job in jobs}
+    for name in names:
+        if name not in known:
+            hint = did_you_mean(name, known) or "`quorate lint --outline` lists the instances"
+            raise usage("Q0501", f"`--instance`: no spec has an instance or proof `{name}`", hint)
 
 
 @contextmanager

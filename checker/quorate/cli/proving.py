@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -12,6 +13,7 @@ from quorate.cli.load_specs import LoadedSpecs
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_text
 from quorate.cli.output.progress import ProofProgressLine
+from quorate.cli.proof_limits import ProofLimits
 from quorate.language.load import Loaded
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, interrupted, of_verdict, unknown
@@ -76,6 +78,8 @@ class ProofRequest:
     full: bool
     printed: bool
     time_limit: float | None
+    memory: int | None
+    overrides: dict[str, str]
 
 
 def _prove(loaded: Loaded, request: ProofRequest, console: Console) -> Verdict:
@@ -93,21 +97,24 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
     from quorate.prove.solver.budget import patience, steps
 
     options = proof_options(**request.solver, total=Budget(request.time_limit))
+    limits = ProofLimits(replace(options.total, memory=request.memory))
     options.profile.add("start and front end", time.process_time())
     # `timeout` is the time for each obligation. The time to generate obligations and check premises is not limited.
     hanging = _PREPARING + patience(steps(options.timeout))
     with (
         ProofProgressLine(console, f"{loaded.spec.name} obligations") as line,
-        ResourceGuard(hanging, tick=options.total.check_time) as limits,
+        ResourceGuard(hanging, tick=limits.tick) as guard,
     ):
 
         def progress(now: ProofProgress) -> None:
-            limits.renew()
+            guard.renew()
+            limits.check()
             line.note(now.latest)
             line(now.decided, now.obligations)
 
         def hunting(_: object) -> None:
-            limits.renew()
+            guard.renew()
+            limits.check()
             if line.due(elapsed := line.clock.seconds):
                 line.show(f"not all are proved; hunting for a violation, {seconds(elapsed)}", elapsed)
 
@@ -123,11 +130,15 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Ver
 
                 verdict = with_suggestions(loaded.spec, verdict, options, progress)
         else:
-            from quorate.interpret.instance import find_instance
+            from quorate.interpret.instance import selected_instances
             from quorate.prove.instance.induction import prove_instance
 
-            decl = find_instance(spec := growing(loaded.spec), request.instance)
+            [decl] = selected_instances(spec := growing(loaded.spec), [request.instance], request.overrides)
             verdict = prove_instance(spec, decl, request.k, options.timeout, progress)
+            if changes := ", ".join(f"{name} = {value}" for name, value in request.overrides.items()):
+                verdict = replace(verdict, notes=(f"this is the instance {decl.name} with {changes}", *verdict.notes))
+    if verdict.outcome is Outcome.PASSED:
+        limits.check()  # a search that tests the proof may have caught the stop
     if request.solver["profile"] and request.printed:
         console.out(options.profile.table() + "\n")
     return verdict

@@ -4,16 +4,18 @@ from __future__ import annotations
 
 import json
 import os
-import shlex
 from typing import TYPE_CHECKING, Any
 
+from quorate.cli import command_line
 from quorate.cli.errors import exceeded
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.load_specs import LoadedSpecs
+from quorate.cli.next_command import Next, recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import Formats, report_of
 from quorate.cli.output.spec_files import edit_in_place, require_editable
+from quorate.cli.proof_limits import ProofLimits
 from quorate.cli.proving import proof_options
 from quorate.language.load import Loaded
 from quorate.report.formats.json import decode, document, encode
@@ -23,7 +25,7 @@ from quorate.report.text.repair import answer, lacks_only_rankings, report
 from quorate.report.text.style import seconds, sentence
 from quorate.report.text.trace import View
 from quorate.source import SpecError, digests
-from quorate.support.budget import Stopped
+from quorate.support.budget import Budget, Stopped
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, program_digest
 from quorate.support.frozen import frozen
@@ -52,6 +54,7 @@ class RepairRequest:
 
     solver: dict[str, Any]
     total: float | None
+    memory: int | None
     write: bool
     resume: bool
     full: bool
@@ -61,7 +64,7 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
     """Searches in each file until an interrupt, and writes the reports."""
     for path, _ in found.loaded if request.write else ():
         require_editable(path)
-    results, repairs = list[Result](), list[object]()
+    results, repairs, advice = list[Result](), list[object](), dict[str, Next | None]()
     for path, loaded in found.loaded:
         search = _FileSearch(path, loaded, request, console)
         try:
@@ -79,6 +82,7 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
             console.note(f"{results[-1].title}: {results[-1].message}")
             break
         results.append(search.finish(repair, printed=not formats.fill_stdout))
+        advice[path] = None if results[-1].verdict is None else search.advice(repair)
         repairs.append(
             repair_to_json(repair, path, repair.repaired is not None and results[-1].verdict is repair.repaired)
         )
@@ -87,6 +91,7 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
     code = worst(of_outcome(result.outcome) for result in results)
     whole = report_of(results, found.warnings, code)
     formats.write(console, whole, {**document(whole), "repairs": repairs})
+    recommend(console, formats, results, advice)
     return code
 
 
@@ -119,8 +124,8 @@ class _FileSearch:
         if self.request.resume and stored is None:
             self.console.note(f"{self.path} has no unfinished search, so a new one starts", "soft")
         spec, total = self.loaded.spec, self.request.total or _TOTAL
-        options = proof_options(**{"smt2": None, "suggest": False, "profile": False, **self.request.solver})
-        with _SearchLine(self.console, spec.name) as line, ResourceGuard(total, tick=line.refresh):
+        options = proof_options(**{"smt2": None, "suggest": True, "profile": False, **self.request.solver})
+        with _SearchLine(self.console, spec.name, self.request.memory) as line, ResourceGuard(total, tick=line.refresh):
             candidates = (stored or b"").decode().splitlines()
             return find_lemmas(spec, options, total, candidates, line, hunt=self.request.solver["hunt"])
 
@@ -141,39 +146,40 @@ class _FileSearch:
         if refusal is not None:
             console.diagnose(refusal.diagnostics)
             return invalid(refusal.diagnostics, self.path)
-        if not written and (advice := self._advice(found)):
-            console.note(f"  {advice}", "soft")
         return of_verdict(found.repaired if written and found.repaired else found.verdict, self.path)
 
-    def _advice(self, found: ProofRepair) -> str:
+    def advice(self, found: ProofRepair) -> Next | None:
+        """The next command, if the file is not proved afterwards."""
+        if found.repaired is not None and self.request.write:
+            return Next("search for what is still missing", ["infer", self.path])
         if found.repaired is not None:
-            return f"{self.path} is unchanged: add `--write` to put this into the file"
-        if found.verdict.cut and found.candidates and self.store.place is not None:
-            return "add `--resume` to go on from these candidates"
-        if found.verdict.cut == "time":
-            return "`--time-limit` sets the time limit"
-        if found.proved or found.verdict.cut:
-            return ""
-        if len(found.false_lemmas) < len(found.verdict.violations):
-            return f"repair the protocol, then run: quorate check {shlex.quote(self.path)}"
-        if lacks_only_rankings(found):
-            return "`quorate prove --suggest` searches for one"
-        return "what to try next: `quorate explain proofs`"
+            return Next("put this into the file, which is unchanged", command_line.adding("--write"))
+        if found.verdict.cut in ("time", "interrupted") and found.candidates and self.store.place is not None:
+            return Next(
+                "go on from these candidates", command_line.adding(*[] if self.request.resume else ["--resume"])
+            )
+        if lacks_only_rankings(found) and not found.verdict.cut:
+            if not self.request.solver.get("suggest", True):
+                return Next("look for a ranking", ["infer", self.path])
+            return Next("add a ranking", ["explain", "proofs"])
+        return None
 
 
 class _SearchLine(ProgressLine):
     """The progress callback of a search for lemmas."""
 
-    def __init__(self, console: Console, label: str) -> None:
+    def __init__(self, console: Console, label: str, memory: int | None) -> None:
         super().__init__(console, label)
-        self.text = "starting"
+        self.text, self.limits = "starting", ProofLimits(Budget(memory=memory))
 
     def __call__(self, now: RepairProgress) -> None:
+        self.limits.check()
         counts = [count(now.counterexamples, "counterexample"), count(now.lemmas, "candidate")]
         self.text = ", ".join([_STAGES[now.stage], *(counts if now.counterexamples else [])])
         self.text += f", at {now.subject}" if now.subject else ""
 
     def refresh(self) -> None:
+        self.limits.tick()
         elapsed = self.clock.seconds
         if self.due(elapsed):
             self.show(f"{seconds(elapsed)}, {self.text}", elapsed)

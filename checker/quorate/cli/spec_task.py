@@ -10,6 +10,7 @@ import click
 
 from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import read
+from quorate.cli.next_command import recommend_page
 from quorate.cli.options import max_states_option, set_option, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.language.ir import Spec
@@ -29,6 +30,7 @@ class SpecTask:
         with ResourceGuard(self.timeout):
             found = read([self.path])
         console.diagnose([*found.errors, *found.warnings])
+        recommend_page(console, found.errors)
         return None if found.errors else found.loaded[0][1].spec
 
 

@@ -16,11 +16,20 @@ if TYPE_CHECKING:
     from quorate.cli.exploration import Exploration
 
 
+run_option = click.option("--run", "about", metavar="NAME", help="With --from, take the run for this property.")
+
+
+def check_run_option(saved: str | None, about: str | None) -> None:
+    """Raises SpecError (Q0713) for `--run` without `--from`."""
+    if about is not None and saved is None:
+        raise usage("Q0713", "`--run` needs `--from`", "add `--from FILE.json`, the file with the run")
+
+
 def steering_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
     """Adds the options that steer a search. They become the `route` of the argument `run`."""
 
     @click.option("--from", "saved", type=click.Path(), metavar="FILE.json", help="Start at the end of a saved run.")
-    @click.option("--run", "about", metavar="NAME", help="With --from, take the run for this property.")
+    @run_option
     @click.option("--via", multiple=True, metavar="EXPR", help="Pass through a state where EXPR is true; repeatable.")
     @click.option("--waypoints", type=click.Path(), metavar="FILE", help="Like --via, with one EXPR on each line.")
     @functools.wraps(body)
@@ -32,8 +41,7 @@ def steering_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
         waypoints: str | None,
         **given: Any,
     ) -> Exit:
-        if about is not None and saved is None:
-            raise usage("Q0713", "`--run` needs `--from`", "add `--from FILE.json`, the file with the run")
+        check_run_option(saved, about)
         if saved is not None or via or waypoints is not None:
             from quorate.steering.route import Route
             from quorate.steering.saved_runs import read_run

@@ -247,7 +247,7 @@ def _ranking_notes(spec: ir.Spec, found: Verdict, options: ProofOptions, refused
 
             if fault := ranking_fault(spec, p, options.explore):
                 yield f"{p.name}: {fault}"
-            if line := suggested_ranking(spec, p, 3 * options.budget.suggest):
+            if line := suggested_ranking(spec, p, options.total.turn(3 * options.budget.suggest).seconds or 0.0):
                 yield f"suggestion for `proof {p.name}`, tested on states of an instance but not proved: `{line}`"
             elif options.budget.suggest:
                 yield f"{p.name}: no better ranking was found"

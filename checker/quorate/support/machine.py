@@ -9,6 +9,7 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from typing import Literal
 
 PROCESS = Path("/proc/self")
 
@@ -29,11 +30,16 @@ def memory() -> int:
 
 def memory_used() -> int:
     """The memory that the process uses, in bytes, or its peak if the system does not provide the current value."""
+    return resident_memory("self") or _peak_memory()
+
+
+def resident_memory(process: int | Literal["self"]) -> int:
+    """The bytes that a process uses now; 0 if it has ended, or if the system does not say."""
     try:
-        with open("/proc/self/statm", encoding="ascii") as file:
+        with open(f"/proc/{process}/statm", encoding="ascii") as file:
             return int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE")
     except (OSError, ValueError, IndexError):
-        return _peak_memory()
+        return 0
 
 
 def _peak_memory() -> int:

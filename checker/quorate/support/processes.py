@@ -15,6 +15,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from typing import TypeAlias
+from weakref import ref
 
 Process: TypeAlias = "subprocess.Popen[str]"
 
@@ -27,6 +28,8 @@ _HOME = Path(__file__).resolve().parents[2]
 """The directory from which this package is imported."""
 
 _INSTALLED = ("site-packages", "dist-packages")
+
+_started: set[ref[Process]] = set()  # unlike a WeakSet, it can be copied while another thread adds to it
 
 _group: int | None = 0
 """The process group of a child: 0 for a new one, or None for that of this process."""
@@ -46,10 +49,17 @@ def start(
     directory: Path | None = None,
 ) -> Process:
     """Start a program in its own process group, which `end` kills. Raises OSError."""
-    return subprocess.Popen(
+    process = subprocess.Popen(
         command, stdin=stdin, stdout=stdout, stderr=stderr, encoding="utf-8", errors="surrogateescape", cwd=directory,
         env={**os.environ, **_variables()}, process_group=_group,
     )  # fmt: skip
+    _started.add(ref(process, _started.discard))
+    return process
+
+
+def running() -> list[int]:
+    """The numbers of the programs that `start` has started, and that are not known to have ended."""
+    return [process.pid for each in _started.copy() if (process := each()) and process.returncode is None]
 
 
 def ends_within(process: Process, seconds: float | None) -> bool:

@@ -19,6 +19,14 @@ from quorate.support.machine import cores
 @click.command("ci", cls=JsonCommand)
 @click.argument("paths", nargs=-1, type=click.Path(), metavar="[PATH]...")
 @click.option(
+    "-i",
+    "--instance",
+    "instances",
+    multiple=True,
+    metavar="NAME",
+    help="Use only instances of this name, or `proof` for the proofs; repeatable.",
+)
+@click.option(
     "--config", type=click.Path(), metavar="FILE", help="Settings file; default: quorate.toml or pyproject.toml."
 )
 @jobs_option()
@@ -41,6 +49,7 @@ from quorate.support.machine import cores
 @console_options
 def command(
     paths: tuple[str, ...],
+    instances: tuple[str, ...],
     config: str | None,
     jobs: int | None,
     fail_fast: bool,
@@ -61,7 +70,8 @@ def command(
     from quorate.cli.project_run import ProjectRun
 
     settings = find_settings(Path.cwd(), None if config is None else Path(config)).with_limits(**limits)
-    report = ProjectRun(settings, cache, console, jobs or cores(), fail_fast).report(paths, changed)
+    report = ProjectRun(settings, cache, console, jobs or cores(), fail_fast).report(paths, changed, instances)
     publish(console, report, formats, os.environ.get("GITHUB_ACTIONS") == "true" if github is None else github)
-    recommend(console, formats, report.results)
+    if report.exit_code:
+        recommend(console, formats, report.results)
     return Exit(report.exit_code)

@@ -13,6 +13,7 @@ import click
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import console_options, max_states_option, set_option
 from quorate.cli.output.console import Console
+from quorate.cli.steering import check_run_option, run_option
 from quorate.source import SpecError, printable
 
 if TYPE_CHECKING:
@@ -26,12 +27,19 @@ if TYPE_CHECKING:
 @click.option(
     "--from", "saved", type=click.Path(), metavar="FILE.json", help="Begin at the end of a counterexample saved there."
 )
+@run_option
 @max_states_option(
     "The number of states after which `until` gives up; default: 10 million, or 100,000 without a C compiler.",
 )
 @console_options
 def command(
-    console: Console, spec: str, instance: str | None, overrides: dict[str, str], saved: str | None, states: int | None
+    console: Console,
+    spec: str,
+    instance: str | None,
+    overrides: dict[str, str],
+    saved: str | None,
+    about: str | None,
+    states: int | None,
 ) -> Exit:
     """Take steps of an instance by hand, and see why other steps are disabled.
 
@@ -41,7 +49,8 @@ def command(
     from quorate.cli.explore_commands import Commands, Setup
     from quorate.steering.saved_runs import read_run
 
-    run = None if saved is None else read_run(saved, None, [instance] if instance else [])
+    check_run_option(saved, about)
+    run = None if saved is None else read_run(saved, about, [instance] if instance else [])
     commands = Commands(console, Setup(spec, instance, overrides, states, run))
     if not sys.stdin.isatty():
         return _script(commands)

@@ -8,6 +8,7 @@ import click
 
 from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import read
+from quorate.cli.next_command import recommend_page
 from quorate.cli.options import SET_IN_ALL, console_options, instance_option, set_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import make_directory, save_text
@@ -32,6 +33,7 @@ def command(spec: str, out: str, instances: tuple[str, ...], overrides: dict[str
 
     found = read([spec])
     console.diagnose([*found.errors, *found.warnings])
+    recommend_page(console, found.errors)
     if found.errors:
         return Exit.USAGE
     loaded = found.loaded[0][1].spec

@@ -6,7 +6,9 @@ from typing import TYPE_CHECKING
 
 import click
 
+from quorate.cli import command_line
 from quorate.cli.exit_codes import Exit
+from quorate.cli.next_command import Next
 from quorate.cli.options import console_options, instance_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
@@ -46,6 +48,10 @@ def command(task: SpecTask, instances: tuple[str, ...], out: str | None, console
         scenarios = generate_all(spec, decls, task.states, task.timeout, progress)
     save_document(to_json(scenarios), out or "-", console)
     code = _print_summary(scenarios, console)
+    if code is Exit.INCONCLUSIVE and not scenarios.interrupted:
+        limits = ("--max-states", "--states", "--time-limit", "--timeout")
+        words = command_line.adding("--max-states", str(10 * task.states), without=limits)
+        console.note(str(Next("search further", words)))
     return Exit.INTERRUPTED if scenarios.interrupted else code
 
 

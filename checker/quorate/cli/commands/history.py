@@ -12,8 +12,9 @@ from quorate.cli.exit_codes import Exit, worst
 from quorate.cli.next_command import recommend_manual
 from quorate.cli.options import console_options, memory, time_limit_option
 from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import save_document, save_report
 from quorate.cli.output.progress import ProgressLine
-from quorate.cli.output.report_files import STDOUT, JsonCommand, json_option
+from quorate.cli.output.report_files import STDOUT, JsonCommand, json_option, target
 from quorate.history.check import Workload, check_files
 from quorate.history.models import LEVELS, MODELS, TRANSACTIONAL, levels_of
 from quorate.history.transactions.levels import ISOLATION
@@ -50,6 +51,7 @@ from quorate.verdict import Consistency
 @time_limit_option("Time limit for each check: 90, 5m.")
 @click.option("--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G; default: 80% of all.")
 @json_option
+@click.option("--junit", callback=target, metavar="FILE", help="Write JUnit XML with a test case for each level.")
 @console_options
 def command(
     files: tuple[str, ...],
@@ -62,6 +64,7 @@ def command(
     timeout: float | None,
     memory: int | None,
     json_target: str | None,
+    junit: str | None,
     console: Console,
 ) -> Exit:
     """Check whether the history in each FILE is consistent. The format is JSON, Jepsen's EDN, or Jepsen's text log.
@@ -73,6 +76,8 @@ def command(
 
     if merge and concatenate:
         raise usage("Q1040", "`--merge` and `--concatenate` exclude each other", "remove one of them")
+    if json_target == junit == STDOUT:
+        raise usage("Q0714", "only one format can be written to stdout", "name a file for the other")
     histories = [files] if merge or concatenate else [(file,) for file in files]
     workload, levels = Workload(model, initial, negative_balances), levels or levels_of(model)[:1]
     usable = machine.memory()
@@ -81,17 +86,19 @@ def command(
     with _Progress(console, "history") as progress, machine.allocation_limit(max(most, usable // 10 * 9)):
         checks = (check_files(paths, workload, levels, timeout, merge, progress) for paths in histories)
         answers = list(_within_limits(chain.from_iterable(checks), timeout, most, progress))
-    if json_target != STDOUT:
+    if STDOUT not in (json_target, junit):
         console.out("\n\n".join(report(answer, console.look) for answer in answers))
     if json_target is not None:
-        from quorate.cli.output.output_files import save_document
-
         save_document(to_json(answers), json_target, console)
+    if junit is not None:
+        from quorate.report.formats.junit import junit_of_histories
+
+        save_report(junit_of_histories(answers), junit, console)
     if any(answer.cut == "memory" and answer.answer == "inconclusive" for answer in answers):
         hint = "give the command more memory, or check a shorter history"
         console.diagnose([Diagnostic("Q0722", "out of memory before the result", hint=hint)])
     code = worst(map(_code, answers))
-    if json_target != STDOUT:
+    if STDOUT not in (json_target, junit):
         recommend_manual(console, code)
     return code
 

@@ -10,7 +10,8 @@ import click
 from quorate.cli.exit_codes import Exit
 from quorate.cli.former_names import Renamed
 from quorate.cli.load_specs import read
-from quorate.cli.options import console_options, duration, jobs_option, specs_argument, time_limit_option
+from quorate.cli.next_command import recommend
+from quorate.cli.options import console_options, duration, jobs_option, memory, specs_argument, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
 from quorate.support.resource_limits import ResourceGuard
@@ -38,6 +39,9 @@ solver_options = _together(
         help="Work for each obligation, in seconds of an idle core; default: 20.",
     ),
     click.option("--seed", type=click.IntRange(0), default=0, metavar="N", help="Seed of the solver."),
+    click.option(
+        "--memory", callback=memory, metavar="SIZE", help="Memory limit, such as 2G. On Linux, it includes the solvers."
+    ),
     jobs_option(),
     click.option("--cache/--no-cache", default=True, help="Reuse earlier proofs."),
     click.option("--hunt/--no-hunt", default=True, help="Hunt briefly for a violation if an obligation fails."),
@@ -63,6 +67,7 @@ def command(
     files: tuple[str, ...],
     write: bool,
     total: float | None,
+    memory: int | None,
     resume: bool,
     full: bool,
     formats: Formats,
@@ -72,14 +77,16 @@ def command(
     """Find lemmas with which the properties of each FILE can be proved for all sizes.
 
     Lemmas that are in the file stay, and are used. Each lemma that is printed is proved. The exit code is 0 only if the
-    file itself is proved, so it is 4 without `--write`.
+    file itself is proved, so it is 4 without `--write`. For a liveness property, it also suggests a ranking, which is
+    not proved or written.
     """
     from quorate.cli.repairing import RepairRequest, repair_files
 
-    with ResourceGuard(solver["timeout"]):
+    with ResourceGuard(total or solver["timeout"], memory):
         found = read(files)
     console.diagnose((*found.errors, *found.warnings))
     if found.errors:
         formats.write(console, report_of(found.results, found.warnings, Exit.USAGE))
+        recommend(console, formats, found.results)
         return Exit.USAGE
-    return repair_files(found, RepairRequest(solver, total, write, resume, full), formats, console)
+    return repair_files(found, RepairRequest(solver, total, memory, write, resume, full), formats, console)

@@ -12,7 +12,7 @@ from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.former_names import Renamed
 from quorate.cli.load_specs import read
 from quorate.cli.next_command import recommend
-from quorate.cli.options import console_options, duration, specs_argument, time_limit_option
+from quorate.cli.options import console_options, duration, set_option, specs_argument, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file, report_of
 from quorate.support.resource_limits import ResourceGuard
@@ -41,6 +41,7 @@ from quorate.support.resource_limits import ResourceGuard
     metavar="PATTERN",
     help="Try only the obligations of a property, or of 'PROPERTY by STEP'. * matches any text. Can be repeated.",
 )
+@set_option("With --finite, set a size, constant or limit; repeatable.")
 @click.option("--list", "listing", is_flag=True, help="Print the proof obligations without proving them.")
 @time_limit_option("Time limit for each proof: 90, 5m.", "time_limit", former=())
 @solver_options
@@ -55,11 +56,11 @@ from quorate.support.resource_limits import ResourceGuard
 )
 @click.option("--smt2", metavar="DIR", help="Write each proved obligation as SMT-LIB 2.")
 @click.option("--recheck", is_flag=True, help="Check each proved obligation with cvc5, if it is installed.")
-@click.option("--suggest", is_flag=True, help="Suggest lemmas and rankings for proofs that fail.")
+@click.option("--suggest", is_flag=True, hidden=True)
 @click.option("--repair", is_flag=True, hidden=True)  # with the next three, the former spelling of `quorate infer`
 @click.option("--write", is_flag=True, hidden=True)
 @click.option("--total", callback=duration, hidden=True)
-@click.option("--continue", "resume", is_flag=True, hidden=True)
+@click.option("--resume", "--continue", "resume", is_flag=True, hidden=True)
 @click.option("--profile", is_flag=True, help="Prove again, and print the CPU time of each phase.")
 @click.option("--full", is_flag=True, help="Show all counterexamples to induction, with complete states.")
 @format_options
@@ -74,6 +75,8 @@ def command(
     write: bool,
     total: float | None,
     time_limit: float | None,
+    memory: int | None,
+    overrides: dict[str, str],
     resume: bool,
     full: bool,
     formats: Formats,
@@ -88,7 +91,7 @@ def command(
     from quorate.cli.proving import ProofRequest, draw_graphs, list_obligations, proof_results
 
     _check_repair_options(repair)
-    with ResourceGuard(solver["timeout"]):
+    with ResourceGuard(time_limit or solver["timeout"], memory):
         found = read(files)
     console.diagnose((*found.errors, *found.warnings))
     if found.errors:
@@ -98,7 +101,13 @@ def command(
     if repair:
         from quorate.cli.repairing import RepairRequest, repair_files
 
-        return repair_files(found, RepairRequest(solver, total or time_limit, write, resume, full), formats, console)
+        return repair_files(
+            found, RepairRequest(solver, total or time_limit, memory, write, resume, full), formats, console
+        )
+    if overrides and instance is None:
+        raise usage(
+            "Q0713", "`--set` needs `--finite`", "add `--finite INSTANCE`; without it, the proof is for all sizes"
+        )
     if listing:
         for _, loaded in found.loaded:
             list_obligations(loaded, solver["only"], console)
@@ -107,7 +116,7 @@ def command(
         raise usage("Q0713", "`--k` needs `--finite`", "k-induction is available only for a finite instance")
     if solver["only"] and instance is not None:
         raise usage("Q0713", "`--only` cannot be used with `--finite`", "it selects a part of a proof for every size")
-    request = ProofRequest(solver, instance, k, full, not formats.fill_stdout, time_limit)
+    request = ProofRequest(solver, instance, k, full, not formats.fill_stdout, time_limit, memory, overrides)
     results = list(proof_results(found, request, console))
     code = worst(of_outcome(result.outcome) for result in results)
     if dot is not None:
@@ -118,7 +127,7 @@ def command(
 
 
 _OF_REPAIR = ("write", "total", "resume")
-_NOT_WITH_REPAIR = ("instance", "k", "only", "listing", "dot", "smt2", "recheck", "suggest", "profile")
+_NOT_WITH_REPAIR = ("instance", "overrides", "k", "only", "listing", "dot", "smt2", "recheck", "suggest", "profile")
 
 
 def _check_repair_options(repair: bool) -> None:

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import sys
+from dataclasses import replace
+
 import click
 
 from quorate.cli.errors import check_variables
@@ -10,10 +13,11 @@ from quorate.cli.former_names import Renamed
 from quorate.cli.options import console_options, witness_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
+from quorate.report.formats.itf_reader import is_itf, omitted_end
 from quorate.report.formats.json import read_results
 from quorate.report.formats.saved import read_json, saved_results
 from quorate.report.text.trace import View, render_trace
-from quorate.report.text.verdicts import report
+from quorate.report.text.verdicts import report, verdict_line
 from quorate.verdict import Trace, Verdict
 
 
@@ -42,18 +46,26 @@ def command(
     formats: Formats,
     console: Console,
 ) -> Exit:
-    """Print a verdict or trace that `quorate check --json=FILE.json` has saved."""
+    """Print a verdict or trace that `quorate check --json=FILE.json` or `--itf` has saved."""
     data = read_json(file)
     found = saved_results(file, data)
     check_variables((*only, *hide), [v for trace in _traces(found) for v in trace.variables], "no trace has a variable")
     view = View(full, frozenset(only), frozenset(hide))
     if isinstance(found, Trace):
         formats.write_trace(console, found)
-        console.out(render_trace(found, console.look, view))
+        if not formats.fill_stdout:
+            console.out(f"{render_trace(found, console.look, view)}\n\n{omitted_end(data)}".rstrip("\n"))
+        if is_itf(data):
+            console.note("ITF has no types, so sequences are counted from 1; `--json` saves the whole verdict", "soft")
         return Exit.OK
     formats.write(console, report_of(read_results(data)))
     for verdict in () if formats.fill_stdout else found:
-        console.out(report(verdict, console.look, view, frozenset(witness)) + "\n")
+        if console.quiet:
+            console.out(
+                f"{verdict.spec} {verdict.instance}: {verdict_line(verdict, replace(console.look, width=sys.maxsize))}"
+            )
+        else:
+            console.out(report(verdict, console.look, view, frozenset(witness)) + "\n")
     return Exit.OK
 
 

@@ -120,7 +120,8 @@ def prove_instance(
     verdict = _verdict(interpreter, decl, k, tuple(found.values()), violations, accepted)
     verdict = with_validation(verdict, together(tests)) if accepted.complete else verdict
     verdict = with_unchecked_liveness(verdict, interpreter.spec)
-    return replace(verdict, seconds=clock.seconds, cut=cut)
+    reason = f"{cut_text(cut)}: {verdict.reason}" if cut else verdict.reason
+    return replace(verdict, seconds=clock.seconds, cut=cut, reason=reason)
 
 
 def _refuse_messages_in_transit(spec: ir.Spec, decl: ir.InstanceDecl) -> None:

@@ -7,10 +7,13 @@ from __future__ import annotations
 
 import re
 import xml.etree.ElementTree as ET
+from collections.abc import Sequence
 
-from quorate.report.cases import Case, cases, numbers
-from quorate.report.results import Report, Result
+from quorate.report.cases import Case, CaseStatus, cases, numbers
+from quorate.report.results import PLAIN, Report, Result
+from quorate.report.text import history
 from quorate.source import SUFFIXES
+from quorate.verdict import Consistency
 
 _FORBIDDEN = re.compile(r"[^\t\n -\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 """Characters that XML 1.0 forbids, and carriage returns, which XML parsers normalise."""
@@ -18,7 +21,29 @@ _FORBIDDEN = re.compile(r"[^\t\n -\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 
 def junit(report: Report) -> str:
     """The whole file, as text."""
-    suites = [_suite(report, result) for result in report.results]
+    return _document([_suite(report, result) for result in report.results])
+
+
+def junit_of_histories(answers: Sequence[Consistency]) -> str:
+    """A file with a suite for each history, and a test case for each consistency level."""
+    suites = []
+    for file in dict.fromkeys(answer.file for answer in answers):
+        timed = [(_level_case(answer), answer.seconds) for answer in answers if answer.file == file]
+        suite = ET.Element("testsuite", {"name": file, "file": file})
+        suite.extend([_element(case, file, seconds) for case, seconds in timed])
+        suites.append(_counted(suite, [case for case, _ in timed], sum(seconds for _, seconds in timed)))
+    return _document(suites)
+
+
+def _level_case(answer: Consistency) -> Case:
+    if answer.answer == "consistent" and not answer.is_empty:
+        return Case(answer.level, message="\n".join(answer.notes))
+    outcome, message = history.sentence(answer)
+    status: CaseStatus = "failure" if answer.answer == "inconsistent" else "error"
+    return Case(answer.level, status, outcome, message, history.report(answer, PLAIN))
+
+
+def _document(suites: list[ET.Element]) -> str:
     root = ET.Element("testsuites", {"name": "quorate", **_totals(suites)})
     root.extend(suites)
     ET.indent(root)
@@ -43,6 +68,10 @@ def _suite(report: Report, result: Result) -> ET.Element:
     for i, case in enumerate(found):
         # one search answers all cases, so its time is reported for the first case only
         suite.append(_element(case, _class(path, result), seconds if i == 0 else 0.0))
+    return _counted(suite, found, seconds)
+
+
+def _counted(suite: ET.Element, found: Sequence[Case], seconds: float) -> ET.Element:
     counts = {"failures": "failure", "errors": "error", "skipped": "skipped"}
     suite.set("tests", str(len(found)))
     for attribute, answer in counts.items():

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 
 from quorate.files import read_text
+from quorate.report.formats.itf_reader import is_itf, read_itf
 from quorate.report.formats.json import NotAVerdict, read_document
 from quorate.source import Diagnostic, SpecError
 from quorate.support.nesting import stack_limit
@@ -24,7 +25,7 @@ def read_json(file: str) -> object:
 def saved_results(file: str, data: object) -> tuple[Verdict, ...] | Trace:
     """The verdicts or the trace in the JSON of a file. Raises SpecError (Q0717) if there are none."""
     try:
-        return read_document(data)
+        return read_itf(data) if is_itf(data) else read_document(data)
     except NotAVerdict as error:
         raise unsuitable(f"`{file}` does not contain a verdict or trace: {error}") from None
     except RecursionError:

@@ -9,14 +9,16 @@ from pathlib import Path
 
 import click
 
+from quorate.cli import command_line
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, worst
+from quorate.cli.next_command import Next, recommend_page
 from quorate.cli.options import console_options, specs_by_default
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
 from quorate.files import STANDARD_INPUT, compression, encoding_of, pipe_hint
 from quorate.report.text.style import Tone
-from quorate.source import Source, SpecError
+from quorate.source import Diagnostic, Source, SpecError
 
 
 @click.command("fmt")
@@ -31,9 +33,18 @@ def command(files: tuple[str, ...], check: bool, diff: bool, console: Console) -
     is the specs in this directory. Comments, line breaks and aligned columns are kept. Tabs and no-break spaces become
     spaces.
     """
-    codes = [_format(file, check, diff, console) for file in _files(files)]
+    codes, errors = list[Exit](), list[Diagnostic]()
+    for file in _files(files):
+        code, found = _format(file, check, diff, console)
+        codes.append(code)
+        errors += found
     if not codes:
         console.note("there are no specs to format")
+        console.note(str(Next("write a first one", ["init"])))
+    elif worst(codes) is Exit.VIOLATED and STANDARD_INPUT not in files:
+        words = [word for word in command_line.given() if word not in ("--check", "--diff")]
+        console.note(str(Next("format the files", words)))
+    recommend_page(console, errors)
     return worst(codes)
 
 
@@ -44,7 +55,7 @@ def _files(given: tuple[str, ...]) -> Iterator[str]:
     yield from specs_at([Path(file) for file in given if file != STANDARD_INPUT])
 
 
-def _format(file: str, check: bool, diff: bool, console: Console) -> Exit:
+def _format(file: str, check: bool, diff: bool, console: Console) -> tuple[Exit, tuple[Diagnostic, ...]]:
     from quorate.formatting.formatter import formatted
     from quorate.language.syntax.parser import read_source
 
@@ -53,7 +64,7 @@ def _format(file: str, check: bool, diff: bool, console: Console) -> Exit:
         text = formatted(source)
     except SpecError as error:
         console.diagnose(error.diagnostics)
-        return Exit.USAGE
+        return Exit.USAGE, tuple(error.diagnostics)
     changed = text != source.text
     if diff:
         _print_changes(source, text, console)
@@ -64,7 +75,7 @@ def _format(file: str, check: bool, diff: bool, console: Console) -> Exit:
             _save(text, file)
         if not console.quiet:
             console.out(f"{source.name}: {'not formatted' if check else 'formatted'}")
-    return Exit.VIOLATED if check and changed else Exit.OK
+    return Exit.VIOLATED if check and changed else Exit.OK, ()
 
 
 def _save(text: str, file: str) -> None:

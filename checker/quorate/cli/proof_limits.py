@@ -1,0 +1,43 @@
+"""`--time-limit` and `--memory` for a proof, whose work is spread over this process and those of the solvers."""
+
+from __future__ import annotations
+
+from quorate.support import machine, processes
+from quorate.support.budget import Budget, Limit, Stopped, Stopwatch
+
+_GRACE = 2.0  # seconds in which the work can end with a partial result
+
+
+class ProofLimits:
+    """Stops work at its next report of progress after a limit is `reached`, or wherever it is a little later."""
+
+    def __init__(self, budget: Budget) -> None:
+        self.budget = budget
+        self.reached: Limit | None = None
+        self._since = Stopwatch()
+        self._measure()
+
+    def check(self) -> None:
+        """Raises Stopped if a limit is reached. It is cheap enough for each report of progress."""
+        if self.reached is not None:
+            raise Stopped(self.reached)
+        self.budget.check_time()
+
+    def tick(self) -> None:
+        """The callback for a `ResourceGuard`."""
+        if self.reached is None:
+            self._measure()
+        elif self._since.seconds >= _GRACE:
+            self._since = Stopwatch()
+            raise Stopped(self.reached)
+
+    def _measure(self) -> None:
+        self._since = Stopwatch()
+        if self.budget.is_late:
+            self.reached = "time"
+        elif self.budget.memory is not None and _memory_used() > self.budget.memory:
+            self.reached = "memory"
+
+
+def _memory_used() -> int:
+    return machine.memory_used() + sum(map(machine.resident_memory, processes.running()))

@@ -1,0 +1,105 @@
+"""The trace in a file that `itf` has written.
+
+ITF has no types. So a bag outside of the network becomes a map, and each sequence starts at index 1. The file also
+lacks the step that closes a loop, so the trace is always a finite one.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from quorate.report.formats.json import NotAVerdict, trace_from_json, trace_to_json
+from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, Variable
+
+_ENDS = {"sender": "from", "receiver": "to"}
+
+
+def is_itf(data: object) -> bool:
+    return isinstance(data, dict) and "vars" in data and "states" in data
+
+
+def read_itf(data: Any) -> Trace:
+    """The trace of a document. Raises NotAVerdict if it is damaged, or from another tool."""
+    try:
+        return trace_from_json(trace_to_json(_Reader(data).trace()))  # this checks all types
+    except (LookupError, TypeError, ValueError, AttributeError, NotAVerdict):
+        raise NotAVerdict("it is not ITF as `--itf` writes it, with a description of each step") from None
+
+
+def omitted_end(data: object) -> str:
+    """A sentence on how the run of a document goes on after its trace. Empty for a finite run."""
+    match data:
+        case {"loop": int(start)}:
+            return f"The run does not end here: it repeats forever from the state after step {start}."
+        case {"#meta": {"kind": "liveness"}}:
+            return "The run does not end here, but the file does not say which steps repeat."
+        case _:
+            return ""
+
+
+class _Reader:
+    def __init__(self, data: Any) -> None:
+        self.data = data
+        self.steps = [state["#meta"] for state in data["states"][1:]]
+        messages = [m for step in self.steps for m in (step.get("received"), *step.get("sent", ())) if m]
+        declared = {
+            (s["received"]["tag"], end)
+            for s in self.steps
+            if "received" in s
+            for end in _ENDS
+            if f"{end}: " in s["event"]
+        }
+        self.ends = {(m["tag"], end) for m in messages for end in _ENDS if _ENDS[end] not in m["value"]} - declared
+        """The fields that stand for `from` and `to`, each with the name of its message."""
+
+    def trace(self) -> Trace:
+        states, described = self.data["states"], self.data["#meta"]["variables"]
+        variables = tuple(
+            Variable(name, described[name]["role"], described[name]["network"], described[name]["ghost"])
+            for name in self.data["vars"]
+        )
+        columns = [_column(v, [self.value(state[v.name]) for state in states]) for v in variables]
+        rows = tuple(tuple(column[n] for column in columns) for n in range(len(states)))
+        constants = tuple((name, self.value(states[0][name])) for name in self.data.get("params", ()))
+        return Trace(variables, rows, tuple(map(self.step, self.steps)), constants)
+
+    def step(self, meta: Any) -> Step:
+        arguments = tuple((name, self.value(value)) for name, value in meta["picks"].items())
+        received = self.record(meta["received"]) if "received" in meta else None
+        sent = tuple(map(self.record, meta.get("sent", ())))
+        return Step(meta["action"], meta["kind"], arguments, meta.get("node"), received, sent)
+
+    def record(self, data: Any) -> RecordValue:
+        tag, fields = data["tag"], data["value"].items()
+        return RecordValue(tag, tuple((_ENDS[k] if (tag, k) in self.ends else k, self.value(v)) for k, v in fields))
+
+    def value(self, data: object) -> ShownValue:
+        match data:
+            case "none":
+                return None
+            case bool() | int() | str():
+                return data
+            case list(items):
+                return SeqValue(tuple(map(self.value, items)))
+            case {"#bigint": str(digits)}:
+                return int(digits)
+            case {"#set": list(items)}:
+                return SetValue(tuple(map(self.value, items)))
+            case {"#map": list(pairs)}:
+                return MapValue(tuple((self.value(key), self.value(value)) for key, value in pairs))
+            case _:
+                return self.record(data)
+
+
+def _column(variable: Variable, values: list[ShownValue]) -> list[ShownValue]:
+    """The values of a variable in all states. A map whose keys change is a bag of messages, or else sparse."""
+    maps = [value for value in values if isinstance(value, MapValue)]
+    if len(maps) == len(values) and len({tuple(key for key, _ in each.entries) for each in maps}) == 1:
+        return values
+    return [_with_changing_keys(variable, value) if isinstance(value, MapValue) else value for value in values]
+
+
+def _with_changing_keys(variable: Variable, value: MapValue) -> ShownValue:
+    copies = tuple((key, n) for key, n in value.entries if isinstance(n, int))
+    return BagValue(copies) if variable.network and len(copies) == len(value.entries) else replace(value, sparse=True)
