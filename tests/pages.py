@@ -88,7 +88,10 @@ def commands(page: Path) -> Iterator[tuple[Block, Block | None]]:
             yield block, following
 
 
-BLOCKS = [block for page in PAGES for block in blocks(page) if block.language == "spec" and not block.mark]
+_MORE_EXAMPLES = ROOT / "tests" / "language" / "examples.md"
+BLOCKS = [
+    block for page in (*PAGES, _MORE_EXAMPLES) for block in blocks(page) if block.language == "spec" and not block.mark
+]
 
 
 def read(name: str) -> Source:

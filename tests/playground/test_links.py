@@ -21,7 +21,7 @@ def links(page: str, kind: str) -> list[str]:
     return re.findall(rf'href="there/#{kind}=(.*?)"', with_links(text, "there/", parent))
 
 
-@pytest.mark.parametrize("page", ["docs/tutorial.md", "docs/language/extending.md"])
+@pytest.mark.parametrize("page", ["docs/tutorial.md", "docs/language.md", "docs/language/liveness.md"])
 def test_additions_and_extensions_come_with_the_earlier_blocks(page: str) -> None:
     shown = [block for block in blocks(ROOT / page) if block.language == "spec" or block.mark.endswith(".spec")]
     assert shown
@@ -36,7 +36,7 @@ def test_the_gallery_links_to_each_example() -> None:
 
 
 def test_the_site_links_from_a_nested_page_to_the_playground() -> None:
-    page = "docs/language/extending.md"
+    page = "docs/language/liveness.md"
     site = markdown.Markdown(extensions=["fenced_code", "quorate.playground.try_it:TryIt"])
     context = SimpleNamespace(page=SimpleNamespace(path=page), config={"root_dir": ROOT}, run=lambda lines: lines)
     site.preprocessors.register(context, "rendering_context", 100)  # as Zensical does

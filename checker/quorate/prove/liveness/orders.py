@@ -5,8 +5,10 @@ for the invariants, must be true in the states of these runs. Apart from the spe
 
 * the axioms of a total order, of `zero`, `.next` and `.prev`, and induction. The natural numbers satisfy them.
 * a limit for an order that is encoded as integers. `Vocabulary.endless` makes this limit optional.
-* counting facts. They are about sorts, never about orders.
+* counting facts. They are about sorts, never about orders. The size of a set of terms becomes a formula about a few
+  elements, and `size(Term)` any positive number.
 * the axiom that a set with an element has a least and a greatest one. Only `max` of infinitely many keys lacks this.
+  Keys that are integers are finitely many, because variables and maps hold only integers of ranges.
 """
 
 from __future__ import annotations
