@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from quorate.cli import command_line
@@ -81,7 +82,7 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
             results.append(interrupted(path, "proof", "proof"))
             console.note(f"{results[-1].title}: {results[-1].message}")
             break
-        results.append(search.finish(repair, printed=not formats.fill_stdout))
+        results.append(replace(search.finish(repair, printed=not formats.fill_stdout), repair=repair))
         advice[path] = None if results[-1].verdict is None else search.advice(repair)
         repairs.append(
             repair_to_json(repair, path, repair.repaired is not None and results[-1].verdict is repair.repaired)

@@ -13,6 +13,7 @@ from quorate.report.text.style import Look
 from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
 from quorate.verdict import Outcome, Place, PropertyResult, Verdict
+from quorate.verdict.repair import ProofRepair
 
 PLAIN = Look(100)
 """The style of text in files: no colours."""
@@ -25,7 +26,7 @@ class Result:
     `file` is the path of the spec as the user gave it. `name` is the name of the instance, `proof`, or empty for a
     file. `place` is the declaration of the instance. `message` gives the reason if there is no verdict or it is too
     weak. `known` has the violations that the configuration lists as known. `cached` results come from an earlier run.
-    `digest` is the digest of the spec.
+    `digest` is the digest of the spec, and `repair` what a search for lemmas has found.
     """
 
     file: str
@@ -39,6 +40,7 @@ class Result:
     cached: bool = False
     known: tuple[str, ...] = ()
     digest: str = ""
+    repair: ProofRepair | None = None
 
     @property
     def title(self) -> str:
@@ -60,7 +62,7 @@ class Report:
     """All results of one command in order, and warnings about its files.
 
     `root` is the root of the repository and `base` the path from there to the working directory; if they are empty,
-    paths are reported as given. `started` is a time in ISO 8601.
+    paths are reported as given. `started` is a time in ISO 8601. `is_project`: it is the report of `quorate ci`.
     """
 
     results: tuple[Result, ...]
@@ -70,6 +72,7 @@ class Report:
     root: str = ""
     base: str = ""
     started: str = ""
+    is_project: bool = False
 
     def path(self, file: str) -> str:
         """A path relative to the root of the repository, with `/` as separator; unchanged if it is outside."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from dataclasses import replace
 
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
@@ -17,7 +18,7 @@ def publish(console: Console, report: Report, formats: Formats, github: bool) ->
     """Writes the report in all requested ways."""
     if not formats.fill_stdout:
         _print(console, report)
-    formats.write(console, report)
+    formats.write(console, replace(report, is_project=True))
     if github:
         _report_to_github(console, report, formats)
 

@@ -18,7 +18,8 @@ from typing import TYPE_CHECKING, Any
 
 from quorate.report.arrivals import marks
 from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, diagram
-from quorate.report.results import Report, Result
+from quorate.report.html.openings import TONES, Opening, openings
+from quorate.report.results import Report, Result, of_verdict
 from quorate.report.shared_runs import SharedRun, length, shared_runs
 from quorate.report.text import exploration, proof
 from quorate.report.text.state_changes import brief
@@ -34,6 +35,7 @@ from quorate.verdict import (
     InductionFailure,
     MapValue,
     ObligationResult,
+    Outcome,
     Place,
     PropertyResult,
     ShownValue,
@@ -43,6 +45,7 @@ from quorate.verdict import (
     Verdict,
     show,
 )
+from quorate.verdict.values import readable_sizes
 
 if TYPE_CHECKING:
     from jinja2 import Environment
@@ -141,7 +144,15 @@ class RunSection:
 
 def html(report: Report) -> str:
     """The page of all results of a report."""
-    return page([result.verdict or _without(result) for result in report.results])
+    verdicts = [(result.verdict or _without(result), result) for result in report.results]
+    runs = [(n, run) for n, (verdict, result) in enumerate(verdicts) for run in _runs(verdict, result.known)]
+    runs.sort(key=lambda pair: TONES.index(pair[1].tone))
+    links: dict[int, list[tuple[str, str]]] = {}
+    for i, (n, run) in enumerate(runs, start=1):
+        if run.tone != "good":
+            links.setdefault(n, []).append((f"r{i}", run.title))
+    summaries = [_summary(verdict, result) for verdict, result in verdicts]
+    return _page([run for _, run in runs], summaries, openings(report, links))
 
 
 def _without(result: Result) -> Verdict:
@@ -153,24 +164,29 @@ def _without(result: Result) -> Verdict:
 
 def page(found: Sequence[Verdict] | Trace) -> str:
     """The page of verdicts, or of a single trace, as HTML text. The same input always gives the same text."""
-    if isinstance(found, Trace):
-        title = f"A run of {count(len(found.steps), 'step')}"
-        if found.goes_on:
-            title += f": {forever(found)}"
-        runs, summaries = [_Run(title, "", "plain", found)], []
-    else:
-        runs = [run for verdict in found for run in _runs(verdict)]
-        runs.sort(key=lambda run: _ORDER.index(run.tone))
-        summaries = [_summary(verdict) for verdict in found]
-    title = runs[0].title if runs else "; ".join(s.about for s in summaries) or "Nothing was checked"
+    if not isinstance(found, Trace):
+        return html(Report(tuple(map(of_verdict, found))))
+    title = f"A run of {count(len(found.steps), 'step')}"
+    if found.goes_on:
+        title += f": {forever(found)}"
+    return _page([_Run(title, "", "plain", found)], [], [])
+
+
+def _page(runs: Sequence[_Run], summaries: Sequence[Summary], top: Sequence[Opening]) -> str:
+    titles = [*(each.title for each in top), *(run.title for run in runs), "; ".join(s.about for s in summaries)]
+    title = titles[0] or "Nothing was checked"
     sections = [_section(f"r{i}", run) for i, run in enumerate(runs, start=1)]
     data = [_data(section) for section in sections]
     return render(
-        "trace.html", "trace.js", title=title, sections=sections, summaries=summaries, data=data, nowhere=NOWHERE
+        "trace.html",
+        "trace.js",
+        title=title,
+        openings=top,
+        sections=sections,
+        summaries=summaries,
+        data=data,
+        nowhere=NOWHERE,
     )
-
-
-_ORDER = ("bad", "warn", "expected", "plain", "good")
 
 
 # --- templates --------------------------------------------------------------------------------------
@@ -217,37 +233,43 @@ def _with_code(text: str) -> Markup:
 # --- runs -----------------------------------------------------------------------------------------
 
 
-def _runs(verdict: Verdict) -> Iterator[_Run]:
+def _runs(verdict: Verdict, known: Sequence[str]) -> Iterator[_Run]:
     """The runs of a verdict: counterexamples, counterexamples to induction, and witnesses."""
     about = _about(verdict)
     for run in shared_runs([p for p in verdict.properties if not verdict.obligations or p.status is Status.REACHED]):
         if run.trace is not None:
-            yield _of_shared(run, run.trace, verdict, about)
+            yield _of_shared(run, run.trace, verdict, about, known)
     for o in verdict.obligations:
         if o.failure is not None:
-            yield from _of_obligation(o, o.failure, verdict)
+            for each in _of_obligation(o, o.failure, verdict):
+                yield _as_known(each) if o.property in known else each
 
 
-def _of_shared(shared: SharedRun, trace: Trace, verdict: Verdict, about: str) -> _Run:
-    runs = [_of_property(result, trace, verdict, about) for result in shared.results]
+def _as_known(run: _Run) -> _Run:
+    return replace(run, title=f"{run.title} (known violation)", tone="expected")
+
+
+def _of_shared(shared: SharedRun, trace: Trace, verdict: Verdict, about: str, known: Sequence[str]) -> _Run:
+    runs = [_of_property(result, trace, verdict, about, known) for result in shared.results]
     if len(runs) == 1:
         return runs[0]
     several = tuple(
         _Violation(printable(shared.label(result)), run.title, length(result), run.why, run.error, run.place)
         for result, run in zip(shared.results, runs, strict=True)
     )
-    title, tone = "; ".join(run.title for run in runs), min((run.tone for run in runs), key=_ORDER.index)
+    title, tone = "; ".join(run.title for run in runs), min((run.tone for run in runs), key=TONES.index)
     why = tuple(clause for each in several if each.step == len(trace.steps) for clause in each.why)
     return _Run(title, about, tone, trace, why, handled=_handled(verdict), several=several)
 
 
-def _of_property(result: PropertyResult, trace: Trace, verdict: Verdict, about: str) -> _Run:
+def _of_property(result: PropertyResult, trace: Trace, verdict: Verdict, about: str, known: Sequence[str]) -> _Run:
     expected = result in verdict.violations and result not in verdict.failures
     reached = result.status is Status.REACHED
     title = exploration.headline(result, verdict) + (", as expected" if expected else "")
     error = result.message + (f" [{result.code}]" if result.code else "")
     tone = "good" if reached else "expected" if expected else "warn" if result in verdict.doubts else "bad"
     run = _Run(printable(title), about, tone, trace, result.clauses, handled=_handled(verdict))
+    run = _as_known(run) if result.name in known else run
     return replace(run, verb="reached" if reached else "fails", error=printable(error), place=result.place)
 
 
@@ -257,7 +279,7 @@ def _handled(verdict: Verdict) -> frozenset[str] | None:
 
 
 def _of_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verdict) -> Iterator[_Run]:
-    sizes = ", ".join(f"{name} {size}" for name, size in failure.sizes)
+    sizes = ", ".join(f"{name} {size}" for name, size in readable_sizes(failure.sizes))
     about = printable(f"{verdict.spec}, {verdict.instance}" + (f": {sizes}" if sizes else ""))
     why = (failure.clause,) if failure.clause else ()
     remarks = [f"Means: {proof.meaning(o, failure)}."]
@@ -278,17 +300,22 @@ def _about(verdict: Verdict) -> str:
     return printable(exploration.instance(verdict).replace(TIED, " "))
 
 
-def _summary(verdict: Verdict) -> Summary:
+def _summary(verdict: Verdict, result: Result) -> Summary:
     line = verdict_line(verdict, _WIDE)
     rows = []
     for p in verdict.properties:
         words, tone = proof.status_cell(p, verdict) if is_proof(verdict) else exploration.status_cell(p, verdict)
+        if p.name in result.known:
+            words, tone = f"{words} (known violation)", "plain"
         rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), tone))
+    if result.outcome is Outcome.KNOWN:
+        line = f"{result.outcome.value}: {line}"
     head = line.partition(":")[0]
     tones = {
         "holds": "good",
         "violated": "bad",
         "violated as expected": "expected",
+        Outcome.KNOWN.value: "expected",
         "as expected": "good",
         "not as expected": "bad",
     }

@@ -41,12 +41,12 @@ def overview(report: Report, look: Look) -> str:
     """A table with one line for each result."""
     rows: list[list[Cell]] = []
     for result in report.results:
-        what, tone = _answer(result)
+        what, tone = result_answer(result)
         rows.append(
             [
                 (printable(result.file), "plain"),
                 (printable(result.name), "strong"),
-                (_time(result), "soft"),
+                (duration(result), "soft"),
                 (what, tone),
             ]
         )
@@ -55,11 +55,11 @@ def overview(report: Report, look: Look) -> str:
 
 def result_line(result: Result, look: Look) -> str:
     """A result on one line, for progress reports."""
-    what, _ = _answer(result)
+    what, _ = result_answer(result)
     return f"{printable(result.title)}: {what} ({seconds(result.seconds)})"
 
 
-def _answer(result: Result) -> Cell:
+def result_answer(result: Result) -> Cell:
     """The answer; if it is missing or too weak, also the reason."""
     outcome, verdict = result.outcome, result.verdict
     if verdict is not None and outcome is not Outcome.KNOWN and not result.message:
@@ -70,7 +70,7 @@ def _answer(result: Result) -> Cell:
     return printable(": ".join(parts)), _TONES.get(outcome, "warn")
 
 
-def _time(result: Result) -> str:
+def duration(result: Result) -> str:
     if result.cached:
         return "cached"
     return seconds(result.seconds) if result.verdict is not None else ""

@@ -10,7 +10,7 @@
   }));
   if (!runs.length) return;
   let run = runs[0];
-  const slider = one("#slider"), search = one("#search"), pick = one("#pick");
+  const slider = one("#slider"), search = one("#search"), pick = one("#pick"), opening = one(".opening");
 
   // The texts of all cells in state n, and in the one before it.
   const texts = n => {
@@ -118,7 +118,7 @@
   document.addEventListener("keydown", event => {
     if (event.altKey || event.ctrlKey || event.metaKey) return;
     if (event.key === "Escape" && event.target === search) { search.value = ""; find(); search.blur(); return; }
-    if (isTyping(event.target)) return;
+    if (isTyping(event.target) || one(".bar").hidden) return;
     if (event.key === "/") { event.preventDefault(); search.focus(); return; }
     if (event.target !== slider && keys[event.key] && !event.shiftKey) { event.preventDefault(); select(keys[event.key]()); }
   });
@@ -128,21 +128,27 @@
   one("#next").addEventListener("click", () => select(onward()));
   one("#end").addEventListener("click", () => select(run.last));
   search.addEventListener("input", find);
-  if (pick) pick.addEventListener("change", () => { choose(pick.value); scrollTo(0, 0); });
+  if (pick) pick.addEventListener("change", () => { choose(pick.value); scrollTo(0, opening ? run.element.offsetTop : 0); });
   runs.forEach(each => {
     each.rows.forEach((row, k) => row.addEventListener("click", () => { if (!String(getSelection())) select(k, { scroll: false }); }));
     all("[data-shows]", each.element).forEach(box => box.addEventListener("change", find));
   });
 
-  // #r2-5 is step 5 of the second run.
+  // #r2 is the second run, and #r2-5 its step 5.
   const follow = () => {
-    const match = /^#(r\d+)-(\d+)$/.exec(location.hash);
-    if (match) { choose(match[1], { scroll: false, speak: false }); select(Number(match[2])); }
+    const match = /^#(r\d+)(?:-(\d+))?$/.exec(location.hash);
+    if (!match) return;
+    choose(match[1], { scroll: false, speak: false });
+    if (match[2]) select(Number(match[2])); else run.element.scrollIntoView();
   };
   addEventListener("hashchange", follow);
   addEventListener("resize", straighten);
-  one(".bar").hidden = false;
+  all(".results a").forEach(link => link.addEventListener("click", () => { if (link.hash === location.hash) follow(); }));
+  // While a summary fills the window, the keys scroll the page.
+  const placeBar = () => { one(".bar").hidden = Boolean(opening) && one(".steps", run.element).getBoundingClientRect().top > innerHeight; };
+  for (const change of ["scroll", "resize"]) addEventListener(change, placeBar);
   document.documentElement.classList.add("alive");
   choose(run.element.id, { scroll: false, speak: false });
   follow();
+  placeBar();
 })();

@@ -1,0 +1,114 @@
+"""The top of a page, before its runs: the summary of a project, or the lemmas that a search has found."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from quorate.report.findings import remarks
+from quorate.report.results import PLAIN, Report, Result
+from quorate.report.text import repair, summary
+from quorate.report.text.style import printable
+from quorate.support.frozen import frozen
+from quorate.verdict import Outcome
+from quorate.verdict.repair import ProofRepair
+
+TONES = ("bad", "warn", "expected", "plain", "good")
+"""The tones of results and runs, in the order in which a page shows them."""
+
+_OUTCOMES = {
+    Outcome.VIOLATED: "bad",
+    Outcome.INVALID: "bad",
+    Outcome.INTERNAL: "bad",
+    Outcome.KNOWN: "expected",
+    Outcome.SKIPPED: "plain",
+    Outcome.PASSED: "good",
+}
+
+
+@frozen
+class ResultRow:
+    """One result of a project. `number` is its position in the report, and `runs` has the key and title of each run."""
+
+    number: int
+    title: str
+    tone: str
+    answer: str
+    time: str
+    errors: tuple[str, ...]
+    runs: Sequence[tuple[str, str]]
+
+
+@frozen
+class Listing:
+    """Text of a spec under a heading."""
+
+    heading: str
+    text: str
+
+
+@frozen
+class Opening:
+    """A headline and its sentences, with results or listings below them."""
+
+    title: str
+    tone: str
+    sentences: tuple[str, ...]
+    rows: tuple[ResultRow, ...] = ()
+    listings: tuple[Listing, ...] = ()
+
+
+def openings(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]]) -> list[Opening]:
+    """The openings of a report. `runs` has the runs to link to, by the position of their result."""
+    if report.is_project:
+        return [_of_project(report, runs)]
+    return [_of_repair(result, result.repair) for result in report.results if result.repair is not None]
+
+
+def _of_project(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]]) -> Opening:
+    rows = [_row(n, result, runs.get(n, ())) for n, result in enumerate(report.results)]
+    rows.sort(key=lambda row: TONES.index(row.tone))
+    tones = {row.tone for row in rows}
+    if "bad" in tones:
+        title, tone = "Failed", "bad"
+    elif report.exit_code or "warn" in tones:
+        title, tone = "Not passed", "warn"
+    elif tones <= {"plain"}:
+        title, tone = "Nothing was checked", "plain"
+    else:
+        title, tone = "Passed, with known violations" if "expected" in tones else "Passed", "good"
+    warnings = [f"{each.title} ({each.source}:{each.line})" for each in remarks(report.results)]
+    listings = _listings({"Warnings": [*(each.render() for each in report.warnings), *warnings]})
+    return Opening(title, tone, (summary.tally(report, PLAIN),), tuple(rows), listings)
+
+
+def _row(number: int, result: Result, runs: Sequence[tuple[str, str]]) -> ResultRow:
+    tone, errors = _OUTCOMES.get(result.outcome, "warn"), tuple(_lines(each.render()) for each in result.diagnostics)
+    answer, _ = summary.result_answer(result)
+    return ResultRow(number, printable(result.title), tone, printable(answer), summary.duration(result), errors, runs)
+
+
+def _of_repair(result: Result, found: ProofRepair) -> Opening:
+    is_written = found.repaired is not None and result.verdict is found.repaired
+    answer, tone = repair.answer(found, result.file if is_written else "")
+    head, _, rest = answer.partition(": ")
+    sentences = [rest, *(found.repaired.notes if found.repaired is not None else ())]
+    if found.repaired is not None and not is_written:
+        sentences.append(f"{result.file} is unchanged: add `--write` to put this into the file")
+        sentences.append("the results below the lemmas are those of the unchanged file")
+    listed: dict[str, Sequence[str]] = {
+        "New lemmas": [lemma.text for lemma in found.lemmas],
+        "New and changed proofs": found.proofs,
+        "Proofs that are taken out": [f"proof {name}" for name in found.dropped],
+        "Lemmas that a run violates": [lemma.name for lemma in found.false_lemmas],
+        "Candidates that are true in all explored states, but NOT proved": () if found.proved else found.candidates,
+    }
+    title = printable(f"{found.verdict.spec}: {head}")
+    return Opening(title, tone, tuple(map(printable, sentences)), listings=_listings(listed))
+
+
+def _listings(texts: Mapping[str, Sequence[str]]) -> tuple[Listing, ...]:
+    return tuple(Listing(heading, _lines("\n\n".join(parts))) for heading, parts in texts.items() if parts)
+
+
+def _lines(text: str) -> str:
+    return "\n".join(map(printable, text.expandtabs(4).split("\n")))
