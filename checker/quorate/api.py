@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.language import ir
-from quorate.language.load import Loaded, load_source
+from quorate.language.load import Loaded, extended, load_source
 from quorate.language.load import load as load_file
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Budget
@@ -72,6 +72,19 @@ class Spec:
     def properties(self) -> tuple[str, ...]:
         """The names of its properties, in order."""
         return tuple(p.name for p in self.typed.claims)
+
+    def with_invariants(self, *formulas: str) -> Spec:
+        """The spec with more invariants, like `--invariant`. Raises SpecError if one has an error."""
+        return _spec(extended(self.typed, formulas))
+
+    def watch(self, verdict: Verdict, *expressions: str) -> Verdict:
+        """A verdict of this spec with the values of the expressions in each `Trace.watched`, like `--watch`.
+
+        Raises SpecError if an expression has an error, and ValueError if the runs were read from a file.
+        """
+        from quorate.interpret.watching import Watcher
+
+        return Watcher(self.typed, expressions).verdict(verdict)
 
     def check(
         self,

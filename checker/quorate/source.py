@@ -37,10 +37,14 @@ def printable(text: str) -> str:
 
 @frozen_by_identity
 class Source:
-    """The text of a file, and the name of the file for messages."""
+    """The text of a file, and the name of the file for messages.
+
+    `invariants` are given for a spec from outside the file, and count as if it declared them.
+    """
 
     name: str
     text: str
+    invariants: tuple[Source, ...] = field(default=(), compare=False, repr=False)
 
     @cached_property
     def lines(self) -> tuple[str, ...]:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, TypeAlias
 from quorate.cli.errors import exceeded, usage
 from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.load_specs import LoadedSpecs, read
-from quorate.cli.next_command import recommend
+from quorate.cli.next_command import expression_options, recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import SearchProgress
 from quorate.cli.output.report_files import Formats, report_of
@@ -44,6 +44,8 @@ class Exploration:
     formats: Formats
     full: bool
     witness: tuple[str, ...]
+    invariants: tuple[str, ...] = ()
+    watches: tuple[str, ...] = ()
     route: Route | None = None
     route_options: tuple[str, ...] = ()
 
@@ -53,6 +55,7 @@ class Exploration:
 
         sizes = [word for name, value in self.overrides.items() for word in ("--set", f"{name}={value}")]
         arguments = [*sizes, *([] if self.deadlock else ["--no-deadlock"]), *self.route_options]
+        arguments += expression_options(self.invariants, self.watches)
         of_run = self.route is not None and self.route.start is not None and not self.instances
         return Invocation(None if of_run else decl.name, arguments)
 
@@ -65,7 +68,7 @@ class Exploration:
         limit the loading of files and each exploration.
         """
         with ResourceGuard(timeout, memory):
-            found = read(self.files)
+            found = read(self.files, invariants=self.invariants)
         self.console.diagnose([*found.errors, *found.warnings])
         results = found.results
         if not results:
@@ -84,6 +87,7 @@ class Exploration:
         """The result of each instance, until an interrupt. Errors are printed immediately."""
         try:
             self._check_witnesses(found)
+            watchers = found.watchers(self.watches)
             chosen = list(self._chosen(found))
             if single and len(chosen) != 1:
                 names = ", ".join(f"`{decl.name}`" for _, _, decl in chosen)
@@ -99,6 +103,7 @@ class Exploration:
                     ResourceGuard(timeout, memory),
                 ):
                     verdict = explore(spec, decl, Budget(timeout, memory), progress)
+                verdict = watchers[path].verdict(verdict) if watchers else verdict
             except SpecError as error:
                 yield self._refuse(error, path, decl.name)
                 continue

@@ -13,6 +13,7 @@ from quorate.debugger.session import NamedStep, Session
 from quorate.explore.answer import FAULT, Answer, End
 from quorate.interpret.evaluation_errors import shallow
 from quorate.interpret.instance import selected_instances
+from quorate.interpret.watching import Watcher
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import load
 from quorate.report.arrivals import marks
@@ -42,6 +43,8 @@ class Setup:
     overrides: dict[str, str]
     states: int | None
     recorded: SavedRun | None = None
+    invariants: tuple[str, ...] = ()
+    watches: tuple[str, ...] = ()
 
     def selected(self, spec: Spec) -> InstanceDecl:
         """The instance. If there is a recorded one, it has the same name and sizes, as far as the spec has them."""
@@ -58,14 +61,18 @@ class Commands:
         self.session = self._opened()
         if setup.recorded is not None:
             self._repeat(setup.recorded)
+        for text in setup.watches:
+            self.session.watch(text.strip())
+        self._show_watched()
 
     def _opened(self) -> Session:
         """A new session, for the file as it is now."""
-        loaded = load(self.setup.path)
+        loaded = load(self.setup.path, invariants=self.setup.invariants)
         self.console.diagnose(loaded.warnings)
-        decl = self.setup.selected(loaded.spec)
-        with shallow(loaded.spec):
-            return Session(loaded.spec, decl)
+        spec = Watcher(loaded.spec, self.setup.watches).spec
+        decl = self.setup.selected(spec)
+        with shallow(spec):
+            return Session(spec, decl)
 
     def greeting(self) -> str:
         """The instance, and how to begin."""
@@ -181,7 +188,7 @@ class Commands:
     # --- the run ------------------------------------------------------------------------------------
 
     def path(self, _: str) -> None:
-        self._print(render_trace(self.session.trace, self.console.look))
+        self._print(render_trace(self.session.watched_trace, self.console.look))
 
     def back(self, text: str) -> None:
         position = self.session.position
@@ -234,7 +241,7 @@ class Commands:
             self._say(f"state {done}: the next step, `{name}`, is not enabled; `why {name}` shows the reason")
 
     def save(self, text: str) -> None:
-        save_document(trace_to_json(self.session.trace), text, self.console)
+        save_document(trace_to_json(self.session.watched_trace), text, self.console)
 
     # --- values -------------------------------------------------------------------------------------
 

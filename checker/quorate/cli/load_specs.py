@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
@@ -11,6 +11,7 @@ from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
 
 if TYPE_CHECKING:
+    from quorate.interpret.watching import Watcher
     from quorate.language.load import Loaded
 
 
@@ -34,9 +35,19 @@ class LoadedSpecs:
     def warnings(self) -> tuple[Diagnostic, ...]:
         return tuple(w for _, loaded in self.loaded for w in loaded.warnings)
 
+    def watchers(self, texts: Sequence[str]) -> dict[str, Watcher]:
+        """The expressions of `--watch` for each file, or nothing if there are none. Raises SpecError."""
+        if not texts:
+            return {}
+        from quorate.interpret.watching import Watcher
 
-def read(paths: Iterable[str], network: Literal["declared", "set"] = "declared") -> LoadedSpecs:
-    """Loads each file, ignoring repeated names. For `network`, see `load`."""
+        return {path: Watcher(loaded.spec, texts) for path, loaded in self.loaded}
+
+
+def read(
+    paths: Iterable[str], network: Literal["declared", "set"] = "declared", invariants: Sequence[str] = ()
+) -> LoadedSpecs:
+    """Loads each file, ignoring repeated names. For `network` and `invariants`, see `load`."""
     from quorate.language.load import load
 
     loaded: list[tuple[str, Loaded]] = []
@@ -46,7 +57,7 @@ def read(paths: Iterable[str], network: Literal["declared", "set"] = "declared")
         unique.setdefault(str(Path(path).absolute()), path)  # `./a.spec` is `a.spec`
     for path in unique.values():
         try:
-            loaded.append((path, load(path, network)))
+            loaded.append((path, load(path, network, invariants)))
         except SpecError as error:
             refused.append((path, error.diagnostics))
     return LoadedSpecs(tuple(loaded), tuple(refused))

@@ -85,6 +85,16 @@ def _page(error: Diagnostic) -> Next:
     return Next("understand the error", ["explain", error.code])
 
 
+def expression_options(invariants: Sequence[str], watches: Sequence[str]) -> list[str]:
+    """The options that give another command the same invariants and watched expressions."""
+    pairs = (*(("--invariant", text) for text in invariants), *(("--watch", text) for text in watches))
+    return [word for pair in pairs for word in pair]
+
+
+def _expressions(context: click.Context) -> list[str]:
+    return expression_options(context.params.get("invariants", ()), context.params.get("watches", ()))
+
+
 def _manual(context: click.Context) -> Next:
     return Next("understand this result", ["explain", VERBS[str(context.info_name)].page])
 
@@ -108,10 +118,11 @@ def _after(result: Result, context: click.Context) -> Next | None:
         return _after_proof(verdict, result.file, context)
     sizes = [word for pair in context.params.get("overrides", {}).items() for word in ("--set", "=".join(pair))]
     instance = [result.file, *(["-i", verdict.instance] if verdict.instance != DEFAULT_NAME else []), *sizes]
+    instance += _expressions(context)
     if result.outcome is Outcome.VIOLATED:
         return _as_page(verdict, context) or Next("take steps by hand", ["explore", *instance])
     if verdict.cut and verdict.engine == "hunt":
-        return Next("try a proof for every size", ["prove", result.file])
+        return Next("try a proof for every size", ["prove", result.file, *_expressions(context)])
     if verdict.cut:
         return Next("look for deeper violations", ["hunt", *instance])
     if verdict.steered or verdict.depth_bound is not None or verdict.seed is not None:
@@ -124,6 +135,9 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
         return _as_page(verdict, context)
     if context.info_name == "infer" or context.params.get("repair"):
         return None
+    if context.params.get("invariants"):  # `infer` completes the proof of a file, which does not have them
+        words = ["prove", file, *_expressions(context), "--suggest"]
+        return None if context.params.get("suggest") else Next("look for lemmas", words)
     if {p.kind for p in verdict.properties if p.status is not Status.HOLDS} == {"liveness"}:
         return None if context.params.get("suggest") else Next("look for a ranking", ["infer", file])
     if any(o.failure or o.diagnosis for o in verdict.obligations):

@@ -167,6 +167,12 @@ instance_option = click.option(
 witness_option = click.option(
     "--witness", multiple=True, metavar="NAME", help="Show the witness of this `reachable` property; repeatable."
 )
+invariant_option = click.option(
+    "--invariant", "invariants", multiple=True, metavar="EXPR", help="Add this invariant to the spec; repeatable."
+)
+watch_option = click.option(
+    "--watch", "watches", multiple=True, metavar="EXPR", help="Show this value at each step of a run; repeatable."
+)
 
 SET_IN_ALL = "Set a size, constant or limit in all instances; repeatable."
 
@@ -177,4 +183,6 @@ _RUN_OPTIONS = (
     click.option("--deadlock/--no-deadlock", default=True, help="Report states without enabled steps."),
     click.option("--full", is_flag=True, help="Show complete states in counterexamples, and all tables."),
     witness_option,
+    invariant_option,
+    watch_option,
 )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -27,6 +27,7 @@ from quorate.support.resource_limits import ResourceGuard
 from quorate.verdict import Assurance, Outcome, Verdict
 
 if TYPE_CHECKING:
+    from quorate.interpret.watching import Watcher
     from quorate.prove.solver.discharge import ProofOptions
 
 
@@ -52,11 +53,13 @@ def proof_options(
     )
 
 
-def proof_results(found: LoadedSpecs, request: ProofRequest, console: Console) -> Iterator[Result]:
+def proof_results(
+    found: LoadedSpecs, request: ProofRequest, console: Console, watchers: Mapping[str, Watcher]
+) -> Iterator[Result]:
     """The result of each file, until an interrupt."""
     for path, loaded in found.loaded:
         try:
-            result = of_verdict(_prove(loaded, request, console), path)
+            result = of_verdict(_prove(loaded, request, console, watchers.get(path)), path)
         except Stopped as reason:
             result = unknown(path, request.instance or "proof", "proof", str(reason))
             console.diagnose([exceeded(reason)])
@@ -82,9 +85,10 @@ class ProofRequest:
     overrides: dict[str, str]
 
 
-def _prove(loaded: Loaded, request: ProofRequest, console: Console) -> Verdict:
+def _prove(loaded: Loaded, request: ProofRequest, console: Console, watcher: Watcher | None) -> Verdict:
     """Proves a spec and prints the verdict."""
-    verdict = _new_verdict(loaded, request, console)
+    verdict = _new_verdict(loaded, request, console, recall=watcher is None)  # a stored run lacks its `Origin`
+    verdict = verdict if watcher is None else watcher.verdict(verdict)
     if request.printed and console.quiet:
         console.out(f"{verdict.spec}: {sentence(answer(verdict), console.look)}")
     elif request.printed:
@@ -92,12 +96,13 @@ def _prove(loaded: Loaded, request: ProofRequest, console: Console) -> Verdict:
     return verdict
 
 
-def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console) -> Verdict:
+def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, recall: bool) -> Verdict:
     from quorate.prove.prove import ProofProgress, growing, prove
     from quorate.prove.solver.budget import patience, steps
 
     options = proof_options(**request.solver, total=Budget(request.time_limit))
     limits = ProofLimits(replace(options.total, memory=request.memory))
+    options = options if recall else replace(options, failures=None)
     options.profile.add("start and front end", time.process_time())
     # `timeout` is the time for each obligation. The time to generate obligations and check premises is not limited.
     hanging = _PREPARING + patience(steps(options.timeout))

@@ -22,6 +22,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State, Taken
 from quorate.interpret.replay import TraceWriter, place, trace_of_steps
+from quorate.interpret.watching import Watcher, property_named
 from quorate.interpret.witness import why_false, why_stuck, why_true
 from quorate.language import ir
 from quorate.language import types as ty
@@ -93,6 +94,11 @@ class Session:
         return trace_of_steps(self._interpreter, self._start, self._taken[: self.position])
 
     @property
+    def watched_trace(self) -> Trace:
+        """The same with the values of the watched expressions."""
+        return Watcher(self.spec, self.watched).trace(self.trace)
+
+    @property
     def _state(self) -> State:
         return self._taken[self.position - 1].state if self.position else self._start
 
@@ -123,7 +129,7 @@ class Session:
 
     def preview(self, step: NamedStep) -> Trace:
         """The trace of this step alone, from the current state."""
-        return trace_of_steps(self._interpreter, self._state, [step.taken])
+        return trace_of_steps(self._interpreter, self._state, [step.taken], from_anywhere=True)
 
     def is_step(self, text: str) -> bool:
         """Whether the text names steps of the spec, enabled or not."""
@@ -250,7 +256,7 @@ class Session:
         return expressions_about(self.spec, self._interpreter.domains(self._start).sizes)
 
     def _expression(self, text: str, wanted: ty.Type | None = None) -> ir.Expr:
-        expr = self._read_expression(text, wanted)
+        expr = property_named(self.spec, text) or self._read_expression(text, wanted)
         if errors := list(unrecorded(self.spec, expr, "Q0741")):
             raise SpecError(errors)
         return expr

@@ -46,6 +46,11 @@ def repeated(interpreter: Interpreter, state: State, step: Taken) -> Taken | Non
     return next((each for each in attempts if each is not None and each.choices == step.choices), None)
 
 
+def steps_of(interpreter: Interpreter, state: State, action: int) -> Iterator[Taken]:
+    """The enabled steps of one action."""
+    return filter(None, _attempts(interpreter, state, action, lambda values: values))
+
+
 def _attempts(
     interpreter: Interpreter, state: State, action: int, select: Callable[[Sequence[Value]], Sequence[Value]]
 ) -> Iterator[Taken | None]:

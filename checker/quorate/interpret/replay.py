@@ -22,6 +22,7 @@ from quorate.language.fair_loss import DUPLICATED
 from quorate.language.traverse import reached
 from quorate.source import Span
 from quorate.verdict import Place, RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
+from quorate.verdict.trace import Origin
 
 
 class NotARun(Exception):
@@ -55,7 +56,7 @@ def trace_from_states(
     for n, (before, after) in enumerate(pairwise(states), start=1):
         no = excluded if loop_from is not None and n > loop_from else ()
         taken.append(step_between(last if n == len(states) - 1 else (interpreter,), before, after, n, no))
-    return trace_of_steps(interpreter, states[0], taken, clauses, loop_from)
+    return trace_of_steps(interpreter, states[0], taken, clauses, loop_from, from_anywhere=from_anywhere)
 
 
 def step_between(
@@ -74,6 +75,8 @@ def trace_of_steps(
     taken: Sequence[Taken],
     clauses: Sequence[ir.Expr] = (),
     loop_from: int | None = None,
+    *,
+    from_anywhere: bool = False,
 ) -> Trace:
     """The trace of these steps from a state, with the constants, and the quorums that the steps and `clauses` use."""
     writer = TraceWriter(interpreter, start)
@@ -83,7 +86,14 @@ def trace_of_steps(
     world = interpreter.world(start)
     constants = tuple((name, writer.constant(name, value)) for name, value in interpreter.instance.constants(world))
     shown = tuple(writer.states(states))
-    return Trace(writer.variables, shown, steps, (*constants, *writer.quorums(used)), loop_from)
+    origin = Origin(
+        dict(writer.domains.sizes),
+        {name: writer.domains.members(name) for name in writer.domains.families},
+        {name: writer.constant(name, value) for name, value in interpreter.instance.worlds[world].constants.items()},
+        dict(interpreter.instance.decl.limits),
+        from_start=not from_anywhere,
+    )
+    return Trace(writer.variables, shown, steps, (*constants, *writer.quorums(used)), loop_from, origin=origin)
 
 
 def text(span: Span) -> str:

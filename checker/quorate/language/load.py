@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
@@ -15,6 +15,7 @@ from quorate.language.lint import warnings
 from quorate.language.name_uses import NameUses
 from quorate.language.refinement.abstract_specs import abstract_specs, not_inherited
 from quorate.language.sparse_maps.selection import about, has_sparse_maps, with_sparse_maps
+from quorate.language.syntax.added_invariants import with_invariants
 from quorate.language.syntax.compose import Reader, compose
 from quorate.language.syntax.parser import parse, parse_expression, read_source
 from quorate.language.syntax.tree import File
@@ -42,12 +43,12 @@ class Loaded:
         return (self.spec.source, *self.spec.bases)
 
 
-def load(path: str | Path, network: Literal["declared", "set"] = "declared") -> Loaded:
+def load(path: str | Path, network: Literal["declared", "set"] = "declared", invariants: Iterable[str] = ()) -> Loaded:
     """Read and check a spec file. Raises SpecError with all diagnostics if there are errors.
 
-    For `network`, see `elaborate`.
+    For `network`, see `elaborate`, and for `invariants`, see `with_invariants`.
     """
-    return load_source(read_source(path), network)
+    return load_source(with_invariants(read_source(path), invariants), network)
 
 
 def load_source(source: Source, network: Literal["declared", "set"] = "declared", read: Reader = read_source) -> Loaded:
@@ -90,8 +91,13 @@ def reload(spec: Spec, network: Literal["declared", "set"], text: str | None = N
 def reloaded(spec: Spec, network: Literal["declared", "set"], text: str | None = None) -> Loaded:
     """Like `reload`, with the spec as it is written."""
     texts = {source.name: source for source in spec.bases}
-    source = spec.source if text is None else Source(spec.source.name, text)
+    source = spec.source if text is None else replace(spec.source, text=text)
     return load_source(source, network, texts.__getitem__)
+
+
+def extended(spec: Spec, invariants: Iterable[str]) -> Loaded:
+    """A loaded spec with more invariants. Raises SpecError."""
+    return reloaded(replace(spec, source=with_invariants(spec.source, invariants)), "declared")
 
 
 def as_written(spec: Spec) -> Spec:
@@ -132,7 +138,7 @@ def expressions_about(spec: Spec, sizes: Mapping[str, int]) -> Callable[[str | S
 
 
 def _is_in(diagnostic: Diagnostic, source: Source) -> bool:
-    return diagnostic.span is None or diagnostic.span.source is source
+    return diagnostic.span is None or diagnostic.span.source in (source, *source.invariants)
 
 
 def _with_extension(diagnostic: Diagnostic, file: File) -> Diagnostic:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from dataclasses import field
 from typing import Literal
 
 from quorate.support.frozen import frozen
@@ -73,6 +75,32 @@ class Repetition:
 
 
 @frozen
+class Watched:
+    """The value of an expression in each state of a run.
+
+    `undefined` has the numbers of the states without a value, each with the reason. Their `values` are None.
+    """
+
+    expression: str
+    values: tuple[ShownValue, ...]
+    undefined: tuple[tuple[int, str], ...] = ()
+
+
+@frozen
+class Origin:
+    """All that is needed to evaluate an expression in the states of a trace. Files do not store it.
+
+    The members of `quorums` are positions. `from_start`: the first state is known to be an initial state.
+    """
+
+    sizes: Mapping[str, int]
+    quorums: Mapping[str, tuple[tuple[int, ...], ...]]
+    constants: Mapping[str, ShownValue]
+    limits: Mapping[str, int]
+    from_start: bool
+
+
+@frozen
 class Trace:
     """A run from an initial state: `states` has one more element than `steps`.
 
@@ -90,6 +118,8 @@ class Trace:
     constants: tuple[tuple[str, ShownValue], ...] = ()
     loop_from: int | None = None
     repeats: Repetition | None = None
+    watched: tuple[Watched, ...] = ()
+    origin: Origin | None = field(default=None, compare=False, repr=False)
 
     @property
     def loop(self) -> range:

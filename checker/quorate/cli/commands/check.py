@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -11,12 +12,13 @@ from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.options import memory_option, run_options, threads_option, time_limit_option
 from quorate.cli.output.graphs import Graphs
-from quorate.cli.output.report_files import output_file
+from quorate.cli.output.report_files import output_file, target
 from quorate.cli.steering import steering_options
 from quorate.support.budget import Budget
 
 if TYPE_CHECKING:
     from quorate.cli.exploration import Exploration
+    from quorate.explore.visited import Visited
     from quorate.language.ir import EngineChoice, InstanceDecl, Spec
     from quorate.native.disk.storage import Storage
     from quorate.verdict import Verdict
@@ -48,6 +50,7 @@ if TYPE_CHECKING:
 @click.option("--coverage", is_flag=True, help="Show branches never taken, and which variables make the states grow.")
 @steering_options
 @disk_options
+@click.option("--dump", callback=target, metavar="FILE", help="Write all states as JSON lines; - is stdout.")
 @click.option("--dot", callback=output_file, metavar="FILE", help="Write the state graph for Graphviz.")
 @click.option("--graph", callback=output_file, metavar="FILE", help="Write the state graph as an HTML page.")
 @click.option("--by", metavar="VAR,VAR", help="In the graph, merge states with equal values of these variables.")
@@ -59,6 +62,7 @@ def command(
     dot: str | None,
     graph: str | None,
     by: str | None,
+    dump: str | None,
     timeout: float | None,
     memory: int | None,
     **options: Any,
@@ -84,12 +88,21 @@ def command(
         check_coverable(engine, run.route, storage)
     if storage is not None:
         with_storage(by_name(engine), storage)  # one error, and not one for each file
+    if dump is not None:
+        from quorate.cli.output import state_dump
+
+        _check_dump(run, engine, storage, hash_compact=options["hash_compact"])
+        run = replace(run, formats=run.formats.beside(dump))
 
     def explore(spec: Spec, decl: InstanceDecl, budget: Budget, progress: Any) -> Verdict:
+        chosen = Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, **options)
+        if dump is not None:
+            symmetry = state_dump.symmetry_for_dump(decl, chosen.symmetry)
+            chosen = replace(chosen, symmetry=symmetry, keep_states=kept.append)
         verdict = check_instance(
             spec,
             decl,
-            Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, **options),
+            chosen,
             progress,
             engine=engine,
             route=run.route,
@@ -101,12 +114,30 @@ def command(
         return verdict
 
     explored: list[tuple[Spec, InstanceDecl, Verdict]] = []
-    single = wanted.option or ("--disk" if storage else "")
+    kept: list[Visited] = []
+    single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
     code = run.each(explore, single=single, timeout=timeout, memory=memory)
     if storage is not None:
         for _, _, verdict in explored:
             advise(run.console, verdict, storage)
+    if dump is not None:
+        for spec, _, verdict in explored:
+            state_dump.dump(spec, verdict, kept.pop() if kept else None, dump, run.console)
     if wanted.option and code is not Exit.INTERRUPTED:
         for spec, decl, verdict in explored:
             wanted.write(spec, decl, verdict, options["depth"], run.console)
     return code
+
+
+def _check_dump(run: Exploration, engine: EngineChoice, storage: Storage | None, *, hash_compact: bool) -> None:
+    """Raises SpecError (Q0713) for an option with which the search does not keep all states in memory."""
+    from quorate.checking import unsteerable
+
+    if run.route is not None:
+        raise unsteerable("--dump")
+    is_plain = engine in ("auto", "interpreter", "native")
+    obstacles = {f"--engine {engine}": not is_plain, "--disk": storage is not None, "--hash-compact": hash_compact}
+    for option in filter(obstacles.get, obstacles):
+        raise usage(
+            "Q0713", f"`--dump` needs all states in memory, and `{option}` does not keep them", f"remove `{option}`"
+        )

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 import click
 
 from quorate.cli.exit_codes import Exit
-from quorate.cli.options import console_options, max_states_option, set_option
+from quorate.cli.options import console_options, invariant_option, max_states_option, set_option, watch_option
 from quorate.cli.output.console import Console
 from quorate.cli.steering import check_run_option, run_option
 from quorate.source import SpecError, printable
@@ -31,6 +31,8 @@ if TYPE_CHECKING:
 @max_states_option(
     "The number of states after which `until` gives up; default: 10 million, or 100,000 without a C compiler.",
 )
+@invariant_option
+@watch_option
 @console_options
 def command(
     console: Console,
@@ -40,6 +42,8 @@ def command(
     saved: str | None,
     about: str | None,
     states: int | None,
+    invariants: tuple[str, ...],
+    watches: tuple[str, ...],
 ) -> Exit:
     """Take steps of an instance by hand, and see why other steps are disabled.
 
@@ -51,7 +55,7 @@ def command(
 
     check_run_option(saved, about)
     run = None if saved is None else read_run(saved, about, [instance] if instance else [])
-    commands = Commands(console, Setup(spec, instance, overrides, states, run))
+    commands = Commands(console, Setup(spec, instance, overrides, states, run, invariants, watches))
     if not sys.stdin.isatty():
         return _script(commands)
     console.out(commands.greeting())

@@ -12,7 +12,15 @@ from quorate.cli.exit_codes import Exit, of_outcome, worst
 from quorate.cli.former_names import Renamed
 from quorate.cli.load_specs import read
 from quorate.cli.next_command import recommend
-from quorate.cli.options import console_options, duration, set_option, specs_argument, time_limit_option
+from quorate.cli.options import (
+    console_options,
+    duration,
+    invariant_option,
+    set_option,
+    specs_argument,
+    time_limit_option,
+    watch_option,
+)
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, output_file, report_of
 from quorate.support.resource_limits import ResourceGuard
@@ -44,6 +52,8 @@ from quorate.support.resource_limits import ResourceGuard
 @set_option("With --finite, set a size, constant or limit; repeatable.")
 @click.option("--list", "listing", is_flag=True, help="Print the proof obligations without proving them.")
 @time_limit_option("Time limit for each proof: 90, 5m.", "time_limit", former=())
+@invariant_option
+@watch_option
 @solver_options
 @click.option(
     "--proof-graph",
@@ -79,6 +89,8 @@ def command(
     overrides: dict[str, str],
     resume: bool,
     full: bool,
+    invariants: tuple[str, ...],
+    watches: tuple[str, ...],
     formats: Formats,
     console: Console,
     **solver: Any,
@@ -92,7 +104,7 @@ def command(
 
     _check_repair_options(repair)
     with ResourceGuard(time_limit or solver["timeout"], memory):
-        found = read(files)
+        found = read(files, invariants=invariants)
     console.diagnose((*found.errors, *found.warnings))
     if found.errors:
         formats.write(console, report_of(found.results, found.warnings, Exit.USAGE))
@@ -117,7 +129,7 @@ def command(
     if solver["only"] and instance is not None:
         raise usage("Q0713", "`--only` cannot be used with `--finite`", "it selects a part of a proof for every size")
     request = ProofRequest(solver, instance, k, full, not formats.fill_stdout, time_limit, memory, overrides)
-    results = list(proof_results(found, request, console))
+    results = list(proof_results(found, request, console, found.watchers(watches)))
     code = worst(of_outcome(result.outcome) for result in results)
     if dot is not None:
         draw_graphs(results, dot)
@@ -127,7 +139,20 @@ def command(
 
 
 _OF_REPAIR = ("write", "total", "resume")
-_NOT_WITH_REPAIR = ("instance", "overrides", "k", "only", "listing", "dot", "smt2", "recheck", "suggest", "profile")
+_NOT_WITH_REPAIR = (
+    "invariants",
+    "watches",
+    "instance",
+    "overrides",
+    "k",
+    "only",
+    "listing",
+    "dot",
+    "smt2",
+    "recheck",
+    "suggest",
+    "profile",
+)
 
 
 def _check_repair_options(repair: bool) -> None:

@@ -42,9 +42,12 @@ class Console:
         """Prints a result."""
         self._print(sys.stdout, text)
 
-    def document(self, text: str) -> None:
-        """Prints JSON, XML or HTML. Commands for CI runners are escaped, which does not change the content."""
-        _write(sys.stdout, inert(text, "&#{};" if text.startswith("<") else "\\u{:04x}") + "\n")
+    def document(self, text: str) -> bool:
+        """Prints JSON, XML or HTML. Commands for CI runners are escaped, which does not change the content.
+
+        Returns False if the reader has just closed the pipe.
+        """
+        return _write(sys.stdout, inert(text, "&#{};" if text.startswith("<") else "\\u{:04x}") + "\n")
 
     def exact(self, text: str) -> None:
         """Prints a text unchanged and as UTF-8, for a program that reads it.
@@ -120,18 +123,20 @@ def _is_unicode(stream: TextIO) -> bool:
     return True
 
 
-def _write(stream: TextIO, text: str) -> None:
-    """Writes to a stream. Raises SpecError (Q0715) if that fails, for example on a full disk."""
+def _write(stream: TextIO, text: str) -> bool:
+    """Writes to a stream, or returns False for a closed pipe. Raises SpecError (Q0715) if that fails otherwise."""
     encoding = stream.encoding or "ascii"
     try:
         stream.write(text.encode(encoding, "replace").decode(encoding))
         stream.flush()
     except BrokenPipeError:
         silence(stream)
+        return False
     except OSError as error:
         silence(stream)
         hint = "check the free space on the disk"
         raise SpecError([Diagnostic("Q0715", f"the output cannot be written: {error.strerror}", hint=hint)]) from None
+    return True
 
 
 def silence(stream: TextIO) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import shutil
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
@@ -34,6 +35,11 @@ def save_text(text: str, target: str) -> None:
 
 
 def save_bytes(content: bytes, target: str) -> None:
+    """Like `save_pieces`, for one piece."""
+    save_pieces([content], target)
+
+
+def save_pieces(pieces: Iterable[bytes], target: str) -> None:
     """Writes a file atomically, and keeps its permissions.
 
     Pipes, devices and open files such as `/dev/stdout` are written directly. A symbolic link remains one.
@@ -47,15 +53,16 @@ def save_bytes(content: bytes, target: str) -> None:
     draft = path if special else path.with_name(f".quorate.{os.getpid()}")
     try:
         with draft.open("ab" if special else "wb") as file:
-            file.write(content)
+            file.writelines(pieces)
         if not special:
             if path.exists():
                 shutil.copymode(path, draft)
             draft.replace(path)
     except OSError as error:
+        raise usage("Q0715", f"`{target}` cannot be written: {error.strerror}") from None
+    finally:
         if not special:
             draft.unlink(missing_ok=True)
-        raise usage("Q0715", f"`{target}` cannot be written: {error.strerror}") from None
 
 
 def _behind(link: Path) -> Path:

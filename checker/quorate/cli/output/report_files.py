@@ -5,6 +5,7 @@ from __future__ import annotations
 import functools
 import os
 from collections.abc import Callable, Iterable
+from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -49,11 +50,18 @@ class Formats:
 
     targets: tuple[tuple[str, str], ...] = ()
     witnesses: frozenset[str] = frozenset()
+    stdout_taken: bool = False
+
+    def beside(self, target: str | None) -> Formats:
+        """The formats beside other output to this target. Raises SpecError (Q0714) if they have the same one."""
+        for name in (name for name, own in self.targets if own == target):
+            raise usage("Q0714", f"`--{name}` and another option both write to `{target}`", "name a file for each")
+        return replace(self, stdout_taken=target == STDOUT)
 
     @property
     def fill_stdout(self) -> bool:
         """Whether a format goes to stdout, so that other output must not."""
-        return any(target == STDOUT for _, target in self.targets)
+        return self.stdout_taken or any(target == STDOUT for _, target in self.targets)
 
     def write(self, console: Console, report: Report, document: JsonObject | None = None) -> None:
         """Writes all files. Raises SpecError (Q0715) if one cannot be written.

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import TypeAlias, cast
 
 from quorate.language.syntax import tree as s
+from quorate.language.syntax.added_invariants import declare_invariants
 from quorate.language.syntax.captured_words import captures
 from quorate.language.syntax.extended_steps import extended, misfits
 from quorate.language.syntax.inherited_proofs import as_inherited
@@ -112,10 +113,11 @@ def compose(source: Source, read: Reader = read_source) -> tuple[s.File, tuple[D
     """One syntax tree for the source and all its bases, with the errors in all of them.
 
     Raises SpecError with Q0214 or Q0215 if a base is missing or the extension is cyclic, and with the syntax errors if
-    one of them is in an `extends`.
+    one of them is in an `extends` or in the `invariants` of the source.
     """
     _, *bases = chain(source, read)
-    return combine([*(parse_base(base.name, base.text) for base in reversed(bases)), parse(source)])
+    file, problems = combine([*(parse_base(base.name, base.text) for base in reversed(bases)), parse(source)])
+    return declare_invariants(file), problems
 
 
 @lru_cache(maxsize=32)

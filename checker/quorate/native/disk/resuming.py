@@ -65,7 +65,7 @@ def identify(problem: Problem, options: Options, program: Program) -> SearchIden
         engine=engine_digest(),
         options=tuple(flag for flag in flags if flags[flag]),
         program=_digest(repr((searched, [goal.clauses for goal in problem.goals], *spec.initially))),
-        source=_digest([source.text for source in (spec.source, *spec.bases)]),
+        source=_digest([source.text for source in (spec.source, *spec.bases, *spec.source.invariants)]),
         instance=_digest(values),
         layout=_digest((_as_stored(program.layout), program.sorts, [str(bound) for bound in program.bounds])),
         version=__version__,

@@ -84,7 +84,8 @@ class EarlierFailures:
     @cached_property
     def _files(self) -> str:
         spec = self.plan.spec
-        return digest(*(part for source in (spec.source, *spec.bases) for part in (source.name, source.text)))
+        sources = (spec.source, *spec.bases, *spec.source.invariants)
+        return digest(*(part for source in sources for part in (source.name, source.text)))
 
     @cached_property
     def _vocabulary(self) -> str:

@@ -91,6 +91,7 @@ def trace_to_json(trace: Trace) -> JsonObject:
         "steps": encode(trace.steps),
         "loop_from": trace.loop_from,
         **({} if trace.repeats is None else {"repeats": encode(trace.repeats)}),
+        **({"watched": encode(trace.watched)} if trace.watched else {}),
     }
 
 
@@ -199,7 +200,10 @@ def trace_from_json(data: Any) -> Trace:
     repeats = _decode(_hints(Trace)["repeats"], fields.get("repeats"), "repeats")
     if repeats is not None and (loop_from is not None or not 0 <= repeats.start < len(steps)):
         raise NotAVerdict(f"`repeats` starts at state {repeats.start}, which is not before a step, or beside a loop")
-    return Trace(variables, found, steps, constants, loop_from, repeats)
+    watched = _decode(_hints(Trace)["watched"], fields.get("watched", []), "watched")
+    if any(len(each.values) != len(states) for each in watched):
+        raise NotAVerdict("a watched expression must have one value for each state")
+    return Trace(variables, found, steps, constants, loop_from, repeats, watched)
 
 
 def _keys(value: ShownValue) -> tuple[ShownValue, ...]:

@@ -123,7 +123,7 @@ def render_failure(o: ObligationResult, look: Look, view: View = DEFAULT_VIEW) -
         return "\n\n".join([*parts, _run(run, look, view), "\n".join(_why(o, failure, look))])
     if failure.relevant:
         parts.append("\n".join(["  In a state that satisfies all assumptions, and", *_facts(failure, look)]))
-    if failure.trace.steps:
+    if failure.trace.steps or failure.trace.watched:
         parts.append(render_trace(failure.trace, look, view))
     parts.append("\n".join(_why(o, failure, look)))
     if run is not None:

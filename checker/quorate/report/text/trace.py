@@ -13,6 +13,7 @@ from itertools import groupby
 from quorate.report.arrivals import marks
 from quorate.report.text.state_changes import brief, changes
 from quorate.report.text.style import Look, flow, printable, wrap
+from quorate.report.text.watches import WatchLine, watch_lines
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
@@ -52,6 +53,11 @@ class _Row:
     sent: tuple[str, ...] = ()
     state: tuple[tuple[str, str, bool], ...] = ()
     mark: str = ""
+    watched: tuple[WatchLine, ...] = ()
+
+    @property
+    def has_effect(self) -> bool:
+        return bool(self.changed or self.sent) or any(line.changed for line in self.watched)
 
 
 def render_trace(trace: Trace, look: Look, view: View = DEFAULT_VIEW, mentioned: str = "") -> str:
@@ -84,7 +90,7 @@ def _rows(trace: Trace, shown: tuple[int, ...], look: Look, view: View) -> Itera
     opening = [(name, value) for name, value in trace.constants]
     opening += [(v.full_name, trace.states[0][i]) for i in shown if (v := trace.variables[i]).arbitrary]
     start = tuple(printable(f"{name} = {brief(value)}") for name, value in opening)
-    yield _Row("0", "start", start, (), _whole_state(trace, 0, shown) if full else ())
+    yield _Row("0", "start", start, (), _whole_state(trace, 0, shown) if full else (), watched=watch_lines(trace, 0))
     for n, step in enumerate(trace.steps, start=1):
         at = (("at", f"{step.place.file}:{step.place.line}", False),) if full and step.place else ()
         state = (*at, *_whole_state(trace, n, shown)) if full else ()
@@ -95,6 +101,7 @@ def _rows(trace: Trace, shown: tuple[int, ...], look: Look, view: View) -> Itera
             tuple(text for _, text in sends(step)),
             state,
             marked.get(n, ""),
+            watch_lines(trace, n),
         )
 
 
@@ -234,7 +241,7 @@ def _whole_state(trace: Trace, n: int, shown: tuple[int, ...]) -> tuple[tuple[st
 
 def _collapse(rows: list[_Row]) -> Iterator[_Row]:
     """Combines three or more consecutive steps without a visible effect into one line that counts them."""
-    for visible, group in groupby(rows, lambda row: bool(row.changed or row.sent) or row.number == "0"):
+    for visible, group in groupby(rows, lambda row: row.has_effect or row.number == "0"):
         run = list(group)
         if visible or len(run) <= 2:
             yield from run
@@ -289,6 +296,9 @@ def _layout(rows: list[_Row], look: Look) -> list[str]:
         below = [" " * changed + line for line in effects]
         mark = _mark(row, look, left + 2)
         lines.extend(below + mark if beside else mark + below)
+        for watch in row.watched:
+            pieces = wrap(f"watch {watch.text}", look.width - left - 2, indent=6)
+            lines.extend(" " * (left + 2) + look.paint(piece, "plain" if watch.changed else "soft") for piece in pieces)
         lines.extend(_state(row.state, look, left + 2))
     return lines
 

@@ -1,0 +1,114 @@
+"""`quorate check --dump`: the states of a search as JSON lines, and a statement of which states they are."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from functools import cache, lru_cache
+from itertools import islice
+from operator import call
+
+from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import save_pieces
+from quorate.cli.output.progress import ProgressLine
+from quorate.cli.output.report_files import STDOUT
+from quorate.explore.answer import FAULT, Answer, End
+from quorate.explore.check import extent
+from quorate.explore.problem import Options
+from quorate.explore.visited import Visited
+from quorate.interpret.display import to_value
+from quorate.interpret.domains import Domains, Value
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.report.text.verdicts import verdict_line
+from quorate.support.plurals import count
+from quorate.verdict import Outcome, Variable, Verdict, value_to_json
+
+_LINES = 1_000  # that are written at once
+_REMEMBERED = 1 << 12  # texts of the values of one variable
+
+
+def symmetry_for_dump(decl: ir.InstanceDecl, asked: bool | None) -> bool | None:
+    """No symmetry reduction, unless an option or an expectation asks for it."""
+    is_expected = any(isinstance(each, ir.ExpectStates) and each.up_to_symmetry for each in decl.expected)
+    return asked if is_expected else bool(asked)
+
+
+def dump(spec: ir.Spec, verdict: Verdict, visited: Visited | None, target: str, console: Console) -> None:
+    """Writes the states to a file or to stdout. A warning that some are missing is printed also with `--quiet`."""
+    loud = replace(console, quiet=False)
+    if target == STDOUT:
+        console.note(verdict_line(verdict, replace(console.look, color=False)))
+    if visited is None or verdict.outcome is Outcome.INTERRUPTED:
+        why = "ended before it stored a state" if visited is None else "was interrupted"
+        loud.note(f"no dump is written: the search {why}", "warn")
+        return
+    if target == STDOUT:  # a live line would take over stdout
+        if not all(map(console.document, _pieces(visited, lambda _: None))):
+            return
+    else:
+        with ProgressLine(console, f"dump of {verdict.instance}") as line:
+
+            def progress(done: int) -> None:
+                if line.due(elapsed := line.clock.seconds):
+                    line.show(f"{done:,} of {visited.answer.states:,} states", elapsed)
+
+            save_pieces((f"{piece}\n".encode() for piece in _pieces(visited, progress)), target)
+    gaps = list(_gaps(visited.answer))
+    where, whole = "stdout" if target == STDOUT else target, "" if gaps else ": all that this instance reaches"
+    console.note(f"wrote {count(visited.answer.states, 'state')} to {where}{whole}")
+    for gap in gaps:
+        loud.note(gap, "warn")
+    stored = {v.name for v in visited.interpreter.spec.variables}
+    if omitted := [f"`{v.name}`" for v in spec.variables if v.name not in stored and v.kind in ("ghost", "sent")]:
+        console.note(f"the dump leaves out what no checked property reads: {', '.join(omitted)}")
+
+
+def _gaps(answer: Answer) -> Iterator[str]:
+    if any(found.subject == FAULT for found in answer.found):
+        yield "the dump may be incomplete: an operation is undefined"
+    elif answer.end is End.FOUND:
+        yield "the dump may be incomplete: the search ended with a violation; add `--continue` for all states"
+    elif answer.end is End.DEPTH:
+        yield f"the dump may be incomplete: it has the states up to depth {answer.depth:,}"
+    elif answer.end is not End.COMPLETE:
+        yield f"the dump may be incomplete: {extent(answer, Options()).reason}"
+    if answer.symmetry:
+        yield f"of the states that differ only by a renaming of {', '.join(answer.symmetry)}, the dump has one"
+    if answer.view is not None:
+        yield "of the states that agree in the view of the instance, the dump has at most one"
+
+
+def _pieces(visited: Visited, progress: Callable[[int], None]) -> Iterator[str]:
+    lines = _lines(visited)
+    for done in range(0, visited.answer.states, _LINES):
+        progress(done)
+        yield "\n".join(islice(lines, _LINES))
+
+
+def _lines(visited: Visited) -> Iterator[str]:
+    """An object for each state. It also has the open constants and the counters of limits, so no two are equal."""
+    instance = visited.interpreter.instance
+    types = {each.name: each.type for each in instance.spec.constants}
+
+    @cache
+    def writers(domains: Domains) -> list[Callable[[Value], str]]:
+        return [_member(domains, Variable(v.name, v.role).full_name, v.type) for v in instance.spec.variables]
+
+    @cache
+    def constants(world: int) -> list[str]:
+        domains = instance.worlds[world].domains
+        return [_member(domains, name, types[name])(value) for name, value in instance.constants(world)]
+
+    for state in visited:
+        members = map(call, writers(instance.worlds[state[-1]].domains), state)
+        yield "{" + ",".join([*constants(state[-1]), *members]) + "}"
+
+
+def _member(domains: Domains, name: str, type_: ty.Type) -> Callable[[Value], str]:
+    @lru_cache(_REMEMBERED)
+    def text(value: Value) -> str:
+        return json.dumps({name: value_to_json(to_value(domains, type_, value))}, separators=(",", ":"))[1:-1]
+
+    return text

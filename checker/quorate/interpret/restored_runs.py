@@ -1,0 +1,104 @@
+"""The states of a trace as values of the interpreter, with the ghost state and sent messages that it leaves out.
+
+No step depends on these variables, so the same steps can be taken again with them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from itertools import islice
+from typing import TypeAlias
+
+from quorate.interpret.closures import Eval
+from quorate.interpret.connecting import steps_of
+from quorate.interpret.display import from_value, to_value
+from quorate.interpret.domains import Domains, Value
+from quorate.interpret.evaluate import Evaluator
+from quorate.interpret.instance import Instance, World, default_instance
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.replay import TraceWriter
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.round_ends import FAULTS_END
+from quorate.source import SpecError
+from quorate.verdict.trace import Origin, Step, Trace
+
+_MOST_STARTS = 10_000  # initial states that are tried, if a variable that is left out has several initial values
+
+Columns: TypeAlias = Mapping[str, Sequence[Value]]
+"""For some variables, the value in each state of a run."""
+
+
+def instance_of(spec: ir.Spec, origin: Origin) -> Instance:
+    """The instance whose only world is that of a trace. Raises ValueError if the spec stores a map in another way."""
+    constants: dict[str, Value] = {}
+    types = {each.name: each.type for each in spec.constants}
+
+    def constant(name: str) -> Value:
+        if name not in constants:
+            constants[name] = from_value(domains, types[name], origin.constants[name])
+        return constants[name]
+
+    def bounds(type_: ty.Range) -> tuple[int, int]:
+        return evaluator.compile(type_.low)((), {}), evaluator.compile(type_.high)((), {})
+
+    def reader(name: str) -> Eval:
+        return lambda _, __: constant(name)
+
+    families = {name: tuple(map(frozenset, members)) for name, members in origin.quorums.items()}
+    domains = Domains(spec, origin.sizes, families, bounds)
+    evaluator = Evaluator(domains, {name: reader(name) for name in types})
+    if any(to_value(domains, type_, constant(name)) != origin.constants[name] for name, type_ in types.items()):
+        raise ValueError("the constants have other types")
+    return Instance(spec, default_instance(spec), (World(constants, domains),), frozenset())
+
+
+def columns(instance: Instance, trace: Trace) -> Columns:
+    """The variables that the trace has with the same type. In proofs and fair runs, a network can have another one."""
+    domains, types = instance.worlds[0].domains, {each.name: each.type for each in instance.spec.variables}
+    found = {}
+    for variable, shown in zip(trace.variables, zip(*trace.states, strict=True), strict=True):
+        if (type_ := types.get(variable.name)) is not None:
+            with suppress(ValueError, SpecError):
+                values = {each: from_value(domains, ty.erased(type_), each) for each in set(shown)}
+                if all(to_value(domains, type_, value) == each for each, value in values.items()):
+                    found[variable.name] = [values[each] for each in shown]
+    return found
+
+
+def partial_state(spec: ir.Spec, known: Columns, n: int) -> State:
+    """State `n` of a run, with None for the variables that are not known."""
+    return (*(known[v.name][n] if v.name in known else None for v in spec.variables), 0)
+
+
+def whole_states(interpreter: Interpreter, known: Columns, steps: Sequence[Step]) -> Iterator[State]:
+    """The states of a run from an initial state, as far as the variables that are not known can be computed."""
+    spec = interpreter.spec
+    places = {i: known[v.name] for i, v in enumerate(spec.variables) if v.name in known}
+
+    def with_known(state: State, n: int) -> State:
+        return tuple(places[i][n] if i in places else value for i, value in enumerate(state))
+
+    if all(v.name in known or v.initial is not None for v in spec.variables):
+        candidates = iter([with_known(interpreter.initial_values(0), 0)])
+    else:
+        candidates = islice(interpreter.initial(), _MOST_STARTS)
+    for n in range(len(steps) + 1):
+        if (state := next((each for each in candidates if each == with_known(each, n)), None)) is None:
+            return
+        yield state
+        if n < len(steps):
+            candidates = _after(interpreter, state, steps[n])
+
+
+def _after(interpreter: Interpreter, state: State, step: Step) -> Iterator[State]:
+    """The states after the steps with this action and these choices."""
+    actions = [i for i, action in enumerate(interpreter.spec.actions) if action.qualified == step.action]
+    if not actions and (step.kind == "lose" or step.action == FAULTS_END):  # only fair runs have it
+        yield state
+    writer = TraceWriter(interpreter, state)
+    for taken in (taken for action in actions for taken in steps_of(interpreter, state, action)):
+        found = writer.step(state, taken)
+        if (found.node, found.received, found.arguments) == (step.node, step.received, step.arguments):
+            yield taken.state

@@ -1,0 +1,146 @@
+"""Watched expressions (`--watch`): their values in each state of the runs of a verdict.
+
+They are evaluated after the search or the proof, so they cannot change a verdict or a count.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache
+
+from quorate.interpret.display import to_value
+from quorate.interpret.evaluation_errors import Fault, shallow
+from quorate.interpret.instance import Instance
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.interpret.restored_runs import Columns, columns, instance_of, partial_state, whole_states
+from quorate.language import ir
+from quorate.language.analysis import Analysis
+from quorate.language.elaborate.system.old_connections import for_one_crash
+from quorate.language.history import HistoryErrors, without_assertions, without_history
+from quorate.language.ir import build
+from quorate.language.liveness import without_liveness
+from quorate.language.load import as_written, expressions_about, extended
+from quorate.language.traverse import subterms
+from quorate.source import Diagnostic, Source, SpecError
+from quorate.support.frozen import frozen
+from quorate.verdict import ObligationResult, ShownValue, Trace, Verdict
+from quorate.verdict.trace import Origin, Watched
+
+_ANY_SIZE = 10**9  # the runs of one spec can have different elements
+
+
+class Watcher:
+    """Expressions about a spec. Its `spec` also records the sent messages that only they mention.
+
+    Raises SpecError if an expression has an error.
+    """
+
+    def __init__(self, spec: ir.Spec, texts: Sequence[str]) -> None:
+        self._sources = [Source("--watch", text.strip()) for text in texts]
+        self.spec = _recording(spec, self._sources) if texts else spec
+        self._forms = (self.spec, as_written(self.spec)) if texts else ()  # the runs of proofs have total maps
+        self._readers: dict[object, Callable[[Source], ir.Expr]] = {}
+
+    def verdict(self, verdict: Verdict) -> Verdict:
+        """The verdict with the values in all of its runs."""
+        if not self._sources:
+            return verdict
+
+        def of_obligation(o: ObligationResult) -> ObligationResult:
+            if (failure := o.failure) is None:
+                return o
+            run = failure.run and self.trace(failure.run)
+            return replace(o, failure=replace(failure, trace=self.trace(failure.trace), run=run))
+
+        properties = tuple(replace(p, trace=p.trace and self.trace(p.trace)) for p in verdict.properties)
+        return replace(verdict, properties=properties, obligations=tuple(map(of_obligation, verdict.obligations)))
+
+    def trace(self, trace: Trace) -> Trace:
+        """The trace with the values. Raises ValueError if it was read from a file."""
+        if not self._sources:
+            return trace
+        if (origin := trace.origin) is None:
+            raise ValueError("a trace from a file does not have the sizes and constants that a watch needs")
+        instance, known = max(self._restored(trace, origin), key=lambda each: len(each[1]))
+        if (key := (id(instance.spec), *origin.sizes.items())) not in self._readers:
+            self._readers[key] = _reader(instance.spec, origin.sizes)
+        watched = []
+        for source in self._sources:
+            values: list[ShownValue | _Missing] = []
+            try:
+                with shallow(self.spec):
+                    values.extend(_values(instance, known, trace, origin, self._readers[key](source)))
+            except SpecError as error:  # this instance lacks an element, for example
+                values += [_Missing(str(error))] * (len(trace.states) - len(values))
+            shown = tuple(None if isinstance(each, _Missing) else each for each in values)
+            undefined = tuple((n, each.reason) for n, each in enumerate(values) if isinstance(each, _Missing))
+            watched.append(Watched(" ".join(source.text.split()), shown, undefined))
+        return replace(trace, watched=tuple(watched))
+
+    def _restored(self, trace: Trace, origin: Origin) -> Iterator[tuple[Instance, Columns]]:
+        for spec in {id(each): each for each in self._forms}.values():
+            with suppress(ValueError, SpecError):
+                instance = instance_of(spec, origin)
+                yield instance, columns(instance, trace)
+
+
+@frozen
+class _Missing:
+    reason: str
+
+
+def property_named(spec: ir.Spec, text: str) -> ir.Expr | None:
+    """The formula of the property of states with this name, if there is one."""
+    found = next((p for p in spec.properties if p.name == text and p.kind != "step"), None)
+    return None if found is None else build.all_of(found.clauses)
+
+
+def _reader(spec: ir.Spec, sizes: Mapping[str, int]) -> Callable[[Source], ir.Expr]:
+    read = expressions_about(spec, sizes)
+    return cache(lambda source: property_named(spec, source.text) or read(source, None))
+
+
+def _recording(spec: ir.Spec, sources: Sequence[Source]) -> ir.Spec:
+    """The spec with a variable for each `sent` in the expressions. Raises SpecError with their errors."""
+    read = _reader(spec, {each.name: _ANY_SIZE for each in (*spec.sorts, *spec.orders)})
+    known = {each.name for each in (*spec.variables, *spec.constants, *spec.definitions)}
+    parts = (part for source in sources for part in subterms(read(source)))
+    unknown = {part.name: part.span for part in parts if isinstance(part, ir.Read | ir.Call) and part.name not in known}
+    for name in unknown.keys() - {f"sent {message.name}" for message in spec.messages}:
+        message = f"`{name}` is unknown, because the spec does not mention it"
+        raise SpecError([Diagnostic("Q0744", message, unknown[name], "use it in a property of the spec")])
+    if not unknown:
+        return spec
+    more, names = extended(spec, [f"({name}) == ({name})" for name in unknown]).spec, {p.name for p in spec.properties}
+    return replace(more, properties=tuple(p for p in more.properties if p.name in names))
+
+
+def _values(
+    instance: Instance, known: Columns, trace: Trace, origin: Origin, expr: ir.Expr
+) -> Iterator[ShownValue | _Missing]:
+    spec = instance.spec
+    missing = Analysis(spec).reads(expr) & {v.name for v in spec.variables if v.name not in known}
+    states: Iterator[State]
+    if missing and origin.from_start:
+        # The update of other ghost state may be undefined.
+        spec = replace(without_liveness(without_assertions(spec, _asserted(spec, missing))), properties=())
+        spec = for_one_crash(spec) if origin.limits.get("crashes") in (0, 1) else spec
+        interpreter = Interpreter(replace(instance, spec=without_history(spec, (expr,), HistoryErrors.OF_SENDS)))
+        states = whole_states(interpreter, known, trace.steps)
+    else:
+        interpreter = Interpreter(replace(instance, spec=replace(spec, actions=())))
+        states = (partial_state(spec, known, n) for n in range(len(trace.states)) if not missing)
+    for _ in trace.states:
+        if (state := next(states, None)) is None:
+            yield _Missing(f"this run has no value for {', '.join(f'`{name}`' for name in sorted(missing))}")
+            continue
+        try:
+            yield to_value(interpreter.domains(state), expr.type, interpreter.evaluate(expr, state))
+        except Fault as fault:
+            yield _Missing(fault.message)
+
+
+def _asserted(spec: ir.Spec, variables: frozenset[str]) -> list[str]:
+    return [p.name for p in spec.properties if p.asserted in variables]

@@ -1,0 +1,65 @@
+"""Invariants from outside a file (`--invariant`), which become its last declarations.
+
+They belong to the `Source` of the spec, so an engine that loads the spec again cannot lose them.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+from itertools import count
+
+from quorate.language.syntax import tree as s
+from quorate.language.syntax.parser import parse_expression
+from quorate.source import Diagnostic, Source, Span, SpecError
+
+
+def with_invariants(source: Source, texts: Iterable[str]) -> Source:
+    """The source with more invariants. Each text is a formula, or the name of an invariant or lemma of the spec."""
+    added = (Source("--invariant", text.strip()) for text in texts)
+    return replace(source, invariants=(*source.invariants, *added))
+
+
+def declare_invariants(file: s.File) -> s.File:
+    """A composed file with the invariants of its source, which all of its instances check. Raises SpecError."""
+    added, sees = file.source.invariants, file.sees
+    if not added:
+        return file
+    assert sees is not None, "the file is not composed"
+    used = {word for source in (file.source, *file.bases, *added) for word in re.findall(r"\w+", source.text)}
+    unused = (name for n in count(1) if (name := f"Invariant{n}") not in used)
+    items, names = list(file.items), []
+    for formula in map(parse_expression, added):
+        if isinstance(formula, s.Name) and _is_declared(formula, file):
+            names.append(s.Word(formula.span, formula.text))
+        else:
+            names.append(s.Word(formula.span, next(unused)))
+            items.append(s.PropertyItem(formula.span, "invariant", names[-1], (formula,)))
+    last = len(file.source.lines) + 1
+    end = Span(file.source, last, 1, last, 1)
+    return replace(
+        file,
+        items=tuple(_checking(item, tuple(names)) for item in items),
+        sees=lambda place, name: sees(end if place.source in added else place, name),
+    )
+
+
+def _is_declared(name: s.Name, file: s.File) -> bool:
+    """Whether the name is that of an invariant or lemma. Raises SpecError (Q0744) for another kind of property."""
+    for item in s.walk(file.items):
+        match item:
+            case s.PropertyItem(kind="invariant" | "lemma", name=word) | s.AssertStatement(name=word):
+                if word is not None and word.text == name.text:
+                    return True
+            case s.PropertyItem(name=s.Word() as word) | s.LivenessItem(name=word) if word.text == name.text:
+                message = f"the property `{name.text}` is not an invariant or a lemma"
+                hint = "write a condition on one state, or name the property in the `check` line of the instance"
+                raise SpecError([Diagnostic("Q0744", message, name.span, hint, (("it is declared here", word.span),))])
+    return False
+
+
+def _checking(item: s.Declaration, names: tuple[s.Word, ...]) -> s.Declaration:
+    if isinstance(item, s.InstanceItem) and any(isinstance(line, s.CheckLine) for line in item.lines):
+        return replace(item, lines=(*item.lines, s.CheckLine(names[0].span, names)))
+    return item

@@ -1,0 +1,28 @@
+"""The values of watched expressions at one step of a run, as text."""
+
+from __future__ import annotations
+
+from quorate.report.text.state_changes import brief
+from quorate.report.text.style import printable
+from quorate.support.frozen import frozen
+from quorate.verdict.trace import Trace, Watched
+
+
+@frozen
+class WatchLine:
+    """An expression with its value, and whether the step has changed it."""
+
+    text: str
+    changed: bool
+
+
+def watch_lines(trace: Trace, n: int) -> tuple[WatchLine, ...]:
+    """The lines for state `n`. The reason why a value is undefined is not repeated."""
+    return tuple(_line(each, n) for each in trace.watched)
+
+
+def _line(watched: Watched, n: int) -> WatchLine:
+    values, reasons = watched.values, dict(watched.undefined)
+    changed = n == 0 or (values[n], reasons.get(n)) != (values[n - 1], reasons.get(n - 1))
+    value = brief(values[n]) if n not in reasons else f"undefined ({reasons[n]})" if changed else "undefined"
+    return WatchLine(printable(f"{watched.expression}: {value}"), changed)
