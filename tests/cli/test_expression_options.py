@@ -105,8 +105,8 @@ def test_engines_that_load_the_spec_again_keep_the_invariant(line):
 
 @pytest.mark.slow
 def test_a_search_on_disk_is_not_resumed_with_another_invariant(capsys):
-    command("check --engine native --disk states --depth 2 --invariant 'pings != 7'")
-    assert command("check --engine native --disk states --resume --invariant 'pings != 1'") == 2
+    command("check --engine native --disk states --shards 2 --depth 2 --invariant 'pings != 7'")
+    assert command("check --engine native --disk states --shards 2 --resume --invariant 'pings != 1'") == 2
     assert "changed" in capsys.readouterr().err
 
 

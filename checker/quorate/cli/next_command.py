@@ -135,13 +135,11 @@ def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | 
         return _as_page(verdict, context)
     if context.info_name == "infer" or context.params.get("repair"):
         return None
-    if context.params.get("invariants"):  # `infer` completes the proof of a file, which does not have them
-        words = ["prove", file, *_expressions(context), "--suggest"]
-        return None if context.params.get("suggest") else Next("look for lemmas", words)
+    infer = ["infer", file, *expression_options(context.params.get("invariants", ()), ())]
     if {p.kind for p in verdict.properties if p.status is not Status.HOLDS} == {"liveness"}:
-        return None if context.params.get("suggest") else Next("look for a ranking", ["infer", file])
+        return None if context.params.get("suggest") else Next("look for a ranking", infer)
     if any(o.failure or o.diagnosis for o in verdict.obligations):
-        return Next("find the missing lemmas", ["infer", file])
+        return Next("find the missing lemmas", infer)
     return None
 
 

@@ -103,7 +103,8 @@ class _FileSearch:
         self.path, self.loaded, self.request, self.console = path, loaded, request, console
         self.store = Store(directory("repairs"))
         self.candidates_key = digest("candidates", os.path.realpath(path))
-        inputs = digests(loaded.sources), request.solver["seed"], request.solver["timeout"]
+        sources = (*loaded.sources, *loaded.spec.source.invariants)
+        inputs = digests(sources), request.solver["seed"], request.solver["timeout"]
         self.repair_key = digest(program_digest(), repr(inputs))
 
     def result(self) -> ProofRepair:
@@ -153,6 +154,8 @@ class _FileSearch:
         """The next command, if the file is not proved afterwards."""
         if found.repaired is not None and self.request.write:
             return Next("search for what is still missing", ["infer", self.path])
+        if found.repaired is not None and self.loaded.spec.source.invariants:
+            return Next("write the lemmas, first declare the invariant in the file", ["infer", self.path, "--write"])
         if found.repaired is not None:
             return Next("put this into the file, which is unchanged", command_line.adding("--write"))
         if found.verdict.cut in ("time", "interrupted") and found.candidates and self.store.place is not None:

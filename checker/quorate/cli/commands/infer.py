@@ -7,11 +7,20 @@ from typing import Any, TypeVar
 
 import click
 
+from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit
 from quorate.cli.former_names import Renamed
 from quorate.cli.load_specs import read
 from quorate.cli.next_command import recommend
-from quorate.cli.options import console_options, duration, jobs_option, memory, specs_argument, time_limit_option
+from quorate.cli.options import (
+    console_options,
+    duration,
+    invariant_option,
+    jobs_option,
+    memory,
+    specs_argument,
+    time_limit_option,
+)
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
 from quorate.support.resource_limits import ResourceGuard
@@ -59,6 +68,7 @@ solver_options = _together(
     is_flag=True,
     help="Start from the candidates of an unfinished search.",
 )
+@invariant_option
 @solver_options
 @click.option("--full", is_flag=True, help="Show the whole proof, all counterexamples and all candidates.")
 @format_options
@@ -70,6 +80,7 @@ def command(
     memory: int | None,
     resume: bool,
     full: bool,
+    invariants: tuple[str, ...],
     formats: Formats,
     console: Console,
     **solver: Any,
@@ -82,8 +93,11 @@ def command(
     """
     from quorate.cli.repairing import RepairRequest, repair_files
 
+    if write and invariants:
+        hint = "declare the invariant in the file, since the proofs of the lemmas can need it"
+        raise usage("Q0713", "`--write` cannot be used with `--invariant`", hint)
     with ResourceGuard(total or solver["timeout"], memory):
-        found = read(files)
+        found = read(files, invariants=invariants)
     console.diagnose((*found.errors, *found.warnings))
     if found.errors:
         formats.write(console, report_of(found.results, found.warnings, Exit.USAGE))

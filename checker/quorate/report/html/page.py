@@ -27,6 +27,7 @@ from quorate.report.text.state_table import Table, tables
 from quorate.report.text.style import TIED, Look, printable
 from quorate.report.text.trace import View, changed, event, forever, sends
 from quorate.report.text.verdicts import is_proof, verdict_line
+from quorate.report.text.watches import watch_lines
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import (
@@ -215,6 +216,7 @@ def _environment() -> Environment:
         lstrip_blocks=True,
         keep_trailing_newline=True,
     )
+    environment.filters["watch_lines"] = watch_lines
     environment.filters["plain"] = printable
     environment.filters["value"] = lambda value: printable(brief(value))
     environment.filters["at"] = exploration.location
