@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from quorate.explore.answer import FAULT, Answer, End
 from quorate.interpret.expansion import Expansion
+from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import place, text
 from quorate.language import ir
@@ -19,7 +20,8 @@ class BranchRecorder:
     def __init__(self, interpreter: Interpreter, marks: Marked) -> None:
         self.taken: set[int] = set()
         spec = replace(marks.spec, actions=tuple(filter(marks.flags, marks.spec.actions)))
-        self._real, self._marked = interpreter, Interpreter(replace(interpreter.instance, spec=spec))
+        instance = instantiate(marks.spec, interpreter.instance.decl)  # its domains have the marked procedures
+        self._real, self._marked = interpreter, Interpreter(replace(instance, spec=spec))
         self._cleared = (False,) * len(marks.branches)
 
     def expand(self, state: State) -> Expansion:

@@ -22,6 +22,7 @@ from quorate.report.html.openings import TONES, Opening, openings
 from quorate.report.results import Report, Result, of_verdict
 from quorate.report.shared_runs import SharedRun, length, shared_runs
 from quorate.report.text import exploration, proof
+from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.state_changes import brief
 from quorate.report.text.state_table import Table, tables
 from quorate.report.text.style import TIED, Look, printable
@@ -87,6 +88,7 @@ class Summary:
     line: str
     tone: str
     properties: tuple[tuple[str, str, str, str], ...]
+    coverage: str = ""
 
 
 @frozen
@@ -321,7 +323,8 @@ def _summary(verdict: Verdict, result: Result) -> Summary:
         "as expected": "good",
         "not as expected": "bad",
     }
-    return Summary(_about(verdict), printable(line), tones.get(head, "warn"), tuple(rows))
+    coverage = "\n\n".join(coverage_blocks(verdict, Look(100), full=True))
+    return Summary(_about(verdict), printable(line), tones.get(head, "warn"), tuple(rows), coverage)
 
 
 # --- one run ----------------------------------------------------------------------------------------

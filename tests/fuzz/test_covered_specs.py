@@ -1,0 +1,104 @@
+"""The coverage of random specs agrees with an interpreter that logs the value of each condition in the real steps."""
+
+from dataclasses import replace
+
+import pytest
+from quorate.checking import check_instance
+from quorate.engines import has_compiler
+from quorate.explore.problem import Options
+from quorate.interpret.evaluate import OLD, Evaluator
+from quorate.interpret.execute import Executor
+from quorate.interpret.interpreter import Interpreter, Machine, reads
+from quorate.interpret.replay import text
+from quorate.language import ir
+from quorate.language.branches import marked
+from quorate.language.load import load_source
+from quorate.source import Source, SpecError
+
+from tests.fuzz.campaign import KINDS
+
+LOG = "log"
+
+
+def logged(test, span):
+    def value(state, names):
+        result = test(state, names)
+        names[LOG] = (*names.get(LOG, ()), (span, bool(result)))
+        return result
+
+    return value
+
+
+class LoggingEvaluator(Evaluator):
+    def _compile(self, expr):
+        if not isinstance(expr, ir.If):
+            return super()._compile(expr)
+        test, yes, no = map(self._compile, (expr.condition, expr.then, expr.otherwise))
+        test = logged(test, expr.condition.span)
+        return lambda s, e: yes(s, e) if test(s, e) else no(s, e)
+
+
+class LoggingExecutor(Executor):
+    def _statement(self, statement):
+        def as_if(test):
+            values = (ir.Const(each, type=test.type, span=test.span) for each in (True, False))
+            return ir.If(test, *values, type=test.type, span=test.span)
+
+        if isinstance(statement, ir.Choice):
+            statement = replace(statement, branches=tuple((as_if(test), body) for test, body in statement.branches))
+        return super()._statement(statement)
+
+    def step(self, action):
+        code = super().step(action)
+        return replace(code, run=lambda s, e: e.update({LOG: ()}) or code.run(s, e))
+
+
+class LoggingInterpreter(Interpreter):
+    def _compiled(self, domains):
+        evaluator = LoggingEvaluator(domains, reads(self.instance))
+        return Machine(self.spec, evaluator, LoggingExecutor(evaluator, self.spec.variables))
+
+    def outcomes(self, states):
+        found = set()
+        for state in states:
+            for enter in self.machine(state)._actions:
+                enter(state, {OLD: state}, lambda _, out, names: isinstance(out, list) and found.update(names[LOG]))
+        return found
+
+
+def compare(source, engine):
+    """Returns the branches that were compared."""
+    spec = load_source(Source("random.spec", source)).spec
+    written = {(b.kind, text(b.condition), b.span.line, b.span.column): b.condition for b in marked(spec).branches}
+    if not written:
+        return []
+    kept, decl, options = [], spec.instances[0], Options(depth=5, states=300, stop_at_first=False, symmetry=False)
+    try:
+        plain = check_instance(spec, decl, replace(options, keep_states=kept.append), engine="interpreter")
+    except SpecError:  # such as constants that contradict the assumptions
+        return []
+    if plain.cut or not kept:
+        return []
+    verdict = check_instance(spec, decl, replace(options, states=None, coverage=True), engine=engine)
+    assert (verdict.assurance, verdict.census) == (plain.assurance, plain.census)
+    states, searched = list(kept[0]), kept[0].interpreter
+    outcomes = LoggingInterpreter(searched.instance).outcomes(states[: len(states) - plain.census.frontier])
+    measured = [each for each in verdict.coverage.branches if each.taken is not None]
+    for each in measured:
+        condition = written[each.kind, each.condition, each.place.line, each.place.column]
+        assert each.taken is ((condition, "else" not in each.kind) in outcomes), each
+    columns = range(len(searched.spec.variables))
+    counts = [(len({s[i] for s in states}), len({s[:i] + s[i + 1 :] for s in states})) for i in columns]
+    rows = [(v.values, v.without) for v in verdict.coverage.spread.variables if v.name != "all messages"]
+    assert sorted(rows) == sorted(counts)
+    return measured
+
+
+@pytest.mark.slow
+def test_coverage_agrees_with_a_log_of_conditions():
+    branches = []
+    for family in ("safety", "disks", "steps"):
+        for number in range(5):
+            engine = "native" if number == 1 and has_compiler() else "interpreter"
+            branches += compare(KINDS[family][0](1, number), engine)
+    assert {each.taken for each in branches} == {True, False}
