@@ -2,52 +2,34 @@
 nav:
   - Quorate: README.md
   - Learn:
-      - docs/playground.md
       - docs/tutorial.md
-      - docs/tutorial-liveness.md
-      - docs/finding-bugs.md
+      - docs/commands.md
       - Gallery: specs/README.md
       - docs/from-tla.md
       - docs/comparison.md
       - docs/glossary.md
   - Language:
       - docs/language.md
-      - docs/language/layout.md
       - docs/language/types.md
+      - docs/language/expressions.md
       - docs/language/steps.md
-      - docs/language/initial-states.md
-      - docs/language/roles.md
       - docs/language/messages.md
       - docs/language/faults.md
-      - docs/language/disks.md
-      - docs/language/failure-models.md
-      - docs/language/expressions.md
-      - docs/language/maps.md
       - docs/language/properties.md
       - docs/language/liveness.md
       - docs/language/instances.md
-      - docs/language/extending.md
-      - docs/language/errors.md
   - Use:
-      - docs/debugger.md
-      - docs/proofs.md
-      - docs/proof-control.md
-      - docs/inference.md
-      - docs/membership.md
-      - docs/refinement.md
-      - docs/html-reports.md
       - docs/checking.md
-      - docs/hunting.md
-      - docs/steering.md
-      - docs/reduction.md
+      - docs/runs.md
+      - docs/finding-bugs.md
       - docs/scaling.md
+      - docs/proofs.md
+      - docs/refinement.md
       - docs/ci.md
       - docs/editors.md
       - docs/api.md
       - docs/conformance.md
       - docs/trace-format.md
-      - docs/scenarios.md
-      - docs/real-systems.md
       - docs/case-studies/pysyncobj.md
       - docs/histories.md
       - Programs: models/README.md
