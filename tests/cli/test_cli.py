@@ -420,7 +420,7 @@ def test_fmt_writes_files_that_are_not_formatted(quorate: Run, tmp_path: Path, m
         "--- a.spec\n+++ a.spec\n@@ -1,2 +1,2 @@\n spec A\n-state x:Int=0  # Größe\n\\ No newline at end of file\n"
         "+state x: Int = 0  # Größe\n"
     )
-    assert quorate("fmt", "--check", ".") == (1, "a.spec: not formatted\n", "")
+    assert quorate("fmt", "--check", ".") == (1, "a.spec: not formatted\n", "\nTo format the files: quorate fmt .\n")
     assert Path("a.spec").read_text(encoding="utf-8") == UNTIDY
     assert quorate("fmt", ".") == (0, "a.spec: formatted\n", "")
     assert Path("a.spec").read_text(encoding="utf-8") == TIDY

@@ -148,7 +148,9 @@ def test_the_first_wrong_command_ends_a_script(explore: Explore, line: str, erro
 def test_until_states_its_limit(explore: Explore) -> None:
     code, out, _ = explore("until x == 9 and not going", options=("--states", "3"))
     assert code == 0
-    assert "not found, but may be reachable: the search ended" in out and "(limit of `--states`)" in out
+    assert "not found, but may be reachable: the search ended" in out and "(limit of `--max-states`)" in " ".join(
+        out.split()
+    )
 
 
 # --- files ------------------------------------------------------------------------------------------

@@ -130,6 +130,7 @@ def test_an_interrupted_search_keeps_candidates_and_continues(shell: Shell, monk
 def test_a_missing_ranking_is_not_blamed_on_lemmas(shell: Shell) -> None:
     shell.path.write_text(
         "spec Once\nstate x: Bool = false\naction set\n    fair\n    x := true\nliveness Set_\n    eventually x\n"
+        "sort Node\ninstance one\n    Node = 1\n"
     )
     assert shell("infer") == 4
     assert "a liveness property needs a ranking" in shell.out and "suggestion for `proof Set_`" in shell.out

@@ -370,6 +370,6 @@ def _not_found(answer: Answer) -> str:
         gap = "; the states after undefined operations are missing" if FAULT in subjects else ""
         bounds = f"; bounds of the instance disable steps: {', '.join(sorted(map(str, answer.bounds)))}"
         return f"not reachable from here in this instance: false in all {states}{gap}" + bounds * bool(answer.bounds)
-    reason = {End.STATES: "limit of `--states`", End.MEMORY: "out of memory", End.INTERRUPTED: "interrupted"}
+    reason = {End.STATES: "limit of `--max-states`", End.MEMORY: "out of memory", End.INTERRUPTED: "interrupted"}
     ended = reason.get(answer.end, answer.end.value)
     return f"not found, but may be reachable: the search ended after {states} ({ended})"

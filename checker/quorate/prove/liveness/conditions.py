@@ -29,7 +29,7 @@ def _obstacles(plan: ProofPlan, property_: ir.Liveness, known: Mapping[str, Clai
         if clause.initially is not None and (clause.premise is not None or clause.form == "always"):
             yield "proofs support `initially` only before `eventually`; `quorate check` decides it for an instance"
     if claim is None:
-        yield "it has no `proof` with `decreases`; `quorate infer` looks for a ranking"
+        yield "it has no `proof` with `decreases`"
         return
     if any(network.fair for network in plan.spec.networks):
         # In the monotonic message set, a fair handler would also receive a message that was sent once and lost.

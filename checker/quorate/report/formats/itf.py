@@ -123,7 +123,9 @@ def _meta(shown: ExportedTrace, report: Report) -> JsonObject:
         "kind": shown.kind,
         "clauses": [_clause(clause) for clause in shown.clauses],
         "variables": {
-            v.full_name: {"role": v.role, "network": v.network, "ghost": v.ghost} for v in shown.trace.variables
+            v.full_name: {"role": v.role, "network": v.network, "ghost": v.ghost}
+            | ({"arbitrary": True} if v.arbitrary else {})
+            for v in shown.trace.variables
         },
     }
     if result.digest:

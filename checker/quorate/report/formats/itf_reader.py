@@ -30,8 +30,10 @@ def read_itf(data: Any) -> Trace:
 def omitted_end(data: object) -> str:
     """A sentence on how the run of a document goes on after its trace. Empty for a finite run."""
     match data:
+        case {"loop": int(start), "states": list(states)} if start == len(states) - 1:
+            return "The run stays in this state forever."
         case {"loop": int(start)}:
-            return f"The run does not end here: it repeats forever from the state after step {start}."
+            return f"One more step returns to the state after step {start}, and this loop repeats forever."
         case {"#meta": {"kind": "liveness"}}:
             return "The run does not end here, but the file does not say which steps repeat."
         case _:
@@ -55,10 +57,7 @@ class _Reader:
 
     def trace(self) -> Trace:
         states, described = self.data["states"], self.data["#meta"]["variables"]
-        variables = tuple(
-            Variable(name, described[name]["role"], described[name]["network"], described[name]["ghost"])
-            for name in self.data["vars"]
-        )
+        variables = tuple(_variable(name, described[name]) for name in self.data["vars"])
         columns = [_column(v, [self.value(state[v.name]) for state in states]) for v in variables]
         rows = tuple(tuple(column[n] for column in columns) for n in range(len(states)))
         constants = tuple((name, self.value(states[0][name])) for name in self.data.get("params", ()))
@@ -90,6 +89,10 @@ class _Reader:
                 return MapValue(tuple((self.value(key), self.value(value)) for key, value in pairs))
             case _:
                 return self.record(data)
+
+
+def _variable(name: str, meta: Any) -> Variable:
+    return Variable(name, meta["role"], meta["network"], meta["ghost"], meta.get("arbitrary", False))
 
 
 def _column(variable: Variable, values: list[ShownValue]) -> list[ShownValue]:

@@ -36,7 +36,8 @@ def command(files: tuple[str, ...], outline: bool, formats: Formats, console: Co
     if not (formats.fill_stdout or console.quiet):
         errors, warnings = count_or_no(len(found.errors), "error"), count_or_no(len(found.warnings), "warning")
         console.out(f"{count_or_no(len(files), 'file')}: {errors}, {warnings}")
-    recommend(console, formats, found.results)
+    if found.errors:
+        recommend(console, formats, found.results)
     return code
 
 
