@@ -121,7 +121,8 @@ def _as_a_whole(job: PieceJob) -> Conformance | None:
         answer = _answer(job, check_piece(job, Findings()), finished=True)
     except TooLarge as name:
         if _indivisible(job):
-            raise _needs_pieces(job, f"the trace has too many elements of {name} for one piece") from None
+            why = f"the trace needs more than {MOST_ELEMENTS:,} elements of {name}, too many for one piece"
+            raise _needs_pieces(job, why) from None
         return None
     job.trace.check_unchanged()
     if long:

@@ -34,6 +34,7 @@ from quorate.native.walks.walker import LabelledRun, Walking, WalkResult, WalkTa
 from quorate.support import machine
 from quorate.support.budget import STOPS, Budget, Cause, Stopwatch, stop_for
 from quorate.support.frozen import frozen
+from quorate.support.plurals import count
 
 ENGINE = "hunt"
 
@@ -245,6 +246,7 @@ class _Hunter:
         found = [Found(subject, self._shrunk(subject, budget, stops)) for subject in self.found]
         end = End.INTERRUPTED if "interrupted" in stops else end
         dropped = f"{self.dropped:,} steps were left out, because a collection or a queue was too large"
+        dropped += f": their capacity grows as needed, up to {MOST_ROOM:,} items"
         notes = [dropped] if self.dropped and end not in (End.FOUND, End.COMPLETE) else []
         if "time" in stops and end is End.FOUND:
             notes.append("the time ran out while the run was made shorter")
@@ -273,7 +275,7 @@ class _Hunter:
             budget.check_time()
             self.optimiser.look()
             if self.report is not None:
-                stage = f"shortening a run of {length:,} steps"
+                stage = f"shortening a run of {count(length, 'step')}"
                 now = WalkProgress(self.states, self.steps, self.depth, 0, self.clock.seconds, stage=stage)
                 self.report(replace(now, found=tuple(map(self.question.subjects.index, self.found))))
 

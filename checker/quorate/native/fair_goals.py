@@ -58,7 +58,7 @@ class FairGoals:
     def add(self, formula: ir.Expr) -> int:
         """The bit of a new goal."""
         if len(self.goals) == MOST_GOALS and not self.sampled:
-            raise Unsupported("the liveness properties have too many formulas and choices of names")
+            raise Unsupported(f"the liveness properties have more than {MOST_GOALS} formulas and choices of names")
         self.goals.append(Goal(f"formula{len(self.goals)}", "reachable", (formula,), formula.span))
         return 1 << (FIRST_GOAL + len(self.goals) - 1)
 

@@ -38,6 +38,11 @@ from quorate.native.library import (
 )
 from quorate.support.budget import Limit, Stopped, Stopwatch, stop_for
 
+MOST_FAIR_STEPS, MOST_STATES = 1 << 19, (1 << 31) - 2  # as in fair_graph.h
+_UNSUPPORTED = (
+    f"an operation is undefined, or there are more than {MOST_FAIR_STEPS:,} fair steps or {MOST_STATES:,} states"
+)
+
 ALLOWED = Allowlist(
     "the compiled graph of fair runs",
     groups.CORE
@@ -177,7 +182,7 @@ def _check(search: Search, graph: NativeFairGraph) -> None:
         case FairStatus.MEMORY:
             raise Stopped("memory")
         case FairStatus.UNSUPPORTED:
-            raise Unavailable("an operation is undefined, or there are too many fair steps")
+            raise Unavailable(_UNSUPPORTED)
         case _:
             pass
 

@@ -12,6 +12,7 @@ from quorate.explore.engine import Unavailable
 from quorate.native.build import SOURCES, BuildError, Compilation, Work, build, kept
 from quorate.native.compiler.shapes import Unsupported
 from quorate.support.digests import source_digest
+from quorate.support.nesting import stack_limit
 
 FIRST_ROOM, MOST_ROOM = 16, 4096
 """The capacity of lists in the first program, and the maximum capacity."""
@@ -39,7 +40,7 @@ def compiling() -> Iterator[None]:
     except (Unsupported, BuildError) as reason:
         raise Unavailable(str(reason)) from None
     except RecursionError:
-        raise Unavailable("a step or expression is nested too deeply to be compiled") from None
+        raise Unavailable(f"a step or expression is nested too deeply to be compiled: {stack_limit()}") from None
 
 
 def including(file: Path) -> str:

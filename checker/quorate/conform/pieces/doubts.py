@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Set
 from dataclasses import dataclass
 
+from quorate.conform.match.messages import MOST_ASSIGNMENTS
 from quorate.conform.match.partial_order_reduction import Commuting
 from quorate.conform.match.search import Rejection
 from quorate.conform.match.successors import Successors
@@ -43,7 +44,7 @@ class Doubts:
         except Undecided as reason:
             return reason.message
         if self.steps.messages.cut:
-            return "the trace does not identify all messages, and there were too many assignments to try"
+            return f"the trace does not identify all messages, and only {MOST_ASSIGNMENTS} assignments were tried"
         if not (survey.side_by_side and self.side_by_side):
             return "a node has events in several files, and only one order of the files was tried"
         # After a deviation the verdict is known, and the report says that later ones can follow from it.

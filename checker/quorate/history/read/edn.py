@@ -10,8 +10,9 @@ Jepsen prints with Clojure's `prn`, so this also reads `#'var`, `#:namespace{…
 from __future__ import annotations
 
 import re
+import sys
 from collections.abc import Hashable, Iterator
-from decimal import Decimal
+from decimal import MAX_EMAX, Decimal
 from functools import lru_cache
 from typing import Any
 
@@ -228,7 +229,8 @@ def _atom(token: str) -> Any:
             return EdnValue(EdnType.DECIMAL, Decimal(token[:-1]))
         return EdnValue(EdnType.FLOAT, float(token)) if re.search("[.eE]", token) else int(token.rstrip("N"))
     except (ValueError, ArithmeticError):
-        raise ValueError("a number is too large") from None
+        limits = f"{sys.get_int_max_str_digits():,} digits, and an exponent of {MAX_EMAX:,}"
+        raise ValueError(f"a number is too large: the limits are {limits}") from None
 
 
 def _escaped(text: str) -> str:

@@ -19,7 +19,8 @@ from quorate.interpret.domains import Domains
 from quorate.language import types as ty
 from quorate.support.frozen import frozen
 
-MOST_CODES = 1 << 62
+MOST_BITS = 62
+MOST_CODES = 1 << MOST_BITS
 """A shape with more codes than this is wide: its values are rows of bits."""
 
 BIT_SET = 512
@@ -64,7 +65,7 @@ class Integer(Sized):
 
     def __post_init__(self) -> None:
         if self.low < -MOST_CODES or self.high > MOST_CODES:
-            raise Unsupported("an integer may need more than 62 bits")
+            raise Unsupported(f"an integer may need more than {MOST_BITS} bits")
 
 
 @frozen
@@ -246,7 +247,7 @@ def size(shape: Shape) -> int:
     """The number of codes of a shape that must not be wide: keys of maps, items of bit sets."""
     count = codes(shape)
     if count is None:
-        raise Unsupported("a domain has more than 2^62 values")
+        raise Unsupported(f"a domain has more than 2^{MOST_BITS} values")
     return count
 
 

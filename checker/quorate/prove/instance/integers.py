@@ -47,7 +47,7 @@ def named(spec: ir.Spec, paths: Iterable[Path], domains: Domains, constants: Map
     for path in paths:
         names.path(path)
     if len(names.found) > _MOST_NAMED:
-        raise NotInLogic(f"there are {len(names.found):,} integers, too many for formulas about an instance")
+        raise _beyond(f"there are {len(names.found):,} integers, too many for")
     return tuple(sorted(names.found))
 
 
@@ -212,9 +212,7 @@ class _Names:
             case _:
                 assert_never(type_)
         if count > _MOST_NAMED:
-            raise NotInLogic(
-                f"`{ty.show(type_)}` has too many values for `size` or `sum` in formulas about an instance"
-            )
+            raise _beyond(f"`{ty.show(type_)}` has too many values for `size` or `sum` in")
         return count
 
     def of_type(self, type_: ty.Type) -> Integers:
@@ -226,17 +224,21 @@ class _Names:
             if isinstance(part, ty.Range):
                 low, high = self.domains.bounds(part)
                 if high - low > _MOST_NAMED:
-                    raise NotInLogic(f"`{ty.show(part)}` has too many integers for formulas about an instance")
+                    raise _beyond(f"`{ty.show(part)}` has too many integers for")
                 yield low, high
+
+
+def _beyond(what: str, limit: int = _MOST_NAMED) -> NotInLogic:
+    return NotInLogic(f"{what} formulas about an instance: the limit is {limit:,}")
 
 
 def _between(low: int, high: int, expr: ir.Expr) -> Integers:
     if high - low > _MOST_NAMED:
-        raise NotInLogic(f"`{expr.span.text}` has too many integers for formulas about an instance")
+        raise _beyond(f"`{expr.span.text}` has too many integers for")
     return frozenset(range(low, high + 1))
 
 
 def _computed(sign: str, left: Integers, right: Integers) -> Integers:
     if len(left) * len(right) > _MOST_COMPUTED:
-        raise NotInLogic(f"`{sign}` has too many values for formulas about an instance")
+        raise _beyond(f"`{sign}` has too many values for", _MOST_COMPUTED)
     return frozenset(_COMPUTED[sign](a, b) for a, b in product(left, right))

@@ -84,7 +84,7 @@ def all_values(shape: sh.Shape, wish: str) -> tuple[list[Opening], Lowered]:
     """A loop over all values of a shape, and the current value."""
     count = sh.codes(shape)
     if count is None or count > MOST_CHOICES:
-        raise sh.Unsupported(f"`{wish}` ranges over too many values")
+        raise sh.Unsupported(f"`{wish}` ranges over more than {MOST_CHOICES:,} values")
     if isinstance(shape, sh.Integer):
         name = c.Name(wish, c.SIGNED)
         return [

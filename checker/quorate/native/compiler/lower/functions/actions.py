@@ -103,7 +103,7 @@ def group_of(parameters: Iterable[Lowered]) -> c.Term:
     for value in parameters:
         count = codes(value.shape)
         if count is None or weight * count > MOST_GROUPS:
-            raise Unsupported("a fair step has too many choices of its parameters")
+            raise Unsupported(f"a fair step has more than {MOST_GROUPS:,} choices of its parameters")
         group, weight = group + value.code * weight, weight * count
     return group
 

@@ -55,7 +55,7 @@ def _loop(encoding: Encoding, interpreter: Interpreter, beginnings: list[State],
     free, width = free_variables(interpreter.spec), 64 * encoding.layout.state_words
     cells = [step for step in rest if isinstance(step, Enumerate)]
     if len(cells) > MOST_LOOPS or len(cells) * encoding.layout.state_bytes > MOST_BYTES:
-        raise sh.Unsupported("`initially` needs too many loops")
+        raise sh.Unsupported(f"`initially` needs more than {MOST_LOOPS} loops, or {MOST_BYTES >> 10} KiB for them")
     for cell in cells:
         beginnings = [with_value(each, cell.place, cell.values()[0]) for each in beginnings]
     rows = (number.to_bytes(width // 8, "little") for number in _packed(encoding, interpreter, beginnings, free))

@@ -1,0 +1,50 @@
+"""The pages of `quorate explain` state the limits that the code has."""
+
+from __future__ import annotations
+
+import re
+from importlib import import_module
+
+import pytest
+from quorate.explain import page
+from quorate.native.build import SOURCES
+from quorate.native.fair_runs import MOST_FAIR_STEPS
+
+LIMITS = [
+    ("Q0105", "language.syntax.logical_lines", "MAX_NESTING MAX_LEXEMES"),
+    ("Q0108", "language.syntax.logical_lines", "MAX_DIGITS"),
+    ("Q0417", "language.expanded_size", "MOST_OPERATIONS MOST_PATHS MOST_FIELDS MOST_SETS"),
+    ("Q0417", "language.elaborate.formulas.expressions", "MAX_COPIES MAX_DEPTH"),
+    ("Q0430", "language.elaborate.system.interruptions", "MOST_SYNCS"),
+    ("Q0508", "interpret.instance", "MOST_ELEMENTS MOST_QUORUMS"),
+    ("Q0508", "interpret.initial_solutions", "MOST_VALUES MOST_TRIES"),
+    ("Q0612", "language.ir", "MOST_IN_SUBSETS"),
+    ("Q0902", "prove.instance.integers", "_MOST_NAMED _MOST_COMPUTED"),
+    ("Q0902", "prove.counting.thresholds", "MOST_SETS"),
+    ("Q1001", "history.values", "_DEEPEST"),
+    ("Q1021", "interpret.instance", "MOST_ELEMENTS"),
+    ("limits", "native.kernels", "MOST_ROOM"),
+    ("limits", "native.fair_goals", "MOST_GOALS"),
+    ("limits", "native.fair_runs", "MOST_FAIR_STEPS MOST_STATES"),
+    ("limits", "native.compiler.program", "MOST_BOUNDS"),
+    ("limits", "native.compiler.interchangeable_sorts", "MOST_SORTS MOST_ELEMENTS MOST_LISTED"),
+    ("limits", "native.compiler.lower.choices", "MOST_CHOICES"),
+    ("limits", "native.compiler.lower.encoding", "MOST_STATE_BYTES"),
+    ("limits", "native.compiler.lower.iteration", "MOST_GROWTH MOST_LEVELS MOST_CALLS"),
+    ("limits", "native.compiler.lower.functions.actions", "MOST_GROUPS"),
+    ("limits", "native.compiler.lower.functions.initial_states", "MOST_LOOPS MOST_BYTES"),
+    ("limits", "reduction.native.library", "MOST_NODES"),
+    ("limits", "conform.match.messages", "MOST_ASSIGNMENTS"),
+]
+
+
+@pytest.mark.parametrize(("name", "module", "constants"), LIMITS)
+def test_a_page_has_the_number_of_its_limit(name: str, module: str, constants: str) -> None:
+    found = re.findall(r"\b(\d[\d,]*)( KiB)?", page(name).text.partition("```")[0])
+    stated = {int(digits.replace(",", "")) * (1024 if unit else 1) for digits, unit in found}
+    assert {getattr(import_module(f"quorate.{module}"), each) for each in constants.split()} <= stated
+
+
+def test_the_limit_of_fair_steps_is_half_of_the_table_in_c() -> None:
+    [bits] = re.findall(r"#define GROUP_BITS (\d+)", (SOURCES / "liveness/fair_graph.h").read_text())
+    assert 1 << int(bits) == 2 * MOST_FAIR_STEPS
