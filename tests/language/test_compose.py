@@ -222,6 +222,16 @@ def test_a_declaration_that_two_bases_replace_must_be_replaced_again() -> None:
     assert problems("spec Main extends both\n", both=decided.replace("Main", "Both"), **bases) == []
 
 
+def test_the_hint_for_two_replacements_has_the_whole_head() -> None:
+    steps = "spec Steps\naction a\n    skip\naction b\n    skip\nfair any a or b\n"
+    head = "replace strongly fair any a or b"
+    bases = {"steps": steps, **{name: f"spec {name.title()} extends steps\n{head}\n" for name in ("one", "two")}}
+    with pytest.raises(SpecError) as caught:
+        loaded("spec Main extends one, two\n", **bases)
+    assert f"`{head}` in this file" in str(caught.value.diagnostics[0].hint)
+    assert problems(f"spec Main extends one, two\n{head}\n", **bases) == []
+
+
 def test_a_proof_that_the_other_base_omits_can_be_replaced() -> None:
     bare = "spec Bare extends base without proof\n"
     proved = "spec Proved extends base\nreplace lemma Counted\n    true\nreplace proof Bounded from Counted\n"

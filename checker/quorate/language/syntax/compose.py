@@ -202,7 +202,9 @@ def _conflicts(files: Sequence[s.File], lines: Mapping[str, frozenset[str]]) -> 
         head = _extends(files[-1])
         assert head is not None
         message = f"`{Path(one[0]).stem}` and `{Path(other[0]).stem}` both replace `{_shown(wanted)}`"
-        hint = f"decide which declaration is used: write `replace {_shown(wanted)}` in this file"
+        first_line = other[1].source.lines[other[1].line - 1].partition("#")[0].strip()
+        where = f"in `role {wanted[-1]}` of" if other[1].column > 1 else "in"
+        hint = f"decide which declaration is used: write one that starts with `{first_line}` {where} this file"
         notes = tuple((f"`{Path(name).stem}` replaces it here", span) for name, span in (one, other))
         yield Diagnostic("Q0217", message, head.span, hint, notes)
 
