@@ -14,6 +14,8 @@ from threading import Timer
 
 import pytest
 from processes import ends, interruptible, runs
+from quorate.cli.output import progress
+from quorate.cli.output.console import Console
 from quorate.explore.answer import End
 from quorate.explore.problem import Options
 from quorate.native import build, engine
@@ -70,6 +72,15 @@ def test_the_time_limit_ends_a_slow_compiler(driver, monkeypatch):
     monkeypatch.setattr(build, "LEAST_SECONDS", 0.0)
     with pytest.raises(Stopped):
         build.build(WORK, Budget(0.0))
+
+
+def test_a_slow_compiler_shows_progress(driver, monkeypatch, capsys):
+    monkeypatch.setattr(build, "LEAST_SECONDS", 0.0)
+    monkeypatch.setattr(progress, "FIRST_PLAIN", 0.0)
+    monkeypatch.setattr(progress, "FIRST_WAIT", 0.0)
+    with pytest.raises(Stopped), progress.SearchProgress(Console(), "Paxos small"):
+        build.build(WORK, Budget(0.0))
+    assert "Paxos small: compiling the model" in capsys.readouterr().err
 
 
 def test_an_interrupted_compiler_leaves_no_process(driver: Path) -> None:

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Callable, Iterator
-from dataclasses import replace
 from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.cli.errors import exceeded, usage
@@ -150,15 +148,15 @@ class Exploration:
                 raise SpecError([Diagnostic("Q0716", message, hint=hint)])
 
     def _print(self, verdict: Verdict, *, first: bool) -> None:
+        from quorate.report.text.style import named_sentence
         from quorate.report.text.trace import View
-        from quorate.report.text.verdicts import report, verdict_line
+        from quorate.report.text.verdicts import answer, report
 
         if self.formats.fill_stdout:
             return
         look = self.console.look
         if self.console.quiet:
-            unwrapped = replace(look, width=sys.maxsize)
-            self.console.out(f"{verdict.spec} {verdict.instance}: {verdict_line(verdict, unwrapped)}")
+            self.console.out(named_sentence(f"{verdict.spec} {verdict.instance}", answer(verdict), look))
             return
         text = report(verdict, look, View(self.full), frozenset(self.witness))
         self.console.out(text if first else f"\n{_RULE}\n\n{text}")

@@ -18,7 +18,7 @@ from quorate.language.load import Loaded
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, interrupted, of_verdict, unknown
 from quorate.report.text.proof import answer, dot, report
-from quorate.report.text.style import seconds, sentence
+from quorate.report.text.style import named_sentence, seconds
 from quorate.report.text.trace import View
 from quorate.support.budget import Budget, Stopped
 from quorate.support.frozen import frozen
@@ -90,7 +90,7 @@ def _prove(loaded: Loaded, request: ProofRequest, console: Console, watcher: Wat
     verdict = _new_verdict(loaded, request, console, recall=watcher is None)  # a stored run lacks its `Origin`
     verdict = verdict if watcher is None else watcher.verdict(verdict)
     if request.printed and console.quiet:
-        console.out(f"{verdict.spec}: {sentence(answer(verdict), console.look)}")
+        console.out(named_sentence(verdict.spec, answer(verdict), console.look))
     elif request.printed:
         console.out(report(verdict, console.look, View(request.full)))
     return verdict

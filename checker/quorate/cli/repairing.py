@@ -23,7 +23,7 @@ from quorate.report.formats.json import decode, document, encode
 from quorate.report.formats.repair import repair_to_json
 from quorate.report.results import Result, interrupted, invalid, of_verdict, unknown
 from quorate.report.text.repair import answer, lacks_only_rankings, report
-from quorate.report.text.style import seconds, sentence
+from quorate.report.text.style import named_sentence, seconds
 from quorate.report.text.trace import View
 from quorate.source import SpecError, digests
 from quorate.support.budget import Budget, Stopped
@@ -142,7 +142,7 @@ class _FileSearch:
                 refusal = error
         console = self.console
         if printed and console.quiet:
-            console.out(f"{found.verdict.spec}: {sentence(answer(found, written), console.look)}")
+            console.out(named_sentence(found.verdict.spec, answer(found, written), console.look))
         elif printed:
             console.out(report(found, console.look, View(self.request.full), written))
         if refusal is not None:

@@ -18,8 +18,8 @@ from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
-from quorate.support import processes
-from quorate.support.budget import UNLIMITED, Budget, Stopped
+from quorate.support import processes, waiting
+from quorate.support.budget import UNLIMITED, Budget, Stopped, Stopwatch
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, source_digest
 from quorate.support.frozen import frozen
@@ -165,7 +165,7 @@ class Compilation:
         """The library, after waiting for the compiler. Raises BuildError, and Stopped."""
         while not self.done:
             left = budget.seconds_left
-            if not processes.ends_within(self._process, None if left is None else max(left, LEAST_SECONDS)):
+            if not _ends_within(self._process, None if left is None else max(left, LEAST_SECONDS)):
                 raise Stopped("time", budget)
         if code := self._process.returncode:
             failure = _first_error((self._place / "errors").read_text(errors="replace"), code)
@@ -189,6 +189,16 @@ class Compilation:
         self._scratch.cleanup()
 
 
+def _ends_within(compiler: processes.Process, seconds: float | None) -> bool:
+    """Wait for the compiler, with reports of the wait, and return whether it has ended."""
+    clock = Stopwatch()
+    while not processes.ends_within(compiler, waiting.EVERY):
+        waiting.on_wait.get()("compiling the model")
+        if seconds is not None and clock.seconds >= seconds:
+            return False
+    return True
+
+
 def _compiler() -> Compiler:
     found = find_compiler()
     if found is None:
@@ -207,9 +217,15 @@ def _runtime_object(scratch: Path) -> Path:
     if (place := store.path(name)) is not None:
         return place
     command = [*_compiler().command, *options, f"-I{SOURCES}", "-c", str(SOURCES / RUNTIME), "-o", str(made)]
-    ran = processes.run(command, directory=scratch)
-    if ran.returncode:
-        raise BuildError(f"the C compiler rejected the search: {_first_error(ran.stderr, ran.returncode)}")
+    with open(scratch / "errors", "wb") as errors:
+        process = processes.start(command, stderr=errors.fileno(), directory=scratch)
+    try:
+        _ends_within(process, None)
+    finally:
+        processes.end(process)
+    if code := process.returncode:
+        failure = _first_error((scratch / "errors").read_text(errors="replace"), code)
+        raise BuildError(f"the C compiler rejected the search: {failure}")
     store.put(name, made.read_bytes())
     return made
 

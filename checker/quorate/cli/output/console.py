@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from io import TextIOWrapper
 from typing import Literal, TextIO
 
-from quorate.report.text.style import Look, Tone, clean, inert, wrap_advice
+from quorate.report.text.style import Look, Tone, clean, inert
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.frozen import frozen
 
@@ -85,9 +85,7 @@ class Console:
             self._print(sys.stderr, "\n".join([painted, *rest]))
 
     def _fitted(self, text: str) -> str:
-        """Wraps text for stderr if it is a terminal, which would break words. Programs get whole lines."""
-        width = self._look(sys.stderr).width if _is_terminal(sys.stderr) else sys.maxsize
-        return "\n".join(piece for line in text.split("\n") for piece in wrap_advice(line, width))
+        return self._look(sys.stderr).fitted(text)
 
     def _print(self, stream: TextIO, text: str) -> None:
         _write(stream, clean(text, color=self._look(stream).color) + "\n")
@@ -95,7 +93,7 @@ class Console:
     def _look(self, stream: TextIO) -> Look:
         terminal = _is_terminal(stream)
         width = shutil.get_terminal_size((PIPED_WIDTH, 24)).columns if terminal or "COLUMNS" in os.environ else 0
-        return Look(max(40, width or PIPED_WIDTH), self._colors(terminal), _is_unicode(stream))
+        return Look(max(40, width or PIPED_WIDTH), self._colors(terminal), _is_unicode(stream), terminal)
 
     def _colors(self, terminal: bool) -> bool:
         """`--color`, then NO_COLOR (https://no-color.org), then FORCE_COLOR, then whether it is a terminal."""

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Self
 
 from quorate.report.text.style import printable, seconds
 from quorate.support.budget import Stopwatch
+from quorate.support.waiting import on_wait
 
 if TYPE_CHECKING:
     from quorate.cli.output.console import Console
@@ -19,6 +20,9 @@ if TYPE_CHECKING:
 
 FIRST_PLAIN, EVERY_PLAIN = 2.0, 5.0
 """Seconds before the first plain line, and between plain lines."""
+
+FIRST_WAIT = 10.0
+"""Seconds before a plain line reports a compilation."""
 
 FIRST_LIVE = 0.7
 """Seconds before the live line appears."""
@@ -76,6 +80,7 @@ class ProgressLine:
         self.console, self.label = console, label
         self.live = not console.quiet and console.on_terminal
         self.status: Any = None
+        self.drawing = False
         self.clock = Stopwatch()
         self.next = FIRST_LIVE if self.live else FIRST_PLAIN
 
@@ -92,11 +97,15 @@ class ProgressLine:
 
     def show(self, text: str, elapsed: float) -> None:
         line = printable(f"{self.label}: {text}")
-        if self.live:
-            self._renew(line)
-        else:
+        if not self.live:
             self.next = elapsed + EVERY_PLAIN
             self.console.note(line, "soft")
+        elif not self.drawing:  # a timer's signal can interrupt the start of a live line, and would start a second one
+            self.drawing = True
+            try:
+                self._renew(line)
+            finally:
+                self.drawing = False
 
     def say(self, text: str) -> None:
         """Print a line that stays, above a live line."""
@@ -123,6 +132,19 @@ class SearchProgress(ProgressLine):
 
     warned = ""
     announced: frozenset[str] = frozenset()
+
+    def __enter__(self) -> Self:
+        self.listening = on_wait.set(self._wait)
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        on_wait.reset(self.listening)
+        super().__exit__()
+
+    def _wait(self, activity: str) -> None:
+        elapsed = self.clock.seconds
+        if self.due(elapsed) and (self.live or elapsed >= FIRST_WAIT):
+            self.show(f"{activity}, {seconds(elapsed)}", elapsed)
 
     def __call__(self, progress: Progress) -> None:
         if news := [each for each in progress.decided if each.name not in self.announced]:

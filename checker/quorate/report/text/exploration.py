@@ -41,7 +41,7 @@ def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, witness: fro
         blocks.append(_actions(verdict, look))
     blocks += coverage_blocks(verdict, look, full=view.full)
     blocks.append("\n".join(_remarks(verdict, look)))
-    blocks.append("\n".join(look.paint(line, "soft") for line in _numbers(verdict)))
+    blocks.append("\n".join(look.paint(look.fitted(line), "soft") for line in _numbers(verdict)))
     return "\n\n".join(block for block in blocks if block)
 
 
@@ -311,7 +311,7 @@ def _why(result: PropertyResult, look: Look) -> Iterator[str]:
         code = f" [{result.code}]" if result.code else ""
         yield from labelled("error:", result.message + code, result.place, look)
         if result.place and result.place.text:
-            yield " " * 11 + look.paint(printable(result.place.text.strip()), "soft")
+            yield look.fitted(" " * 11 + look.paint(printable(result.place.text.strip()), "soft"))
     elif result.message and result.kind != "step":
         yield from labelled("note:", result.message, None, look)
     for clause in result.clauses:

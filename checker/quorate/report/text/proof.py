@@ -56,7 +56,7 @@ def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW) -> str:
     blocks.append("\n".join(_remarks(verdict, look)))
     if view.full and verdict.validation is not None:
         blocks.append("\n".join(look.paint(line, "soft") for line in _validation(verdict.validation, look)))
-    blocks.append(look.paint(_numbers(verdict), "soft"))
+    blocks.append(look.paint(look.fitted(_numbers(verdict)), "soft"))
     return "\n\n".join(block for block in blocks if block)
 
 
@@ -102,7 +102,7 @@ def _others(label: str, texts: list[str], look: Look, option: str = "--full") ->
         yield from _labelled(label, text, None, look)
     if texts:
         more = f"and {len(texts) - _MOST_NAMED} more; " if len(texts) > _MOST_NAMED else ""
-        yield " " * 11 + look.paint(f"{more}{option} shows each of them", "soft")
+        yield look.fitted(" " * 11 + look.paint(f"{more}{option} shows each of them", "soft"))
 
 
 def _sizes(sizes: tuple[tuple[str, str], ...]) -> str:
@@ -354,7 +354,7 @@ def dot(graph: ProofGraph, name: str) -> str:
 
 def _remarks(verdict: Verdict, look: Look) -> Iterator[str]:
     for name in verdict.graph.unused if verdict.graph else ():
-        yield "  " + look.paint(printable(f"unused lemma: no proof depends on {name}"), "warn")
+        yield look.fitted("  " + look.paint(printable(f"unused lemma: no proof depends on {name}"), "warn"))
     for note in (*verdict.notes, *_recalled(verdict)):
         yield from ("  " + look.paint(line, "warn") for line in wrap(printable(note), look.width - 2, indent=2))
 

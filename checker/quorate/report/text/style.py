@@ -6,6 +6,7 @@ The caller describes the terminal with a `Look`.
 from __future__ import annotations
 
 import re
+import sys
 from collections.abc import Iterable, Sequence
 from typing import Literal, TypeAlias
 
@@ -21,11 +22,15 @@ _ESCAPES: dict[Tone, str] = {"strong": "1", "good": "32;1", "bad": "31;1", "warn
 
 @frozen
 class Look:
-    """The capabilities of the output: `width` in characters, colours, and characters beyond ASCII."""
+    """The capabilities of the output: `width` in characters, colours, and characters beyond ASCII.
+
+    A `terminal` breaks a longer line within a word.
+    """
 
     width: int = 100
     color: bool = False
     unicode: bool = True
+    terminal: bool = False
 
     @property
     def arrow(self) -> str:
@@ -34,6 +39,11 @@ class Look:
     @property
     def dots(self) -> str:
         return "…" if self.unicode else "..."
+
+    def fitted(self, text: str) -> str:
+        """The text, wrapped between words for a terminal. Programs get whole lines."""
+        width = self.width if self.terminal else sys.maxsize
+        return "\n".join(piece for line in text.split("\n") for piece in wrap_advice(line, width))
 
     def paint(self, text: str, tone: Tone) -> str:
         """The text with the escape sequences of a tone, or unchanged if colours are off."""
@@ -79,15 +89,26 @@ def flow(items: Sequence[str], width: int) -> list[str]:
 TIED = "\u00a0"
 """A non-breaking space, which `wrap` replaces by a space."""
 
+_QUORATE = re.compile(r"`quorate\s[^`]*`\S*")
+_NARROWEST = 20  # the last column of a table
+
 
 def wrap(text: str, width: int, indent: int = 0) -> list[str]:
-    """The text in lines of at most `width`, wrapped at spaces, or within a word that is longer than a line."""
+    """The text in lines of at most `width`, wrapped at spaces, or within a word that is longer than a line.
+
+    A `quorate …` command stays whole, so that it can be pasted.
+    """
+    text = _QUORATE.sub(lambda command: command[0].replace(" ", TIED), text)
     width = max(width, indent + 8)
     lines: list[str] = []
     while len(text) > (room := width - (indent if lines else 0)):
         cut = text.rfind(" ", 1, room + 1)
         fits_next = text[: max(cut, 0)].strip() and len(text[cut + 1 :].partition(" ")[0]) <= width - indent
         cut = cut if cut > room // 3 or fits_next else room
+        if inside := next((each for each in _QUORATE.finditer(text) if each.start() < cut < each.end()), None):
+            cut = inside.start() or inside.end()
+        if cut == len(text):
+            break
         lines.append(text[:cut].rstrip())
         text = text[cut:].lstrip()
     lines.append(text)
@@ -99,19 +120,19 @@ def wrap_advice(text: str, width: int) -> list[str]:
     if len(text) <= width:
         return [text.replace(TIED, " ")]
     first, *pieces = re.findall(r" *(?:(?<=: )quorate .*|(?:`[^`]*`|[^ ])+)", text) or [""]
-    lines = [first]
+    lines, indent = [first], " " * (len(first) - len(first.lstrip()) + 2)
     for piece in pieces:
         if len(lines[-1] + piece) <= width:
             lines[-1] += piece
         else:
-            lines.append("  " + piece.lstrip())
+            lines.append(indent + piece.lstrip())
     return [line.replace(TIED, " ") for line in lines]
 
 
 def table(rows: Iterable[Sequence[Cell]], look: Look, *, indent: int = 2, right: frozenset[int] = frozenset()) -> str:
     """Rows of cells in aligned columns. Columns whose number is in `right` are right-aligned.
 
-    The last cell of a row is wrapped within its column.
+    The last cell of a row is wrapped within its column. If that is too narrow, the cell is below the others.
     """
     cells = [list(row) for row in rows]
     count = max((len(row) for row in cells), default=0)
@@ -126,7 +147,11 @@ def table(rows: Iterable[Sequence[Cell]], look: Look, *, indent: int = 2, right:
         text, tone = row[-1]
         if len(row) - 1 in right:
             text = text.rjust(max(len(r[-1][0]) for r in cells if len(r) == len(row)))
-        pieces = wrap(text, max(20, look.width - plain))
+        if look.terminal and look.width - plain < min(_NARROWEST, len(text)):
+            lines.append(look.fitted(" " * indent + "  ".join(cell for cell, _ in row[:-1] if cell)))
+            lines += [" " * (indent + 4) + look.paint(piece, tone) for piece in wrap(text, look.width - indent - 4)]
+            continue
+        pieces = wrap(text, max(_NARROWEST, look.width - plain))
         lines.append("".join(lead) + look.paint(pieces[0], tone))
         lines.extend(" " * plain + look.paint(piece, tone) for piece in pieces[1:])
     return "\n".join(line.rstrip() for line in lines)
@@ -139,6 +164,11 @@ def sentence(cell: Cell, look: Look) -> str:
     pieces = wrap(f"{head}:{rest}", look.width, indent=2)
     pieces[0] = look.paint(pieces[0][: len(head) + 1], tone) + pieces[0][len(head) + 1 :]
     return "\n".join(pieces)
+
+
+def named_sentence(name: str, cell: Cell, look: Look) -> str:
+    """`name: answer: details`, on one line unless it is for a terminal."""
+    return look.fitted(f"{name}: {sentence(cell, Look(sys.maxsize, look.color))}")
 
 
 def count_or_no(number: int, noun: str) -> str:

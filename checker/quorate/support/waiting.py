@@ -1,0 +1,12 @@
+"""Reports of a wait for another program, from code that has no progress callback."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextvars import ContextVar
+
+EVERY = 0.25
+"""Seconds between two reports."""
+
+on_wait: ContextVar[Callable[[str], None]] = ContextVar("on_wait", default=lambda _: None)
+"""Is called with the activity, such as `compiling the model`, while it lasts."""
