@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Collection
 
 import click
@@ -9,7 +10,7 @@ import click
 
 def given() -> list[str]:
     """The arguments after `quorate`."""
-    return list(click.get_current_context().obj)
+    return list(click.get_current_context().obj or sys.argv[1:])
 
 
 def adding(*words: str, without: Collection[str] = ()) -> list[str]:
