@@ -6,11 +6,16 @@ import io
 import json
 import shlex
 from pathlib import Path
+from types import SimpleNamespace
 
 import jsonschema
 import pytest
 import quorate
 from quorate.cli import run
+from quorate.explore.history_errors import interpreter_of
+from quorate.explore.problem import Options, problem
+from quorate.native.compiler.program import generate
+from quorate.native.disk.resuming import CHANGED, identify, refusal
 
 SCHEMA = Path(__file__).parents[2] / "docs" / "verdict.schema.json"
 SPEC = """spec Pings
@@ -71,6 +76,7 @@ def test_watches_read_what_the_search_leaves_out_and_change_nothing_else(capsys)
     assert watched | {"seconds": 0} == plain | {"seconds": 0}
     assert capsys.readouterr().out.count("watch pings: 1") == 2
     assert run(["show", "run.json", "--html", "run.html"]) == 0
+    assert Path("run.html").read_text(encoding="utf-8").count("</em> pings: 1") == 2
     assert capsys.readouterr().out.count("watch pings: 1") == 2
 
 
@@ -103,11 +109,17 @@ def test_engines_that_load_the_spec_again_keep_the_invariant(line):
     assert [*failures, result][0]["trace"]["watched"][0]["values"] == [False, True]
 
 
-@pytest.mark.slow
-def test_a_search_on_disk_is_not_resumed_with_another_invariant(capsys):
-    command("check --engine native --disk states --shards 2 --depth 2 --invariant 'pings != 7'")
-    assert command("check --engine native --disk states --shards 2 --resume --invariant 'pings != 1'") == 2
-    assert "changed" in capsys.readouterr().err
+def test_a_search_on_disk_is_not_resumed_with_another_invariant():
+    def search(formula):
+        spec = quorate.loads(SPEC).with_invariants(formula).typed
+        question = problem(interpreter_of(spec, spec.instances[0], Options())[0], Options())
+        program = generate(question, 4, False)
+        return identify(question, Options(), program), program
+
+    identity, program = search("pings != 7")
+    stored = SimpleNamespace(identity=identity, room=program.room)
+    assert refusal(stored, *search("pings != 7"), None) == ()
+    assert refusal(stored, *search("pings != 1"), None) == (CHANGED,)
 
 
 def test_the_next_command_keeps_the_expressions(capsys):

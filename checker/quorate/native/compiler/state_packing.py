@@ -33,13 +33,17 @@ class Field:
 
     def value(self, state: int) -> Value:
         """The value of the field in a packed state. Recent values are kept, since most steps change few fields."""
-        code = _cut(state, self.at, sh.bits(self.shape))
+        code = state >> self.at & self._mask
         value = self._recent.get(code)
         if value is None:
             if len(self._recent) >= _RECENT:
                 self._recent.clear()
             value = self._recent[code] = decode(self.shape, code)
         return value
+
+    @cached_property
+    def _mask(self) -> int:
+        return (1 << sh.bits(self.shape)) - 1
 
     @cached_property
     def _recent(self) -> dict[int, Value]:
