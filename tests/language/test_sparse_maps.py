@@ -39,7 +39,7 @@ def checked(text: str, **options):
 def test_a_key_type_is_never_enumerated(engine: str) -> None:
     verdict = checked(BAG, engine=engine)
     (last,) = verdict.properties[0].trace.states[-1]
-    assert verdict.census.states == 6 and show(last) in ("[ping([n0]): 2]", "[ping([n1]): 2]")
+    assert verdict.census.states == 6 and show(last) in ("[ping([n0]) -> 2]", "[ping([n1]) -> 2]")
     assert value_from_json(json.loads(json.dumps(value_to_json(last)))) == last
 
 
