@@ -11,7 +11,7 @@ from itertools import islice
 
 from quorate.bounds import Bound
 from quorate.conform.stepping.single_step import Driver
-from quorate.debugger.step_names import actions_named, matching
+from quorate.debugger.step_names import actions_named, matching, notation_of
 from quorate.debugger.until import nearest
 from quorate.debugger.why import Reasons, why
 from quorate.explore.answer import Answer
@@ -34,15 +34,19 @@ from quorate.source import Diagnostic, SpecError
 from quorate.steering.saved_runs import SavedRun, repeat
 from quorate.steering.waypoints import unrecorded
 from quorate.support.frozen import frozen
-from quorate.verdict import Clause, PropertyResult, ShownValue, Status, Trace
+from quorate.verdict import Clause, PropertyResult, ShownValue, Status, Step, Trace
 
 
 @frozen
 class NamedStep:
     """An enabled step and its name, as reports print it."""
 
-    name: str
     taken: Taken
+    shown: Step
+
+    @property
+    def name(self) -> str:
+        return event(self.shown)
 
 
 @frozen
@@ -119,7 +123,7 @@ class Session:
             return ()
         state = self._state
         writer = TraceWriter(self._interpreter, state)
-        return tuple(NamedStep(event(writer.step(state, each)), each) for each in self._interpreter.taken(state))
+        return tuple(NamedStep(each, writer.step(state, each)) for each in self._interpreter.taken(state))
 
     def disabled(self) -> Disabled:
         """The steps that would be enabled in a larger instance, and those that are undefined."""
@@ -138,7 +142,7 @@ class Session:
     def named(self, text: str) -> tuple[NamedStep, ...]:
         """The enabled steps that the text fits: a name such as `propose(b: 1)`, or a part of it."""
         steps = self.steps()
-        return tuple(steps[i] for i in matching(text, [step.name for step in steps]))
+        return tuple(steps[i] for i in matching(text, [notation_of(text)(step.shown) for step in steps]))
 
     def take(self, step: NamedStep) -> None:
         """Take an enabled step."""

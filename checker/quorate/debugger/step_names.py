@@ -7,13 +7,21 @@ or `propose`, fits all steps that have its words and arguments.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from quorate.language import ir
+from quorate.report.formats.step_names import stored_event
+from quorate.report.text.trace import event
 from quorate.support.frozen import frozen
+from quorate.verdict import Step
 
 _ARGUMENT = re.compile(r"(\w+)[:=](?!=)(.*)", re.DOTALL)
 _OTHER_NODE = ("from", "to", "reaches")  # the node after such a word is not the one that takes the step
+
+
+def notation_of(text: str) -> Callable[[Step], str]:
+    """How the text names steps. Scripts for earlier releases write maps as saved runs do, without arrows."""
+    return stored_event if "[" in text and "->" not in text else event
 
 
 def matching(text: str, names: Sequence[str], picks: frozenset[str] = frozenset()) -> list[int]:

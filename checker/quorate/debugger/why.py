@@ -8,7 +8,7 @@ from typing import Literal
 
 from quorate.conform.stepping.obstacles import is_for_another, obstacle
 from quorate.conform.stepping.single_step import Blocked, Driver
-from quorate.debugger.step_names import matching
+from quorate.debugger.step_names import matching, notation_of
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluate import PICKS
 from quorate.interpret.evaluation_errors import Fault
@@ -17,7 +17,6 @@ from quorate.interpret.replay import TraceWriter
 from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.traverse import everything
-from quorate.report.text.trace import event
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Obstacle
@@ -89,7 +88,7 @@ class _Steps:
             return self.decl.qualified
         chosen = tuple((binder, choice[binder.uid]) for binder in self.decl.parameters)
         taken = Taken(self.number, chosen + choice.get(PICKS, ()), self.state)
-        return event(self.writer.step(self.state, taken))
+        return notation_of(self.text)(self.writer.step(self.state, taken))
 
     def fitting(self, names: Sequence[str]) -> Sequence[int]:
         """The indices of the step names that match the user's text."""
