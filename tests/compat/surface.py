@@ -19,6 +19,9 @@ def surface(package):
     for name in root.list_commands(context):
         yield from _command(name, root.get_command(context, name))
     yield from (f"explain {name}" for name in import_module(f"{package}.explain").names())
+    if find_spec(f"{package}.bundle") is not None:
+        for page in import_module(f"{package}.bundle.manual").pages():
+            yield from (f"explain {name}" for name in (page.name, *getattr(page, "other_names", ())))
     for part in ("", ".record"):
         if find_spec(package + part) is not None:
             module = import_module(package + part)

@@ -46,6 +46,10 @@ class ManualPage:
         return whole if short in explain.names() else short
 
     @property
+    def other_names(self) -> tuple[str, ...]:
+        return _MERGED.get(self.path, ())
+
+    @property
     def text(self) -> str:
         return (ROOT / self.path).read_text(encoding="utf-8")
 
@@ -72,7 +76,7 @@ def find(name: str) -> ManualPage | None:
     wanted = name.lower().removesuffix(".md")
     named = [page for page in pages() if page.name == wanted]
     paths = [(page.path.lower().removesuffix(".md"), page) for page in pages()]
-    paths += [(f"docs/{other}", page) for page in pages() for other in _MERGED.get(page.path, ())]
+    paths += [(f"docs/{other}", page) for page in pages() for other in page.other_names]
     named += [page for path, page in paths if f"/{path}".endswith(f"/{wanted}")]
     return next(iter(named), None)
 

@@ -22,7 +22,7 @@ def _commands() -> list[str]:
 
 
 def _names() -> list[str]:
-    return [*names(), *_commands(), *(page.name for page in manual.pages())]
+    return [*names(), *_commands(), *(name for page in manual.pages() for name in (page.name, *page.other_names))]
 
 
 def _complete(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
@@ -42,9 +42,10 @@ def command(name: str) -> Exit:
 
 
 def _contents(look: Look) -> str:
-    """The codes, the topics, the commands, and the manual. It comes last, so that it stays on the screen."""
+    """The codes, the topics, the index, the commands, and the manual. It comes last, so that it stays on the screen."""
     parts = (
         [(p.code, p.title) for p in map(page, names())],
+        sorted((name, f"see `{p.name}`") for p in manual.pages() for name in p.other_names),
         [(name, VERBS[name].summary) for name in _commands()],
         [(p.name, p.title) for p in manual.pages()],
     )
