@@ -8,7 +8,7 @@ from quorate.report.arrivals import MOST_MARKS, marks
 from quorate.report.html.page import page
 from quorate.report.text.style import Look
 from quorate.report.text.trace import render_trace
-from quorate.verdict import MapValue, RecordValue, Step, Trace, Variable
+from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, Step, Trace, Variable
 
 A, B, C = (RecordValue(name, ()) for name in "ABC")
 
@@ -91,3 +91,19 @@ def test_effects_are_below_their_events_if_the_columns_are_too_narrow():
     trace = run(sends("a", long), gets("a", long, long))
     assert "\n         sends AppendEntries(term: 1, previous: 0, committed: 0)\n" in render_trace(trace, Look(80))
     assert len(render_trace(trace, Look(160)).splitlines()) == 3
+
+
+def test_a_message_of_the_first_state_is_the_earliest_copy():
+    def marked(network, *steps):
+        return marks(Trace((Variable("net", network=True),), ((network,),) * (len(steps) + 1), steps))
+
+    for network in (SetValue((A,)), BagValue(((A, 2),)), MapValue((("a", SeqValue((A,))),))):
+        assert not marked(network, sends("a", B), sends("a", A), gets("b", A), gets("b", B))
+        late = marked(network, sends("a", A), has("b", "timeout"), gets("b", A))
+        assert late == {3: "late: sent at the start and in step 1, before the timeout of b in step 2"}
+        again = marked(network, gets("b", A), gets("b", A))
+        assert again == {2: "again: sent at the start, already received in step 1"}
+
+
+def test_actions_outside_of_roles_do_not_cause_each_other():
+    assert not marks(run(sends(None, A), sends(None, B), gets("b", B), gets("b", A)))

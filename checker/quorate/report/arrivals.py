@@ -8,15 +8,18 @@ A message arrives *again* if its node has received an equal one before. It is *l
 
 Equal messages cannot be distinguished, so a message is late only if its latest copy is. A network that is a set does
 not record a second copy. So no mark says that a message was sent only once, or that the network has duplicated it.
+The messages of the first state count as sent in step 0. An action outside of the roles has no place in Lamport's order,
+so its messages neither overtake nor are overtaken.
 """
 
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
+from collections.abc import Iterable, Iterator
 
 from quorate.source import printable
-from quorate.verdict import MapValue, RecordValue, Step, Trace, show
+from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, show
 
 MOST_MARKS = 6
 """The most marks of one kind for one type of message. If there are more, the first and the last ones are kept."""
@@ -46,6 +49,9 @@ class _Past:
     def __init__(self, trace: Trace) -> None:
         self._trace = trace
         self._sent: dict[RecordValue, list[int]] = defaultdict(list)
+        start = zip(trace.variables, trace.states[0], strict=True)
+        for message in _messages(value for variable, value in start if variable.network):
+            self._sent[message] = [0]
         self._received: dict[tuple[RecordValue, str], list[int]] = defaultdict(list)
         self._crashes: dict[str | None, list[int]] = defaultdict(list)
         self._timeouts: dict[str, list[int]] = defaultdict(list)
@@ -62,7 +68,7 @@ class _Past:
         if step.kind == "lose":
             return
         node = _node(step)
-        self._clocks[n] = {**self._clocks[self._latest.get(node, 0)], node: n}
+        self._clocks[n] = {} if node is None else {**self._clocks[self._latest.get(node, 0)], node: n}
         self._latest[node] = n
         if node is not None and step.received is not None:
             self._receive(step.received, node, n)
@@ -90,13 +96,13 @@ class _Past:
         sent, received = self._sent[message], self._received[message, node]
         if not received or (len(sent) > len(received) and not _has_effect(self._trace, n)):
             return ""
-        return (f"sent in {_steps(sent)}, " if sent else "") + f"already received in {_steps(received)}"
+        return (f"{_when(sent)}, " if sent else "") + f"already received in {_steps(received)}"
 
     def late(self, message: RecordValue, node: str) -> str:
         """When the message was sent, and what has happened since then. Empty if it is not late."""
-        if not (sent := self._sent[message]):
+        if not any(sent := self._sent[message]):
             return ""
-        steps, last, when = self._trace.steps, sent[-1], f"sent in {_steps(sent)}"
+        steps, last, when = self._trace.steps, sent[-1], _when(sent)
         sender = _node(steps[last - 1])
         for each in (node, sender):
             if n := _first_after(self._crashes[each], last):
@@ -112,6 +118,19 @@ class _Past:
         if n := _first_after(self._interventions[sender], last):
             return f"{when}, before {steps[n - 1].action} changed {sender} in step {n}"
         return ""
+
+
+def _messages(networks: Iterable[ShownValue]) -> Iterator[RecordValue]:
+    for value in networks:
+        match value:
+            case RecordValue():
+                yield value
+            case SetValue(items) | SeqValue(items):
+                yield from _messages(items)
+            case BagValue(copies):
+                yield from _messages(message for message, _ in copies)
+            case MapValue(entries):
+                yield from _messages(part for entry in entries for part in entry)
 
 
 def _node(step: Step) -> str | None:
@@ -143,6 +162,12 @@ def _changed_nodes(trace: Trace, n: int) -> set[str]:
 def _first_after(steps: list[int], start: int) -> int | None:
     at = bisect_right(steps, start)
     return steps[at] if at < len(steps) else None
+
+
+def _when(sent: list[int]) -> str:
+    if sent[0]:
+        return f"sent in {_steps(sent)}"
+    return "sent at the start" + (f" and in {_steps(sent[1:])}" if sent[1:] else "")
 
 
 def _steps(numbers: list[int]) -> str:
