@@ -55,7 +55,7 @@ def check_instance(
     chosen = engines.engine(engine)
     may_hunt = may_hunt and not options.inspects_states
     if options.coverage:
-        check_coverable(engine, route, storage)
+        require_plain_search("--coverage", engine, route, storage)
     if storage is not None:
         if decl.view is not None:
             hint = "remove `--disk`, or delete this line"
@@ -79,13 +79,17 @@ def check_instance(
     return check(spec, decl, options, progress, engine=advised)
 
 
-def check_coverable(engine: ir.EngineChoice, route: Route | None, storage: Storage | None) -> None:
-    """Raises SpecError (Q0713) unless this is a plain search in memory, which coverage needs."""
+def require_plain_search(
+    option: str, engine: ir.EngineChoice, route: Route | None, storage: Storage | None, *, hashed: bool = False
+) -> None:
+    """Raises SpecError (Q0713) unless this is a plain search with its states in memory, which the option needs."""
     if route is not None:
-        raise unsteerable("--coverage")
-    if storage is not None or engine not in ("auto", "interpreter", "native"):
-        other = f"--engine {engine}" if storage is None else "--disk"
-        raise SpecError([Diagnostic("Q0713", f"`--coverage` does not work with `{other}`", hint=f"remove `{other}`")])
+        raise unsteerable(option)
+    is_plain = engine in ("auto", "interpreter", "native")
+    obstacles = {"--disk": storage is not None, f"--engine {engine}": not is_plain, "--hash-compact": hashed}
+    for other in filter(obstacles.get, obstacles):
+        hint = f"remove `{other}`: `{option}` needs a plain search with its states in memory"
+        raise SpecError([Diagnostic("Q0713", f"`{option}` does not work with `{other}`", hint=hint)])
 
 
 def unsteerable(option: str) -> SpecError:

@@ -73,7 +73,7 @@ def command(
     the verdict says otherwise. If the plain search takes long, the reduced search and a hunt take turns with it. A
     search that is steered by --from, --via or --waypoints covers only some states.
     """
-    from quorate.checking import check_coverable, check_instance, unsteerable
+    from quorate.checking import check_instance, require_plain_search, unsteerable
     from quorate.engines import engine as by_name
     from quorate.engines import with_storage
     from quorate.explore.problem import Options
@@ -85,13 +85,13 @@ def command(
     if run.route is not None and unsteered:
         raise unsteerable(unsteered)
     if options["coverage"]:
-        check_coverable(engine, run.route, storage)
+        require_plain_search("--coverage", engine, run.route, storage)
     if storage is not None:
         with_storage(by_name(engine), storage)  # one error, and not one for each file
     if dump is not None:
         from quorate.cli.output import state_dump
 
-        _check_dump(run, engine, storage, hash_compact=options["hash_compact"])
+        require_plain_search("--dump", engine, run.route, storage, hashed=options["hash_compact"])
         run = replace(run, formats=run.formats.beside(dump))
 
     def explore(spec: Spec, decl: InstanceDecl, budget: Budget, progress: Any) -> Verdict:
@@ -117,27 +117,11 @@ def command(
     kept: list[Visited] = []
     single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
     code = run.each(explore, single=single, timeout=timeout, memory=memory)
-    if storage is not None:
-        for _, _, verdict in explored:
+    for spec, decl, verdict in explored:
+        if storage is not None:
             advise(run.console, verdict, storage)
-    if dump is not None:
-        for spec, _, verdict in explored:
+        if dump is not None:
             state_dump.dump(spec, verdict, kept.pop() if kept else None, dump, run.console)
-    if wanted.option and code is not Exit.INTERRUPTED:
-        for spec, decl, verdict in explored:
+        if wanted.option and code is not Exit.INTERRUPTED:
             wanted.write(spec, decl, verdict, options["depth"], run.console)
     return code
-
-
-def _check_dump(run: Exploration, engine: EngineChoice, storage: Storage | None, *, hash_compact: bool) -> None:
-    """Raises SpecError (Q0713) for an option with which the search does not keep all states in memory."""
-    from quorate.checking import unsteerable
-
-    if run.route is not None:
-        raise unsteerable("--dump")
-    is_plain = engine in ("auto", "interpreter", "native")
-    obstacles = {f"--engine {engine}": not is_plain, "--disk": storage is not None, "--hash-compact": hash_compact}
-    for option in filter(obstacles.get, obstacles):
-        raise usage(
-            "Q0713", f"`--dump` needs all states in memory, and `{option}` does not keep them", f"remove `{option}`"
-        )
