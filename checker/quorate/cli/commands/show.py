@@ -52,7 +52,7 @@ def command(
     check_variables((*only, *hide), [v for trace in _traces(found) for v in trace.variables], "no trace has a variable")
     view = View(full, frozenset(only), frozenset(hide))
     if isinstance(found, Trace):
-        formats.write_trace(console, found)
+        formats.write_trace(console, found, omitted_end(data))
         if not formats.fill_stdout:
             console.out(f"{render_trace(found, console.look, view)}\n\n{omitted_end(data)}".rstrip("\n"))
         if is_itf(data):

@@ -78,17 +78,17 @@ class Formats:
             else:
                 save_report(getattr(import_module(_TEXTS[name]), name)(report), target, console)
 
-    def write_trace(self, console: Console, trace: Trace) -> None:
+    def write_trace(self, console: Console, trace: Trace, sequel: str = "") -> None:
         """Writes a trace without a verdict as HTML. Raises SpecError (Q0717) for other formats, which need a
         verdict.
         """
-        from quorate.report.html.page import page
+        from quorate.report.html.page import trace_page
 
         for name, target in self.targets:
             if name != "html":
                 hint = "this format needs a verdict, written by `quorate check --json=FILE`"
                 raise usage("Q0717", f"`--{name}`: the file contains only a trace", hint)
-            save_report(page(trace), target, console)
+            save_report(trace_page(trace, sequel), target, console)
 
     def _write_traces(self, console: Console, report: Report, target: Path) -> None:
         """Writes the first trace to a file, or all traces to a directory."""

@@ -2,8 +2,8 @@
 
 Numbers are `#bigint`, sets `#set` and maps `#map`. A bag is a map to numbers. A record or message is a variant whose
 tag is its name. `none`, elements of sorts and enumerators are strings. The fields `from` and `to` of a message are
-named `sender` and `receiver`. The `#meta` objects contain everything else: property, clauses, actions, messages and
-digest.
+named `sender` and `receiver`. The `#meta` objects contain everything else: property, clauses, actions, messages,
+digest, and the fields that were `renamed` in this way.
 """
 
 from __future__ import annotations
@@ -127,12 +127,19 @@ def _meta(shown: ExportedTrace, report: Report) -> JsonObject:
             | ({"arbitrary": True} if v.arbitrary else {})
             for v in shown.trace.variables
         },
+        "renamed": _renamed(shown.trace),
     }
     if result.digest:
         meta["digest"] = result.digest
     if verdict.seed is not None:
         meta["seed"] = verdict.seed
     return meta
+
+
+def _renamed(trace: Trace) -> dict[str, list[str]]:
+    """For each type of message that a step sends or receives, the fields that stand for `from` and `to`."""
+    messages = (each for step in trace.steps for each in (step.received, *step.sent) if each is not None)
+    return {m.name: [_field(key, m) for key, _ in m.fields if _field(key, m) != key] for m in messages}
 
 
 def _clause(clause: Clause) -> JsonObject:

@@ -23,7 +23,11 @@ def read_itf(data: Any) -> Trace:
     """The trace of a document. Raises NotAVerdict if it is damaged, or from another tool."""
     try:
         return trace_from_json(trace_to_json(_Reader(data).trace()))  # this checks all types
-    except (LookupError, TypeError, ValueError, AttributeError, NotAVerdict):
+    except NotAVerdict:
+        raise
+    except KeyError as error:
+        raise NotAVerdict(f"it is not ITF as `--itf` writes it: {error} is missing") from None
+    except (LookupError, TypeError, ValueError, AttributeError):
         raise NotAVerdict("it is not ITF as `--itf` writes it, with a description of each step") from None
 
 
@@ -44,15 +48,8 @@ class _Reader:
     def __init__(self, data: Any) -> None:
         self.data = data
         self.steps = [state["#meta"] for state in data["states"][1:]]
-        messages = [m for step in self.steps for m in (step.get("received"), *step.get("sent", ())) if m]
-        declared = {
-            (s["received"]["tag"], end)
-            for s in self.steps
-            if "received" in s
-            for end in _ENDS
-            if f"{end}: " in s["event"]
-        }
-        self.ends = {(m["tag"], end) for m in messages for end in _ENDS if _ENDS[end] not in m["value"]} - declared
+        renamed = data["#meta"]["renamed"] if "renamed" in data["#meta"] else _evident_ends(self.steps)
+        self.ends = {(tag, end) for tag, ends in renamed.items() for end in ends}
         """The fields that stand for `from` and `to`, each with the name of its message."""
 
     def trace(self) -> Trace:
@@ -89,6 +86,15 @@ class _Reader:
                 return MapValue(tuple((self.value(key), self.value(value)) for key, value in pairs))
             case _:
                 return self.record(data)
+
+
+def _evident_ends(steps: list[Any]) -> dict[str, list[str]]:
+    """For an older file: the renamed fields of received messages. Their events name the declared fields."""
+    return {
+        message["tag"]: [end for end in _ENDS if f"{end}: " not in step["event"] and _ENDS[end] not in message["value"]]
+        for step in steps
+        if (message := step.get("received"))
+    }
 
 
 def _variable(name: str, meta: Any) -> Variable:

@@ -18,6 +18,9 @@ def read_json(file: str) -> object:
         return json.loads(read_text(file))
     except RecursionError:
         raise unsuitable(f"`{file}` is nested too deeply: {stack_limit()}") from None
+    except json.JSONDecodeError as error:
+        why = f"line {error.lineno}, column {error.colno}: {error.msg}" if error.doc.strip() else "it is empty"
+        raise unsuitable(f"`{file}` is not JSON: {why}") from None
     except ValueError:
         raise unsuitable(f"`{file}` is not JSON") from None
 

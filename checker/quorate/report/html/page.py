@@ -169,10 +169,16 @@ def page(found: Sequence[Verdict] | Trace) -> str:
     """The page of verdicts, or of a single trace, as HTML text. The same input always gives the same text."""
     if not isinstance(found, Trace):
         return html(Report(tuple(map(of_verdict, found))))
-    title = f"A run of {count(len(found.steps), 'step')}"
-    if found.goes_on:
-        title += f": {forever(found)}"
-    return _page([_Run(title, "", "plain", found)], [], [])
+    return trace_page(found)
+
+
+def trace_page(trace: Trace, sequel: str = "") -> str:
+    """The page of a single trace. `sequel` says how the run goes on, if the trace is only its beginning."""
+    steps = count(len(trace.steps), "step")
+    title = f"The first {steps} of a run. {sequel}" if sequel else f"A run of {steps}"
+    if trace.goes_on:
+        title += f": {forever(trace)}"
+    return _page([_Run(title, "", "plain", trace)], [], [])
 
 
 def _page(runs: Sequence[_Run], summaries: Sequence[Summary], top: Sequence[Opening]) -> str:
