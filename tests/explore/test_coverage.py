@@ -64,7 +64,9 @@ def test_a_branch_counts_if_a_step_of_some_world_completes_it(engine):
         *((22, "if", True), (22, "no else", True), (23, "then", True), (23, "else", False)),
         *((25, "if", None), (25, "no else", None)),
     ]
-    assert "never taken in this instance:\n    text.spec:12  elif n == 3\n" in as_text(verdict)
+    assert "never taken in a step that completes within the bounds:\n    text.spec:12  elif n == 3\n" in as_text(
+        verdict
+    )
     plain = loads(SPEC).check(engine=engine)
     assert (plain.census, plain.properties, plain.coverage) == (verdict.census, verdict.properties, None)
 
@@ -119,3 +121,37 @@ def test_the_page_has_the_coverage_as_text():
     shown = page([loads(SPEC.replace("n == 3", "n < 4")).check(coverage=True)])
     assert "text.spec:12  elif n &lt; 4" in shown
     assert "states without it" in shown
+
+
+DISK = """spec Disk
+order Term from zero
+single role Store
+    durable x: 0..2 = 0
+    durable term: Term = zero
+    durable big: Map[0..9999, Bool] = []
+    buffered x
+    procedure save(n in 0..2)
+        x := n
+        sync
+        term := term.next
+    action write
+        BODY
+instance one
+    Term = 1
+    allow deadlock
+"""
+
+
+def taken_in(*lines):
+    verdict = loads(DISK.replace("BODY", "\n        ".join(lines))).check(engine="interpreter", coverage=True)
+    return [branch.taken for branch in verdict.coverage.branches]
+
+
+def test_a_crash_at_a_sync_takes_the_branches_before_it():
+    lines = ("if x == 0", "    save(1)", "elif big[7]", "    save(0)", "else", "    save(2)")
+    assert taken_in(*lines) == [True, False, True]
+
+
+def test_each_written_branch_of_a_step_is_listed():
+    assert taken_in("x := synced(if x == 2 then 1 else 0)") == [False, True]
+    assert taken_in("x := (  # on the next line", "    if x == 2 then 1 else 0)") == [False, True]

@@ -20,10 +20,17 @@ from tests.fuzz.campaign import KINDS
 LOG = "log"
 
 
+def bare(span):
+    """The position and the text of a condition without its parentheses."""
+    return span.line, span.column + span.text.index(text(span)), text(span)
+
+
 def logged(test, span):
+    condition = bare(span)
+
     def value(state, names):
         result = test(state, names)
-        names[LOG] = (*names.get(LOG, ()), (span, bool(result)))
+        names[LOG] = (*names.get(LOG, ()), (condition, bool(result)))
         return result
 
     return value
@@ -86,7 +93,7 @@ def compare(source, engine):
     measured = [each for each in verdict.coverage.branches if each.taken is not None]
     for each in measured:
         condition = written[each.kind, each.condition, each.place.line, each.place.column]
-        assert each.taken is ((condition, "else" not in each.kind) in outcomes), each
+        assert each.taken is ((bare(condition), "else" not in each.kind) in outcomes), each
     columns = range(len(searched.spec.variables))
     counts = [(len({s[i] for s in states}), len({s[:i] + s[i + 1 :] for s in states})) for i in columns]
     rows = [(v.values, v.without) for v in verdict.coverage.spread.variables if v.name != "all messages"]

@@ -14,6 +14,7 @@ from quorate.language import history, ir, specialise
 from quorate.language.analysis import Analysis
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist, Constructs, Form, named
+from quorate.language.traverse import is_position
 from quorate.native import engine as native
 from quorate.native import fair_runs
 from quorate.native.build import find_compiler
@@ -141,7 +142,10 @@ def test_the_groups_name_each_part_of_a_spec():
         for name, inner in typing.get_type_hints(hint).items():
             if typing.get_origin(inner) is typing.Literal:
                 missing |= {Form(hint, name, value) for value in typing.get_args(inner)} - known
-            elif name != "span" and Form(hint, name) not in EVERYTHING.ignored:
+            elif (
+                name not in {f.name for f in fields(hint) if is_position(f)}
+                and Form(hint, name) not in EVERYTHING.ignored
+            ):
                 missing |= {Form(hint, name)} - known
                 todo.append(inner)
     assert ir.Recur in seen

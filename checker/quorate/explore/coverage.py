@@ -10,7 +10,8 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import place, text
 from quorate.language import ir
-from quorate.language.branches import Marked, WrittenBranch, marked
+from quorate.language.branches import Marked
+from quorate.language.written_branches import WrittenBranch, WrittenBranches
 from quorate.verdict.coverage import BranchCoverage, Coverage
 
 
@@ -32,7 +33,7 @@ class BranchRecorder:
 
 
 def coverage_of(spec: ir.Spec, searched: Marked, answer: Answer) -> Coverage:
-    """The coverage of all branches of the spec. Those that were removed with ghost state are not measured."""
+    """The coverage of all branches of the spec. Those without an exact flag in the search are not measured."""
     taken = {searched.branches[number] for number in answer.branches}
     measured = (set(searched.branches) - searched.inexact) | taken
 
@@ -40,7 +41,8 @@ def coverage_of(spec: ir.Spec, searched: Marked, answer: Answer) -> Coverage:
         was_taken = branch in taken if branch in measured else None
         return BranchCoverage(branch.kind, text(branch.condition), place(branch.span), was_taken)
 
-    branches = sorted(map(result, marked(spec).branches), key=lambda b: (b.place.file, b.place.line, b.place.column))
+    written = dict.fromkeys((*WrittenBranches(spec).in_steps, *searched.branches))
+    branches = sorted(map(result, written), key=lambda b: (b.place.file, b.place.line, b.place.column))
     is_whole = answer.end is End.COMPLETE and all(each.subject != FAULT for each in answer.found)
     # Even a view that hides no behaviour can hide a branch that assigns only hidden variables.
     return Coverage(is_whole and answer.view is None, tuple(branches), answer.spread)

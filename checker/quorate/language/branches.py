@@ -1,4 +1,4 @@
-"""The branches that the user wrote in steps, and a copy of the spec in which each step records those that it takes.
+"""A copy of a spec in which each step records the written branches that it takes.
 
 The copy has one more variable for each branch, its flag. An engine takes the steps of the copy beside the real ones,
 reads the flags after each step that completes, and forgets the new state. So the copy cannot change a result.
@@ -8,10 +8,9 @@ Copies of a text, as in a crash within a step, have the same position, and so th
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from typing import Literal, assert_never
+from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -19,22 +18,9 @@ from quorate.language.analysis import Analysis
 from quorate.language.ir import build
 from quorate.language.preconditions import Preconditions
 from quorate.language.traverse import binders, everything, free, freshened, reached, subterms, unused_uids
+from quorate.language.written_branches import WrittenBranch, WrittenBranches
 from quorate.source import Span
 from quorate.support.frozen import frozen
-
-_IF = re.compile(r"[( ]*if\b")
-
-
-@frozen
-class WrittenBranch:
-    """A branch of an `if` statement or expression, which begins at `span`.
-
-    For an `else`, `condition` is the last one before it. `no else` is the way past a statement without one.
-    """
-
-    kind: Literal["if", "elif", "then", "else", "no else"]
-    condition: Span
-    span: Span
 
 
 @frozen
@@ -76,6 +62,7 @@ class _Marker:
         self.numbers: dict[WrittenBranch, int] = {}
         self.inexact: set[WrittenBranch] = set()
         self._analysis, self._uids = Analysis(spec), unused_uids(spec)
+        self._written = WrittenBranches(spec)
 
     def action(self, action: ir.ActionDecl) -> ir.ActionDecl:
         first = self._marks(binder.domain for binder in action.parameters)
@@ -88,6 +75,9 @@ class _Marker:
         match statement:
             case ir.Within():
                 return (statement,)
+            case ir.Require(value, _, (span, number)):
+                entered = self._written.of_statement(span)[number : number + 1]
+                return (statement, *map(self._taken, entered), *self._marks([value]))
             case ir.Require(value) | ir.Let(_, value):
                 return (statement, *self._marks([value]))
             case ir.Pick(binder, where):
@@ -102,13 +92,16 @@ class _Marker:
                 assert_never(statement)
 
     def _choice(self, choice: ir.Choice) -> ir.Choice:
-        tests, true = [test for test, _ in choice.branches], build.truth(True, choice.span)
-        own = [ir.Assign(self._flag_of(each), true, choice.span) for each in _of_statement(choice)]
+        tests = [test for test, _ in choice.branches]
+        own = list(map(self._taken, self._written.of_statement(choice.span)))
         *bodies, otherwise = (
             (*own[i : i + 1], *self._marks(tests[: i + 1]), *self.body(body))
             for i, body in enumerate((*(body for _, body in choice.branches), choice.otherwise))
         )
         return ir.Choice(tuple(zip(tests, bodies, strict=True)), otherwise, choice.span)
+
+    def _taken(self, branch: WrittenBranch) -> ir.Assign:
+        return ir.Assign(self._flag_of(branch), build.truth(True, branch.span), branch.span)
 
     def _flag_of(self, branch: WrittenBranch) -> str:
         return _flag(self.numbers.setdefault(branch, len(self.numbers)))
@@ -116,8 +109,10 @@ class _Marker:
     def _marks(self, values: Iterable[ir.Expr | None]) -> Iterator[ir.Statement]:
         """Statements that set the flag of each branch that the evaluation of these values takes."""
         for value in filter(None, values):
-            for branch in dict.fromkeys(each for part in subterms(value) for each in _of_expression(part)):
-                flag, avoidance = self._flag_of(branch), _Avoidance(self._analysis, self._uids, branch, value)
+            ifs = (part for part in subterms(value) if isinstance(part, ir.If))
+            places = {each: part.written for part in ifs for each in self._written.of_expression(part)}
+            for branch, place in places.items():
+                flag, avoidance = self._flag_of(branch), _Avoidance(self._analysis, self._uids, branch, place, value)
                 conditions = [freshened(each, self._uids) for each in avoidance.conditions(value)]
                 if not avoidance.is_exact:
                     self.inexact.add(branch)
@@ -129,15 +124,17 @@ class _Marker:
 
 
 class _Avoidance(Preconditions):
-    """The conditions under which the evaluation of an expression does not take a branch."""
+    """The conditions under which the evaluation of an expression does not take a branch of the `if` at `place`."""
 
-    def __init__(self, analysis: Analysis, uids: Iterator[int], branch: WrittenBranch, whole: ir.Expr) -> None:
+    def __init__(
+        self, analysis: Analysis, uids: Iterator[int], branch: WrittenBranch, place: Span | None, whole: ir.Expr
+    ) -> None:
         super().__init__(analysis, uids)
-        self._branch, self.is_exact = branch, True
+        self._branch, self._place, self.is_exact = branch, place, True
         self._skips_keys = any(isinstance(part, t.Entry) for part in everything(whole))  # of a sparse map
 
     def needs(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
-        if not isinstance(operation, ir.If) or self._branch not in _of_expression(operation):
+        if not isinstance(operation, ir.If) or operation.written != self._place:
             return ()
         return (build.not_(operation.condition) if self._branch.kind == "then" else operation.condition,)
 
@@ -161,32 +158,3 @@ class _Avoidance(Preconditions):
         if any(accumulator.uid in free(each) for each in conditions):
             return self.unhandled(expr)
         return (*self.conditions(expr.initial), *conditions)
-
-
-# --- positions --------------------------------------------------------------------------------------
-
-
-def _of_statement(choice: ir.Choice) -> list[WrittenBranch]:
-    """All branches in order, or none if the statement is generated."""
-    span = choice.span
-    if not _IF.match(span.text):
-        return []
-    tests = [test.span for test, _ in choice.branches]
-    found = [WrittenBranch("elif" if i else "if", test, test) for i, test in enumerate(tests)]
-    for number in range(tests[-1].end_line + 1, span.end_line + 1):
-        if span.source.line(number).partition("#")[0].rstrip() == " " * (span.column - 1) + "else":
-            word = Span(span.source, number, span.column, number, span.column + len("else"))
-            return [*found, WrittenBranch("else", tests[-1], word)]
-    return [*found, WrittenBranch("no else", tests[-1], tests[-1])]
-
-
-def _of_expression(expr: ir.Expr) -> tuple[WrittenBranch, ...]:
-    """Both branches, if the user wrote the expression. A generated one has the position of some other text."""
-    if not isinstance(expr, ir.If):
-        return ()
-    whole, test = expr.span, expr.condition.span
-    opening = replace(whole, end_line=test.line, end_column=test.column)
-    parts = [test, expr.then.span, expr.otherwise.span]
-    if whole in parts or not _IF.fullmatch(opening.text.rstrip("( ")):
-        return ()
-    return WrittenBranch("then", test, test), WrittenBranch("else", test, test)

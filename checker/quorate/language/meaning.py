@@ -14,7 +14,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analysis import Analysis
 from quorate.language.endless import endless_orders
-from quorate.language.traverse import everything, expressions, free
+from quorate.language.traverse import everything, expressions, free, is_position
 from quorate.source import Source, Span
 
 _FOR_PROOFS = {"name", "span", "source", "bases", "proofs", "step_proofs", "rankings", "folded", "instances"}
@@ -120,5 +120,5 @@ def _form(root: object) -> list[object]:
             found.append(part)
         elif not isinstance(part, Span | Source):
             found.append(type(part))
-            todo += [getattr(part, each.name) for each in fields(part)]
+            todo += [getattr(part, each.name) for each in fields(part) if not is_position(each)]
     return found

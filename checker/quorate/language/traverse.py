@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import fields, is_dataclass, replace
+from dataclasses import Field, fields, is_dataclass, replace
 from enum import Enum
 from functools import cache
 from typing import Any, assert_never, cast
@@ -13,12 +13,17 @@ from quorate.language import ir
 from quorate.source import Source, Span
 
 
+def is_position(field: Field[Any]) -> bool:
+    """Whether a field only says where a part was written."""
+    return field.name == "span" or (not field.compare and "Span" in str(field.type))
+
+
 @cache
 def _parts(kind: Any) -> tuple[str, ...]:
     """The names of the fields that may contain expressions, in order of declaration, which is the order of
     evaluation.
     """
-    return tuple(f.name for f in fields(kind) if f.name not in ("type", "span"))
+    return tuple(f.name for f in fields(kind) if f.name != "type" and not is_position(f))
 
 
 def children(expr: ir.Expr) -> tuple[ir.Expr, ...]:
@@ -171,7 +176,7 @@ def _contents(kind: Any) -> tuple[str, ...]:
         raise TypeError(f"the parts in a {kind.__name__} would be skipped")
     if kind in (Span, Source) or not is_dataclass(kind):
         return ()
-    return tuple(f.name for f in reversed(fields(kind)) if f.name != "span")
+    return tuple(f.name for f in reversed(fields(kind)) if not is_position(f))
 
 
 def bottom_up(expr: ir.Expr, change: Callable[[ir.Expr], ir.Expr]) -> ir.Expr:

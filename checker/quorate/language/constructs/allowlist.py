@@ -8,6 +8,7 @@ from functools import cache, cached_property
 from typing import Any, NamedTuple
 
 from quorate.language import ir
+from quorate.language.traverse import is_position
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
 
@@ -148,6 +149,6 @@ def _choices(owner: Any) -> tuple[str, ...]:
 
 def _contents(owner: Any) -> tuple[tuple[Form, object], ...]:
     """The other fields of a class with their defaults, the last first, without the position."""
-    excluded = ("span", *_choices(owner))
-    others = (f for f in fields(owner) if f.name not in excluded) if is_dataclass(owner) else ()
+    excluded = _choices(owner)
+    others = (f for f in fields(owner) if f.name not in excluded and not is_position(f)) if is_dataclass(owner) else ()
     return tuple((Form(owner, f.name), () if f.default is MISSING else f.default) for f in others)[::-1]

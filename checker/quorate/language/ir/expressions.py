@@ -314,6 +314,7 @@ class If(Node):
     condition: Expr
     then: Expr
     otherwise: Expr
+    written: Span | None = field(default=None, compare=False, repr=False)  # of the user's `if`; None if generated
 
 
 @frozen

@@ -18,8 +18,11 @@ from quorate.support.frozen import frozen
 
 @frozen
 class Require:
+    """A guard. If it stands for a branch of a `Choice`, `enters` has the span of that and the number of the branch."""
+
     condition: Expr
     span: Span = field(compare=False, repr=False)
+    enters: tuple[Span, int] | None = field(default=None, compare=False, repr=False)
 
 
 @frozen

@@ -35,10 +35,12 @@ def _branches(coverage: Coverage, look: Look) -> Iterator[str]:
     share = f"{len(taken):,} of {len(coverage.branches):,} taken" if coverage.branches else "the steps have no `if`"
     yield from _lines(f"branches: {share}", look)
     if missed:
-        yield from _lines("never taken in this instance:" if coverage.complete else "not taken so far:", look, "warn")
+        never = "never taken in a step that completes within the bounds:"
+        so_far = "not taken so far in a step that completes within the bounds:"
+        yield from _lines(never if coverage.complete else so_far, look, "warn")
         yield from _listed(missed, look)
     if unknown:
-        yield from _lines("not measured (in unused ghost state, a sparse map, a fold or a `reach`):", look)
+        yield from _lines("not measured (as in unused ghost state, a sparse map, a fold or a `reach`):", look)
         yield from _listed(unknown, look)
 
 

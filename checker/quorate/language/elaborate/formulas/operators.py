@@ -136,7 +136,7 @@ def conditional(ex: Expressions, tree: s.Conditional, scope: Scope, wanted: t.Ty
         lambda: ex.boolean(tree.condition, scope), lambda: pair(ex, tree.then, tree.otherwise, scope, wanted)
     )
     yes, no = branches
-    return ir.If(type=yes.type, span=tree.span, condition=condition, then=yes, otherwise=no)
+    return ir.If(type=yes.type, span=tree.span, condition=condition, then=yes, otherwise=no, written=tree.span)
 
 
 # --- two operands of one type -----------------------------------------------------------------------

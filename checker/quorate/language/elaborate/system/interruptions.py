@@ -88,11 +88,12 @@ class Interruptions:
             pairs = zip(called.parameters, statement.arguments, strict=True)
             yield tuple(ir.Let(parameter, value, statement.span) for parameter, value in pairs), called.body
         elif isinstance(statement, ir.Choice):
-            skipped: Body = ()
+            skipped: list[ir.Require] = []
             for condition, inner in statement.branches:
-                yield (*skipped, ir.Require(condition, condition.span)), inner
-                skipped += (ir.Require(build.not_(condition), condition.span),)
-            yield skipped, statement.otherwise
+                yield (*skipped, ir.Require(condition, condition.span, (statement.span, len(skipped)))), inner
+                skipped.append(ir.Require(build.not_(condition), condition.span))
+            last = (replace(guard, enters=(statement.span, len(skipped))) for guard in skipped[-1:])
+            yield (*skipped[:-1], *last), statement.otherwise
 
     def _interrupted(
         self, step: ir.ActionDecl, start: Body, fault: ir.ActionDecl, where: str, span: Span
