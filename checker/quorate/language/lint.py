@@ -15,7 +15,8 @@ from quorate.source import Diagnostic, Severity, Span
 def warnings(spec: ir.Spec) -> tuple[Diagnostic, ...]:
     """All warnings, in order of position."""
     idle = (_nothing_to_check, _unused_state, _unused_names, _idle_messages, _idle_limits, _nothing_fair)
-    found = [diagnostic for part in (*idle, _hidden_members, _merged_messages) for diagnostic in part(spec)]
+    parts = (*idle, _idle_crashes, _hidden_members, _merged_messages)
+    found = [diagnostic for part in parts for diagnostic in part(spec)]
     return tuple(sorted(found, key=lambda diagnostic: diagnostic.order))
 
 
@@ -164,10 +165,30 @@ def _idle_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
             yield _warning("Q0808", f"`{message.name}` is never sent", message.span, "send it, or remove it")
 
 
+def _idle_crashes(spec: ir.Spec) -> Iterator[Diagnostic]:
+    if any(network.breaking for network in spec.networks):
+        return  # the spec of a proof lacks the queues that a crash empties
+    crashes = [action for action in spec.actions if action.kind == "crash"]
+    affected = {
+        crash.role
+        for crash in crashes
+        if crash.interrupts or crash.history or not all(isinstance(part, ir.Require) for part in crash.body)
+    }
+    for crash in (crash for crash in crashes if crash.role not in affected):
+        fields = (field.span for field in spec.variables if field.role == crash.role and field.kind == "durable")
+        span = next((span for span in (crash.span, *fields) if span.source is spec.source), crash.span)
+        message = f"a crash of `{crash.role}` loses nothing: it has no `volatile` fields, and restarts at once"
+        hint = "if that is intended, `fault crash` is not needed; for a node that stays down, write `fault stop`"
+        yield _warning("Q0819", message, span, hint)
+
+
 def _idle_limits(spec: ir.Spec) -> Iterator[Diagnostic]:
     kinds = {action.kind for action in spec.actions}
     lacking = {
-        "crashes": (not kinds & {"crash", "stop"}, "only roles with `volatile` fields or `fault stop` crash"),
+        "crashes": (
+            not kinds & {"crash", "stop"},
+            "only roles with `volatile` fields, `fault crash` or `fault stop` crash",
+        ),
         "timeouts": ("timeout" not in kinds, "declare the actions to limit with `timeout`"),
         "partitions": ("partition" not in kinds, "a role whose nodes may be cut off has a line `fault partition`"),
         "messages": (not spec.messages, "there are no messages"),

@@ -25,8 +25,6 @@ role Node
 #   help: write one line with both conditions
 #   note: the first one is here | fault stop
     fault crash
-#   ^^^^^^^^^^^ Q0419: a crash of `Node` has no effect, because it has no `volatile` fields
-#   help: declare the fields that are lost as `volatile`, or write `fault stop` if nodes do not restart
 
     action tell
         send Say(1)

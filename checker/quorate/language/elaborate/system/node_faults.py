@@ -84,12 +84,7 @@ class Failures:
             self.symbols.report.add("Q0432", message, restarts[0].message.span, hint)
         for again in restarts[1:]:
             self.symbols.duplicate(s.Word(again.message.span, "on restart"), restarts[0].message.span)
-        networks = filter(None, (self.symbols.network, *self.symbols.other_networks))
-        if crash is not None and not matters and not any(network.breaking for network in networks):
-            hint = "declare the fields that are lost as `volatile`, or write `fault stop` if nodes do not restart"
-            message = f"a crash of `{role.name}` has no effect, because it has no `volatile` fields"
-            self.symbols.report.add("Q0419", message, crash.span, hint)
-        elif crash is not None or (matters and stop is None):
+        if crash is not None or (matters and stop is None):
             yield self._crash(role, volatile, "crash", crash, next(iter(restarts), None))
         if stop is not None:
             yield self._crash(role, volatile, "stop", stop)
