@@ -95,8 +95,6 @@ invariant Arithmetic
     nodes + nodes == {}
 #   ^^^^^ Q0301: expected `Int`, got `Set[Node]`
 #   help: for sets, write `union`
-#           ^^^^^ Q0301: expected `Int`, got `Set[Node]`
-#   help: for sets, write `union`
     ballot + 1 == ballot.next
 #   ^^^^^^ Q0301: expected `Int`, got `Ballot`
 #   help: for elements of an order, use `.next` and `.prev`
@@ -156,7 +154,7 @@ invariant Domains
 #               ^^^^^ Q0306: an integer is not a set
 #   help: write a range, such as `0..N` for a constant `N`
 #                                     ^^^^^ Q0306: a map is not a set
-#   help: use its keys: `k in Node`
+#   help: write `keys(votes)` for the keys whose value is not `none`
 #                                                 ^ Q0306: an integer is not a set
 #   help: write a range, such as `0..N` for a constant `N`
 #                                                         ^^^^ Q0306: a value of type `Bool` is not a set

@@ -25,12 +25,20 @@ class Failed(Exception):
     """Abandons a clause or statement after an error, or after a consequence of one, has been reported."""
 
 
+@frozen
+class Intended:
+    """The text of the value that the context wants, and a description such as "an empty map"."""
+
+    text: str
+    what: str
+
+
 class NeedsType(Exception):
     """Raised for `none`, `zero`, `{}` and `[]` if their type is unknown. The enclosing expression may provide one."""
 
-    def __init__(self, text: str, span: Span) -> None:
+    def __init__(self, text: str, span: Span, instead: Intended | None = None) -> None:
         super().__init__(text)
-        self.text, self.span = text, span
+        self.text, self.span, self.instead = text, span, instead
 
 
 A = TypeVar("A")

@@ -38,6 +38,9 @@ def named_type(symbols: Symbols, word: s.Word) -> t.Type:
         case None if word.text in _ARITY:
             form, _ = _ARITY[word.text]
             symbols.report.error("Q0205", f"`{word.text}` needs type arguments", word.span, f"write `{form}`")
+        case None if word.text.lower() in ("nat", "natural", "uint", "unsigned") and word.text not in symbols.broken:
+            hint = "write a range, such as `0..3`; for a constant `N`, write `Int` and add the line `assume N >= 0`"
+            symbols.report.error("Q0205", f"unknown type `{word.text}`", word.span, hint)
         case None:
             types = [name for name, known in symbols.names.items() if isinstance(known, TypeName)]
             otherwise = "use a sort, order, enum, record or quorum, `Bool` or `Int`"

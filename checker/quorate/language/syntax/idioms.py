@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from itertools import accumulate, count
+from itertools import accumulate, count, pairwise
 
+from quorate.language.syntax import tree as s
 from quorate.language.syntax.failure import Failure
 from quorate.language.syntax.logical_lines import Lexeme
 from quorate.source import Diagnostic, Source, Span, replacing
@@ -18,7 +19,8 @@ _UPDATES = {sign: sign for sign in ("+", "-", "*", "/", "%", "union", "minus", "
 def translated(failure: Failure) -> Diagnostic | None:
     """The diagnostic for an idiom at the failure, if there is one."""
     idioms = (_operator, _enabled, _nested_map, _big_union, _subsets, _for_each, _refines, _constraint, _fair_choice)
-    return next(filter(None, (idiom(failure) for idiom in (_update, _named_range, _unnamed_union, *idioms))), None)
+    lines = (_update, _delete, _reply, _named_range, _unnamed_union, _least_element, _handler_name)
+    return next(filter(None, (idiom(failure) for idiom in (*lines, *idioms))), None)
 
 
 def _rewrite(message: str, span: Span, text: str, code: str = "Q0101") -> Diagnostic:
@@ -72,6 +74,92 @@ def _update(failure: Failure) -> Diagnostic | None:
     target = _span(line[start:at]).text
     text = f"{target} := {target} {operator} {operand}"
     return _rewrite(f"`{sign}{rest[0].text}` is not an operator", _span(line[start:]), text, "Q0111")
+
+
+def _after_word(failure: Failure, *words: str) -> Sequence[Lexeme]:
+    """The rest of a statement that starts with one of these words and a name, or else nothing."""
+    if failure.start != "statement" or failure.index != 1 or failure.at_end or failure.first not in words:
+        return ()
+    return failure.line[1:] if failure.line[1].kind == "word" else ()
+
+
+def _delete(failure: Failure) -> Diagnostic | None:
+    """`delete m[k]`"""
+    if not (rest := _after_word(failure, "delete", "del", "remove")):
+        return None
+    message, whole = f"`{failure.first}` does not start a statement", _span(failure.line)
+    if "from" in _texts(rest[1:-1]) and (at := _texts(rest).index("from", 1)) and rest[at - 1].text != ".":
+        item, items = _span(rest[:at]).text, _span(rest[at + 1 :]).text
+        return _rewrite(message, whole, f"{items} := {items} minus {{{item}}}", "Q0106")
+    text = f"{_span(rest).text} := none"
+    hint = f"write `{text}`; if the value is not an option, assign its default, such as `0` or `{{}}`"
+    return Diagnostic("Q0106", message, whole, hint, fixes=replacing(whole, text))
+
+
+def _reply(failure: Failure) -> Diagnostic | None:
+    """`reply Ack(x)`"""
+    if not (rest := _after_word(failure, "reply", "respond")):
+        return None
+    message, whole = f"`{failure.first}` does not start a statement", _span(failure.line)
+    send = f"send {_span(rest).text}"
+    if any(after.text == "to" and before.text != "." for before, after in pairwise(rest)):
+        return _rewrite(message, whole, send, "Q0106")
+    if name := _received(whole):
+        return _rewrite(message, whole, f"{send} to {name}.from", "Q0106")
+    hint = f"write `{send} to m.from` in a handler that names its message, such as `on Request(m)`"
+    return Diagnostic("Q0106", message, whole, hint)
+
+
+def _received(statement: Span) -> str | None:
+    """The name of the message in the handler around a statement."""
+    head = re.compile(r"\s*(?:(?:extend|replace) +)?(?:on +\w+ *\( *(\w+)|(?:on|action|timeout|procedure|after) +\w)")
+    above = reversed(statement.source.lines[: statement.line - 1])
+    return next((found[1] for line in above if (found := head.match(line))), None)
+
+
+def method_as_assignment(call: s.Method) -> Diagnostic | None:
+    """The diagnostic for a statement such as `seen.add(x)`, if the method is a common one."""
+    target = call.operand.span.text
+    match call.name.text, [argument.span.text for argument in call.arguments]:
+        case "add" | "insert", [item]:
+            forms = {"set": f"{target} := {target} union {{{item}}}"}
+        case "remove" | "discard" | "delete" | "erase", [item]:
+            forms = {"set": f"{target} := {target} minus {{{item}}}", "map to options": f"{target}[{item}] := none"}
+        case "append" | "push" | "push_back" | "enqueue", [item]:
+            forms = {"sequence": f"{target} := {target} + [{item}]"}
+        case "popleft" | "pop_front" | "dequeue", []:
+            forms = {"sequence": f"{target} := tail({target})"}
+        case "put" | "set" | "insert", [key, value]:
+            forms = {"map": f"{target}[{key}] := {value}"}
+        case "clear", []:
+            forms = {"set": f"{target} := {{}}", "map or sequence": f"{target} := []"}
+        case _:
+            return None
+    hint = "; ".join(f"for a {kind}, write `{text}`" for kind, text in forms.items())
+    fixes = tuple(fix for text in forms.values() for fix in replacing(call.span, text))
+    return Diagnostic("Q0111", f"`{call.span.text}` is not a statement", call.span, hint, fixes=fixes)
+
+
+def _least_element(failure: Failure) -> Diagnostic | None:
+    """`order Token from first`"""
+    if failure.expected != {"zero"} or failure.at_end:
+        return None
+    hint = "write `from zero`: `zero` is a fixed word, and names the least element of each such order"
+    return failure.diagnostic(f"the least element of an order cannot be named `{failure.found}`", hint, write="zero")
+
+
+def _handler_name(failure: Failure) -> Diagnostic | None:
+    """`fair Server on Vote` and `fair s0 on Vote`, as a run shows the step"""
+    for at in (failure.index - 1, failure.index):
+        name = failure.line[max(at - 1, 0) : at + 2]
+        match _texts(failure.line[max(at - 2, 0) : at + 2]):
+            case ["fair" | "after" | "no" | "taken" | "any", owner, "on", kind] if owner.isidentifier():
+                message = "the name of a handler needs its role and a dot"
+                if owner[0].isupper():
+                    return _rewrite(message, _span(name), f"{owner}.on {kind}")
+                hint = f"write `Role.on {kind}`, with the role of `{owner}` in place of `Role`"
+                return Diagnostic("Q0101", message, _span(name), hint)
+    return None
 
 
 def _named_range(failure: Failure) -> Diagnostic | None:

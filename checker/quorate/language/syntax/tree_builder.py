@@ -14,6 +14,7 @@ from typing import Any, TypeAlias
 from lark import Transformer, v_args
 
 from quorate.language.syntax import tree as s
+from quorate.language.syntax.idioms import method_as_assignment
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen
 
@@ -442,6 +443,8 @@ class Builder(Transformer[Any, Any]):
     def call(self, span: Span, called: s.ExprTree) -> s.CallStatement:
         if isinstance(called, s.Apply):
             return s.CallStatement(span, called.name, called.arguments)
+        if isinstance(called, s.Method) and (known := method_as_assignment(called)):
+            raise SpecError([known])
         if isinstance(called, s.Name):
             hint = f"call a procedure with parentheses: `{called.text}()`"
         else:

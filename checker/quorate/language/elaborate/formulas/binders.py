@@ -8,6 +8,7 @@ from functools import partial
 
 from quorate.language import ir
 from quorate.language import types as t
+from quorate.language.defaults import has_default
 from quorate.language.elaborate.context import RESERVED, Definition, Failed, Role, Scope, TypeName
 from quorate.language.elaborate.formulas import members, positions
 from quorate.language.elaborate.formulas.coercions import brief, conversion, value_of
@@ -17,7 +18,7 @@ from quorate.language.elaborate.type_trees import BUILTIN_TYPES, is_constant, na
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import bottom_up, free, substitute
-from quorate.source import Span
+from quorate.source import Span, replacing
 from quorate.support.frozen import frozen
 
 Binders = tuple[ir.Binder, ...]
@@ -266,8 +267,15 @@ def item_type(ex: Expressions, expr: ir.Expr) -> t.Type:
             return item
         case t.Quorum(name):
             return ex.symbols.quorums[name].of
-        case t.Map(key):
-            hint = f"use its keys: `k in {t.show(key)}`"
+        case t.Map(_, value) if has_default(value, ex.symbols.orders.values()):
+            absent = "`none`" if isinstance(value, t.Option) else "the default"
+            hint = f"write `keys({brief(expr.span)})` for the keys whose value is not {absent}"
+            fixes = replacing(expr.span, f"keys({expr.span.text})")
+            ex.report.add("Q0306", "a map is not a set", expr.span, hint, fixes=fixes)
+            raise Failed
+        case t.Map(key, value):
+            hint = f"it has a value for every `{t.show(key)}`; if keys can be absent, "
+            hint += f"declare the values as `{t.show(value)}?`, and write `keys({brief(expr.span)})`"
             ex.report.error("Q0306", "a map is not a set", expr.span, hint)
         case t.Int():
             hint = "write a range, such as `0..N` for a constant `N`"

@@ -9,7 +9,7 @@ from typing import NoReturn, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import NeedsType, Scope
+from quorate.language.elaborate.context import Intended, NeedsType, Scope
 from quorate.language.elaborate.formulas import maps, members, operators
 from quorate.language.elaborate.formulas.binders import bind_all, bind_one, local
 from quorate.language.elaborate.formulas.coercions import brief, plain, value_of
@@ -127,6 +127,11 @@ def display(ex: Expressions, tree: s.SetDisplay | s.SeqDisplay, scope: Scope, wa
             return ir.SetLiteral(type=t.Set(item), span=span, items=ex.checks([(i, item) for i in items], scope))
         case s.SeqDisplay(span, ()), t.Map():
             return maps.empty(ex, wanted, span)
+        case s.SetDisplay(span, ()), t.Map() | t.Seq():
+            kind = "map" if isinstance(wanted, t.Map) else "sequence"
+            raise NeedsType("{}", span, Intended("[]", f"an empty {kind}"))
+        case s.SeqDisplay(span, ()), t.Set():
+            raise NeedsType("[]", span, Intended("{}", "an empty set"))
         case s.SeqDisplay(span, items), _:
             raise NeedsType("[…]" if items else "[]", span)
         case s.SetDisplay(span, items), _:

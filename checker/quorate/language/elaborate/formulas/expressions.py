@@ -27,7 +27,7 @@ from quorate.language.elaborate.context import (
 from quorate.language.elaborate.formulas import members
 from quorate.language.elaborate.formulas.coercions import brief, conversion, value_of
 from quorate.language.syntax import tree as s
-from quorate.source import Span
+from quorate.source import Span, replacing
 
 TypingRules: TypeAlias = "Callable[[Expressions, s.ExprTree, Scope, t.Type | None], ir.Expr]"
 
@@ -89,6 +89,11 @@ class Expressions:
         try:
             return run()
         except NeedsType as missing:
+            if missing.instead is not None:
+                message = f"`{missing.text}` is not {missing.instead.what}"
+                text = missing.instead.text
+                self.report.add("Q0302", message, missing.span, f"write `{text}`", fixes=replacing(missing.span, text))
+                raise Failed from None
             message = f"the type of `{missing.text}` is unknown here"
             self.report.error(
                 "Q0302", message, missing.span, "use it where its type is known, for example in an assignment"

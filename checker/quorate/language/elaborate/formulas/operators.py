@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from typing import NoReturn, assert_never
@@ -27,7 +28,7 @@ def unary(ex: Expressions, tree: s.Unary, scope: Scope) -> ir.Expr:
         case "not":
             return ir.Not(type=t.Bool(), span=tree.span, operand=ex.boolean(tree.operand, scope))
         case "-":
-            operand = _integer(ex, tree.operand, scope, "-")
+            operand = _numeric(ex, _operand(ex, tree.operand, scope), "-")
             zero = ir.Const(type=t.Int(), span=tree.span, value=0)
             return ir.Binary(type=t.Int(), span=tree.span, operator="-", left=zero, right=operand)
         case "the":
@@ -50,9 +51,7 @@ def operation(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.
         case "+":
             return _plus(ex, tree, scope, plain(wanted))
         case "-" | "*" | "/" | "%":
-            left, right = ex.report.both(
-                lambda: _integer(ex, tree.left, scope, operator), lambda: _integer(ex, tree.right, scope, operator)
-            )
+            left, right = _integers(ex, lambda: _operand(ex, tree.left, scope), tree, scope)
             if operator in ("/", "%"):
                 return ir.Divide("/" if operator == "/" else "%", left, right, type=t.Int(), span=span)
             return ir.Binary(type=t.Int(), span=span, operator=operator, left=left, right=right)
@@ -83,7 +82,7 @@ def _plus(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.Type
         if isinstance(left.type, t.Seq):
             right = ex.complete(lambda: ex.infer(tree.right, scope, left.type))
         else:
-            _, right = ex.report.both(lambda: _numeric(ex, left, "+"), lambda: _integer(ex, tree.right, scope, "+"))
+            _, right = _integers(ex, lambda: left, tree, scope)
     if not isinstance(left.type, t.Seq):
         return ir.Binary("+", _numeric(ex, left, "+"), right, type=t.Int(), span=tree.span)
     left, right = alike(left, right)
@@ -94,8 +93,18 @@ def _plus(ex: Expressions, tree: s.BinaryOperation, scope: Scope, wanted: t.Type
     return ir.Concat(left, right, type=left.type, span=tree.span)
 
 
-def _integer(ex: Expressions, tree: s.ExprTree, scope: Scope, operator: str) -> ir.Expr:
-    return _numeric(ex, ex.complete(lambda: ex.infer(tree, scope, t.Int())), operator)
+def _integers(
+    ex: Expressions, first: Callable[[], ir.Expr], tree: s.BinaryOperation, scope: Scope
+) -> tuple[ir.Expr, ir.Expr]:
+    """Both operands as integers. Two sets or two elements of an order are one mistake: the operator."""
+    left, right = ex.report.both(first, lambda: _operand(ex, tree.right, scope))
+    if any(isinstance(left.type, kind) and isinstance(right.type, kind) for kind in (t.Set | t.Quorum, t.Order)):
+        return _numeric(ex, left, tree.operator), _numeric(ex, right, tree.operator)
+    return ex.report.both(lambda: _numeric(ex, left, tree.operator), lambda: _numeric(ex, right, tree.operator))
+
+
+def _operand(ex: Expressions, tree: s.ExprTree, scope: Scope) -> ir.Expr:
+    return ex.complete(lambda: ex.infer(tree, scope, t.Int()))
 
 
 def _numeric(ex: Expressions, expr: ir.Expr, operator: str) -> ir.Expr:
