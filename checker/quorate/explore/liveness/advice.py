@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from quorate.explore.liveness.replay import Loop
+from quorate.explore.liveness.replay import Loop, Violation
+from quorate.explore.liveness.towards_goal import FAULTS, nearest_first
 from quorate.interpret.display import to_value
 from quorate.interpret.interpreter import Interpreter, Taken
 from quorate.language import ir
@@ -13,10 +14,9 @@ from quorate.language.round_ends import FAULTS_END
 from quorate.verdict import show
 
 _MOST = 3  # steps that a text names
-_FAULTS = ("crash", "stop", "lie", "lose", "partition")
 
 
-def advice(interpreter: Interpreter, loop: Loop) -> str:
+def advice(interpreter: Interpreter, loop: Loop, violation: Violation) -> str:
     """One sentence without a full stop, or an empty text."""
     edges = zip(loop.enabled, loop.states[1:], strict=False)  # a run names only one of the copies of a step
     taken = {group for found, after in edges for step, group in found.steps if step.state == after}
@@ -30,14 +30,15 @@ def advice(interpreter: Interpreter, loop: Loop) -> str:
         hint = "if the faults must end, write `assuming no`"
         return f"`{kind}` need not arrive, because its connection always breaks before it is first in its queue; {hint}"
     if weak := [step for step, group in steps if group is not None and group not in taken]:
-        names, verb, it = _names(interpreter, loop, weak)
+        names, verb, it = _names(interpreter, loop, nearest_first(interpreter, weak, violation))
         hint = f"if {it} must happen, write `strongly fair` instead of `fair`"
         return f"{names} {verb} enabled again and again, but not always; {hint}"
     unfair = [step for step, group in steps if group is None and step.state not in loop.states]
-    if useful := [step for step in unfair if interpreter.spec.actions[step.action].kind not in _FAULTS]:
+    if useful := [step for step in unfair if interpreter.spec.actions[step.action].kind not in FAULTS]:
+        useful = nearest_first(interpreter, useful, violation)
         names, verb, it = _names(interpreter, loop, useful)
         where = "in the last state" if stops else "in the loop"
-        fix = _fix(interpreter.spec.actions[useful[0].action], alone=it == "it")
+        fix = _fix(*(interpreter.spec.actions[n] for n in [*dict.fromkeys(step.action for step in useful)][:_MOST]))
         return f"{names} {verb} enabled {where}, but not fair; if {it} must happen, {fix}"
     idle = stops and any(after == loop.states[0] for _, after in interpreter.expand(loop.states[0]).steps)
     if idle and unfair and any(network.fair for network in interpreter.spec.networks):
@@ -79,14 +80,15 @@ def _prolongs_round(spec: ir.Spec, loop: Loop) -> bool:
     return is_synchronous and any(a.handles for a in actions) and all(a.qualified != NEXT_ROUND for a in actions)
 
 
-def _fix(action: ir.ActionDecl, *, alone: bool) -> str:
+def _fix(action: ir.ActionDecl, *others: ir.ActionDecl) -> str:
     """How to make an action fair. The line outside of the step also works for a step of a base, and for `heal`."""
     if action.fairness is not None and action.fairness.choice is not None:
         span = action.fairness.span
         return f"widen its arguments or its condition in the `fair any` at {span.source.name}:{span.line}"
     if action.fairness is not None:
         return f"weaken the condition after `fair where` for `{action.qualified}`"
-    return f"add {'the line' if alone else 'a line such as'} `fair {action.qualified}` at the end of the spec"
+    lines = dict.fromkeys(f"`fair {each.qualified}`" for each in (action, *others) if each.fairness is None)
+    return f"add the line {' or '.join(lines)} at the end of the spec"
 
 
 def _names(interpreter: Interpreter, loop: Loop, steps: list[Taken]) -> tuple[str, str, str]:

@@ -90,4 +90,4 @@ class Confirmation:
         shown = labelled(self.steps, run.states, run.loop_from, violation.excluded)
         loop = loop_of(self.steps, shown, run.loop_from, violation)
         found = violated(interpreter, property_, clause, run.names, shown, run.loop_from)
-        return replace(found, message=advice(interpreter, loop))
+        return replace(found, message=advice(interpreter, loop, violation))

@@ -89,23 +89,23 @@ def flow(items: Sequence[str], width: int) -> list[str]:
 TIED = "\u00a0"
 """A non-breaking space, which `wrap` replaces by a space."""
 
-_QUORATE = re.compile(r"`quorate\s[^`]*`\S*")
+_PASTED = re.compile(r"`(?:quorate|fair)\s[^`]*`\S*")
 _NARROWEST = 20  # the last column of a table
 
 
 def wrap(text: str, width: int, indent: int = 0) -> list[str]:
     """The text in lines of at most `width`, wrapped at spaces, or within a word that is longer than a line.
 
-    A `quorate …` command stays whole, so that it can be pasted.
+    A `quorate …` command or a `fair …` line stays whole, so that it can be pasted.
     """
-    text = _QUORATE.sub(lambda command: command[0].replace(" ", TIED), text)
+    text = _PASTED.sub(lambda command: command[0].replace(" ", TIED), text)
     width = max(width, indent + 8)
     lines: list[str] = []
     while len(text) > (room := width - (indent if lines else 0)):
         cut = text.rfind(" ", 1, room + 1)
         fits_next = text[: max(cut, 0)].strip() and len(text[cut + 1 :].partition(" ")[0]) <= width - indent
         cut = cut if cut > room // 3 or fits_next else room
-        if inside := next((each for each in _QUORATE.finditer(text) if each.start() < cut < each.end()), None):
+        if inside := next((each for each in _PASTED.finditer(text) if each.start() < cut < each.end()), None):
             cut = inside.start() or inside.end()
         if cut == len(text):
             break

@@ -157,7 +157,7 @@ class _Confirmation:
             return has_table and any(at + 1 == system.sizes[order] for order, at in elements)
 
         loop = loop_of(run.system.steps, Run(run.states[0], tuple(run.steps)), start, run.view.violation, is_due)
-        return advice(run.system.interpreter, loop)
+        return advice(run.system.interpreter, loop, run.view.violation)
 
     def first_round(self, run: RepeatedRun, found: Period) -> tuple[int, int]:
         """The first and last state of the first periodic round in which the goal is pending."""
