@@ -72,7 +72,7 @@ def test_a_set_is_not_advised_where_one_value_is_needed(quorate):
     [
         ("lease is vacant", ["lease is not vacant: lease = held(1)"]),
         ("lease is not held", ["lease is held: lease = held(1)"]),
-        ("offer is held", ["offer == none: offer = none"]),
+        ("offer is held", ["offer == none"]),
         ("k in 2..3", ["2 > k: k = 1"]),
         ("k not in log", ["k in log: k = 1, log = [1]"]),
         ("2 in log", ["2 not in log: log = [1]"]),
@@ -81,7 +81,7 @@ def test_a_set_is_not_advised_where_one_value_is_needed(quorate):
 def test_a_violation_is_explained_with_true_facts(quorate, formula, facts):
     save(formula=formula)
     lines = quorate("check")[1].partition("fails:")[2].partition("\n\n")[0].splitlines()
-    assert [line.strip() for line in lines if ": " in line] == facts
+    assert [line.strip() for line in lines if ": " in line or " == " in line] == facts
 
 
 def test_a_misspelt_node_is_shown_with_its_line(quorate):

@@ -279,14 +279,14 @@ class _Reasons:
             case ir.Binary("==", ir.FieldOf(value, types.CASE), name) if _depends_on_state(value):
                 subject = self.text(value, env)
                 claim = f"{subject} {'is' if verdict else 'is not'} {self.text(name, env)}"
-                found.facts.append(Clause(claim, ((subject, self.shown(value, env)),), place(expr.span)))
+                found.facts.append(_stated(claim, [(subject, self.shown(value, env))], expr))
             case ir.Binary(operator=sign, left=left, right=right) if sign in _OPPOSITE and _has_own_text(left, right):
                 varying = [side for side in (left, right) if _depends_on_state(side)]
                 if not varying or (len(varying) == 1 and verdict and sign == "=="):
                     return
                 sides = (self.text(left, env), sign if verdict else _OPPOSITE[sign], self.text(right, env))
                 values = tuple((self.text(side, env), self.shown(side, env)) for side in varying)
-                found.facts.append(Clause(" ".join(sides), values, place(expr.span)))
+                found.facts.append(_stated(" ".join(sides), values, expr))
             case ir.SentMatch(fields=fields) if verdict and None in fields:
                 found.facts.append(Clause(self.text(expr, env), self._message(expr, env), place(expr.span)))
             case ir.SentMatch() if not verdict:
@@ -318,6 +318,15 @@ class _Reasons:
         short = {name: value for name, value in names.items() if len(value) <= _LONGEST}
         shown = "none" if isinstance(expr, ir.NoneValue) else _replaced(text(expr.span), short)
         return shown if verdict else f"not {shown}"
+
+
+def _stated(claim: str, values: Sequence[tuple[str, ShownValue]], expr: ir.Expr) -> Clause:
+    """A fact with the values of its terms, except those that it states itself, as `x == 1` does."""
+
+    def is_stated(term: str, value: str) -> bool:
+        return claim in (f"{term} == {value}", f"{value} == {term}", f"{term} is {value}")
+
+    return Clause(claim, tuple((term, v) for term, v in values if not is_stated(term, show(v))), place(expr.span))
 
 
 def _replaced(text: str, names: Mapping[str, str]) -> str:

@@ -73,9 +73,10 @@ class Console:
     def diagnose(self, diagnostics: Iterable[Diagnostic]) -> None:
         """Prints diagnostics with their excerpts. Omits warnings when quiet."""
         look = self._look(sys.stderr)
-        for diagnostic in diagnostics:
-            if self.quiet and diagnostic.severity is Severity.WARNING:
-                continue
+        shown = [each for each in diagnostics if not (self.quiet and each.severity is Severity.WARNING)]
+        for number, diagnostic in enumerate(shown):
+            if number:
+                self._print(sys.stderr, "")
             head, *rest = diagnostic.render().split("\n")
             if diagnostic.hint:
                 rest[-1] = self._fitted(rest[-1])
