@@ -17,6 +17,9 @@ from quorate.report.results import Report, Result, invalid
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.verdict import Assurance, Expectation, Outcome, Verdict
 
+_FINISHED = (Outcome.PASSED, Outcome.KNOWN, Outcome.NOTHING)
+"""After any other outcome, the search may have ended before a known violation."""
+
 
 def result_of(settings: ProjectSettings, job: Job, answer: JobAnswer, *, cached: bool = False) -> Result:
     """The result of a job."""
@@ -109,12 +112,15 @@ def stale(
     These are known violations that no longer occur and, if the `whole` project was checked, patterns without a
     match.
     """
-    jobs = list(jobs)
+    jobs, results = list(jobs), list(results)
+    excluded = {(job.file, job.name) for job in jobs if job.skipped}
+    unfinished = [r for r in results if r.outcome not in _FINISHED and (r.file, r.name) not in excluded]
     checked = [(from_root(settings, r.file), r) for r in results if r.verdict is not None]
     for entry in settings.baseline:
         mine = [r for path, r in checked if matches(entry, path, r.name)]
         used = any(matches(entry, path, r.name, name) for path, r in checked for name in r.known)
-        if not used and (mine or whole):
+        may_occur = any(_concerns(entry, from_root(settings, r.file), r.name) for r in unfinished)
+        if not used and not may_occur and (mine or whole):
             yield _stale(settings, f"`{entry}` in `baseline` was not violated", "delete it")
     if whole:
         places = [(from_root(settings, job.file), job.name) for job in jobs]
@@ -122,6 +128,11 @@ def stale(
         for setting, pattern in patterns:
             if not any(matches(pattern, path, name) for path, name in places):
                 yield _stale(settings, f"`{pattern}` in `{setting}` has no match", "write FILE or FILE:INSTANCE")
+
+
+def _concerns(entry: str, path: str, name: str) -> bool:
+    """Whether an entry matches a job or, without a `name`, may match one of a file that was not loaded."""
+    return matches(":".join(entry.split(":")[: 2 if name else 1]), path, name)
 
 
 def _stale(settings: ProjectSettings, message: str, hint: str) -> Diagnostic:

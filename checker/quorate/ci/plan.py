@@ -31,11 +31,16 @@ PROOF = "proof"
 
 @frozen
 class JobPlan:
-    """The jobs of all files in order, the results of files that cannot be read, and the warnings of the others."""
+    """The jobs of all files in order, the results of files that cannot be read, and the warnings of the others.
+
+    `names` has the names of all jobs, also of specs that did not change. It is None if a spec has errors that the
+    results show.
+    """
 
     jobs: tuple[Job, ...]
     refused: tuple[Result, ...]
     warnings: tuple[Diagnostic, ...]
+    names: frozenset[str] | None
 
 
 # --- files ------------------------------------------------------------------------------------------
@@ -64,6 +69,7 @@ def plan(
     jobs: list[Job] = []
     refused: list[Result] = []
     warnings: list[Diagnostic] = []
+    names: set[str] = set()
     for file in files:
         limits = settings.limits_of(from_root(settings, file), "")
         try:
@@ -76,11 +82,13 @@ def plan(
             if changed is None or is_affected(file, changed) or any(map(_may_be_base, changed)):
                 refused.append(invalid(error.diagnostics, file))
             continue
+        own = list(_jobs(settings, file, outline, cache))
+        names.update(job.name for job in own)
         if changed is not None and not any(is_affected(name, changed) for name, _ in outline.sources):
             continue
         warnings += outline.warnings
-        jobs += _jobs(settings, file, outline, cache)
-    return JobPlan(tuple(jobs), tuple(refused), tuple(warnings))
+        jobs += own
+    return JobPlan(tuple(jobs), tuple(refused), tuple(warnings), None if refused else frozenset(names))
 
 
 def _may_be_base(path: Path) -> bool:

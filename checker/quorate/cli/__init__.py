@@ -7,6 +7,7 @@ import os
 import signal
 import sys
 from collections.abc import Sequence
+from contextlib import suppress
 
 from quorate.cli.exit_codes import Exit
 from quorate.installation import mixed_installation
@@ -50,6 +51,11 @@ def run(arguments: Sequence[str]) -> int:
             from quorate.cli.next_command import recommend_after_errors
 
             recommend_after_errors(diagnostics, arguments)
+        elif isinstance(error, Stopped):
+            with suppress(MemoryError, ImportError):
+                from quorate.cli.next_command import recommend_after_limit
+
+                recommend_after_limit(diagnostics[0], arguments)
         return failure
 
 

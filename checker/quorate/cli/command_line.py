@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 
 import click
 
@@ -15,7 +15,11 @@ def given() -> list[str]:
 
 def adding(*words: str, without: Collection[str] = ()) -> list[str]:
     """The arguments with more options, and `without` some options and their values."""
-    whole = given()
+    return changed(given(), words, without)
+
+
+def changed(whole: Sequence[str], words: Sequence[str] = (), without: Collection[str] = ()) -> list[str]:
+    """Like `adding`, for these arguments."""
     end = whole.index("--") if "--" in whole else len(whole)
     pairs = zip(["", *whole], whole[:end], strict=False)
     kept = [word for before, word in pairs if before not in without and word.partition("=")[0] not in without]

@@ -78,7 +78,21 @@ def recommend_page(console: Console, errors: Sequence[Diagnostic]) -> None:
 def recommend_after_errors(errors: Sequence[Diagnostic], arguments: Sequence[str]) -> None:
     """Like `recommend_page`, for errors that have ended a command, unless the last hint already says what to type."""
     if errors and not any(words in (errors[-1].hint or "") for words in ("`quorate ", "did you mean")):
-        recommend_page(Console(quiet=not {"-q", "--quiet"}.isdisjoint(arguments)), errors)
+        recommend_page(_console(arguments), errors)
+
+
+def recommend_after_limit(error: Diagnostic, arguments: Sequence[str]) -> None:
+    """Prints the command to try if a limit has ended a command before its first result."""
+    _console(arguments).note(str(_with_default_limits(arguments) or _page(error)))
+
+
+def _console(arguments: Sequence[str]) -> Console:
+    return Console(quiet=not {"-q", "--quiet"}.isdisjoint(arguments))
+
+
+def _with_default_limits(arguments: Sequence[str]) -> Next | None:
+    words = command_line.changed(arguments, without=("--time-limit", "--memory"))
+    return None if words == list(arguments) else Next("try with the default limits", words)
 
 
 def _page(error: Diagnostic) -> Next:
@@ -100,7 +114,6 @@ def _manual(context: click.Context) -> Next:
 
 
 def _after(result: Result, context: click.Context) -> Next | None:
-    from quorate.interpret.instance import DEFAULT_NAME
     from quorate.report.text.verdicts import is_proof
 
     verdict = result.verdict
@@ -109,9 +122,15 @@ def _after(result: Result, context: click.Context) -> Next | None:
     if result.outcome is Outcome.NOTHING:
         return Next("add a property", ["explain", "language/properties"])
     if result.outcome is Outcome.BUDGET and (verdict is None or is_proof(verdict)):
-        words = command_line.adding(without=("--time-limit", "--memory"))
-        if words != command_line.given():
-            return Next("try with the default limits", words)
+        return _with_default_limits(command_line.given()) or _after_verdict(result, context)
+    return _after_verdict(result, context)
+
+
+def _after_verdict(result: Result, context: click.Context) -> Next | None:
+    from quorate.interpret.instance import DEFAULT_NAME
+    from quorate.report.text.verdicts import is_proof
+
+    verdict = result.verdict
     if verdict is None or result.outcome is Outcome.WEAK or not Path(result.file).is_file():
         return None
     if is_proof(verdict):

@@ -60,8 +60,8 @@ class ProjectRun:
         found = {job: skipped(job) for job in planned.jobs if job.skipped}
         found |= self._cached(planned)
         if names:
-            if changed is None and not planned.refused:  # otherwise a name may be in a spec that has no jobs
-                _check_names(names, planned.jobs)
+            if planned.names is not None:
+                _check_names(names, planned.names)
             others = (job for job in planned.jobs if job.name not in names)
             found |= {job: replace(skipped(job), message="not selected by `--instance`") for job in others}
         rest = [job for job in planned.jobs if job not in found]
@@ -114,9 +114,8 @@ class ProjectRun:
                 yield event.job, result
 
 
-def _check_names(names: Iterable[str], jobs: Iterable[Job]) -> None:
+def _check_names(names: Iterable[str], known: frozenset[str]) -> None:
     """Raises SpecError (Q0501) for a name that no job has."""
-    known = {job.name for job in jobs}
     for name in names:
         if name not in known:
             hint = did_you_mean(name, known) or "`quorate lint --outline` lists the instances"

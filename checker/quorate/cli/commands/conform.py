@@ -81,13 +81,14 @@ def command(
     from quorate.cli.output.progress import CountProgress
     from quorate.conform.conformance import ConformanceOptions, conform
     from quorate.conform.resolve.map_file import read_map
-    from quorate.report.results import of_verdict
+    from quorate.report.results import invalid, of_verdict
     from quorate.report.text.conform import as_verdict, headline, report, to_json
     from quorate.report.text.trace import View
 
     if not (traces := (*traces, *more_traces)):
         raise click.UsageError("Missing trace: give its file after SPEC, or with '--trace'.")
     if (spec := task.load(console)) is None:
+        formats.write_failure(invalid((), task.path))
         return Exit.USAGE
     renaming = read_map(map_file) if map_file is not None else None
     options = ConformanceOptions(

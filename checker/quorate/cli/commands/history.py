@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import chain
 
 import click
 
+from quorate.cli import command_line
 from quorate.cli.errors import usage
 from quorate.cli.exit_codes import Exit, worst
-from quorate.cli.next_command import recommend_manual
+from quorate.cli.next_command import recommend_after_errors, recommend_manual
 from quorate.cli.options import console_options, memory, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document, save_report
@@ -18,8 +18,9 @@ from quorate.cli.output.report_files import STDOUT, JsonCommand, json_option, ta
 from quorate.history.check import Workload, check_files
 from quorate.history.models import LEVELS, MODELS, TRANSACTIONAL, levels_of
 from quorate.history.transactions.levels import ISOLATION
+from quorate.report.results import Result, invalid
 from quorate.report.text.style import seconds
-from quorate.source import Diagnostic
+from quorate.source import Diagnostic, SpecError
 from quorate.support import machine
 from quorate.support.machine import memory_used
 from quorate.support.resource_limits import ResourceGuard
@@ -82,21 +83,33 @@ def command(
     workload, levels = Workload(model, initial, negative_balances), levels or levels_of(model)[:1]
     usable = machine.memory()
     most = memory or usable // 10 * 8
+    answers, refused = list[Consistency](), list[Result]()
     # The guard looks only a few times a second, and one allocation can take all the rest.
     with _Progress(console, "history") as progress, machine.allocation_limit(max(most, usable // 10 * 9)):
-        checks = (check_files(paths, workload, levels, timeout, merge, progress) for paths in histories)
-        answers = list(_within_limits(chain.from_iterable(checks), timeout, most, progress))
-    if STDOUT not in (json_target, junit):
+        for paths in histories:
+            checks = check_files(paths, workload, levels, timeout, merge, progress)
+            try:
+                answers.extend(_within_limits(checks, timeout, most, progress))
+            except SpecError as error:
+                refused.append(invalid(error.diagnostics, " + ".join(paths), "history"))
+            if answers and answers[-1].cut == "interrupted":
+                break
+    errors = list(dict.fromkeys(d for result in refused for d in result.diagnostics))
+    console.diagnose(errors)
+    if answers and STDOUT not in (json_target, junit):
         console.out("\n\n".join(report(answer, console.look) for answer in answers))
     if json_target is not None:
-        save_document(to_json(answers), json_target, console)
+        save_document(to_json(answers, errors), json_target, console)
     if junit is not None:
         from quorate.report.formats.junit import junit_of_histories
 
-        save_report(junit_of_histories(answers), junit, console)
+        save_report(junit_of_histories(answers, refused), junit, console)
     if any(answer.cut == "memory" and answer.answer == "inconclusive" for answer in answers):
         hint = "give the command more memory, or check a shorter history"
         console.diagnose([Diagnostic("Q0722", "out of memory before the result", hint=hint)])
+    if errors:
+        recommend_after_errors(errors, command_line.given())
+        return Exit.USAGE
     code = worst(map(_code, answers))
     if STDOUT not in (json_target, junit):
         recommend_manual(console, code)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import functools
 import os
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
@@ -13,12 +14,13 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from quorate.cli.errors import usage
-from quorate.cli.exit_codes import Exit
+from quorate.cli.exit_codes import Exit, of_outcome
 from quorate.cli.output.console import Console
 from quorate.cli.output.help_layout import GroupedCommand
 from quorate.cli.output.output_files import make_directory, save_document, save_report, save_text
-from quorate.report.results import Report, Result
-from quorate.source import Diagnostic, has_spec_suffix
+from quorate.report.results import Report, Result, invalid, unknown
+from quorate.source import Diagnostic, SpecError, has_spec_suffix
+from quorate.support.budget import Stopped
 from quorate.support.cache_directory import work_tree
 from quorate.support.frozen import frozen
 from quorate.support.version import __version__
@@ -36,6 +38,8 @@ _TEXTS = {
     "html": "quorate.report.html.page",
 }
 """Formats with one text for the whole report: the name of the option, and the module with a function of that name."""
+
+_FOR_CI = ("junit", "sarif", "gitlab")
 
 _ANY_FILE = ("itf",)
 """Options that may name a directory."""
@@ -77,6 +81,12 @@ class Formats:
                 save_document(json.document(report) if document is None else document, target, console)
             else:
                 save_report(getattr(import_module(_TEXTS[name]), name)(report), target, console)
+
+    def write_failure(self, result: Result) -> None:
+        """Writes the files for CI systems if a command ends early, so that they do not show an earlier success."""
+        files = tuple((name, target) for name, target in self.targets if name in _FOR_CI and target != STDOUT)
+        with suppress(SpecError):  # the first error is the one to report
+            Formats(files).write(Console(), report_of([result], exit_code=of_outcome(result.outcome)))
 
     def write_trace(self, console: Console, trace: Trace, sequel: str = "") -> None:
         """Writes a trace without a verdict as HTML. Raises SpecError (Q0717) for other formats, which need a
@@ -203,7 +213,16 @@ def format_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
         requested = tuple((name, target) for name, target in where.items() if target is not None)
         if sum(target == STDOUT for _, target in requested) > 1:
             raise usage("Q0714", "only one format can be written to stdout", "name a file for each of the others")
-        return body(formats=Formats(requested, frozenset(given.get("witness", ()))), **given)
+        formats = Formats(requested, frozenset(given.get("witness", ())))
+        try:
+            return body(formats=formats, **given)
+        except SpecError as error:
+            if all(d.code != "Q0715" for d in error.diagnostics):  # otherwise some reports may be new
+                formats.write_failure(invalid(error.diagnostics))
+            raise
+        except Stopped as reason:
+            formats.write_failure(unknown("", "", "file", str(reason)))
+            raise
 
     for option in reversed(_OPTIONS):
         command = option(command)

@@ -24,9 +24,9 @@ def junit(report: Report) -> str:
     return _document([_suite(report, result) for result in report.results])
 
 
-def junit_of_histories(answers: Sequence[Consistency]) -> str:
-    """A file with a suite for each history, and a test case for each consistency level."""
-    suites = []
+def junit_of_histories(answers: Sequence[Consistency], refused: Sequence[Result] = ()) -> str:
+    """A file with a suite for each history, and a test case for each consistency level or error."""
+    suites = [_suite(Report(()), result) for result in refused]
     for file in dict.fromkeys(answer.file for answer in answers):
         timed = [(_level_case(answer), answer.seconds) for answer in answers if answer.file == file]
         suite = ET.Element("testsuite", {"name": file, "file": file})

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from quorate.report.text.style import Look, Tone, printable, seconds, wrap
+from quorate.source import Diagnostic
 from quorate.support.plurals import count
 from quorate.verdict import Anomaly, Answered, Consistency
 
@@ -105,8 +106,9 @@ def timeline(part: tuple[Answered, ...], look: Look) -> Iterator[str]:
         yield (look.paint(label, "bad" if o.at_fault else "plain") + bar + ("  <" if o.at_fault else "")).rstrip()
 
 
-def to_json(found: Sequence[Consistency]) -> dict[str, Any]:
+def to_json(found: Sequence[Consistency], errors: Sequence[Diagnostic] = ()) -> dict[str, Any]:
     """The results as one JSON document."""
     from quorate.report.formats.json import encode
 
-    return {"format": "quorate-history", "version": 1, "answers": [encode(answer) for answer in found]}
+    unread = {"errors": [error.render() for error in errors]} if errors else {}
+    return {"format": "quorate-history", "version": 1, "answers": [encode(answer) for answer in found], **unread}

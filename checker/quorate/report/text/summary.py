@@ -79,7 +79,7 @@ def duration(result: Result) -> str:
 def tally(report: Report, look: Look) -> str:
     """One line of totals: what was checked, the outcomes, and how many results came from the cache."""
     results = report.results
-    files = len({r.file for r in results})
+    files = len({r.file for r in results if r.file})
     instances = sum(r.kind == "instance" for r in results)
     proofs = sum(r.kind == "proof" for r in results)
     looked = f"{count_or_no(files, 'spec')}, {count_or_no(instances, 'instance')}, {count_or_no(proofs, 'proof')}"
