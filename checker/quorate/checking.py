@@ -17,7 +17,7 @@ from quorate.language import ir
 from quorate.portfolio.policy import Policy, needs_plain_search
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
-from quorate.verdict import Verdict
+from quorate.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
     from quorate.native.disk.storage import Storage
@@ -71,7 +71,10 @@ def check_instance(
     if may_hunt and decl.is_hunted and engine == "auto" and options.depth is None:
         from quorate.hunt.hunt import as_expected
 
-        return as_expected(spec, decl, options, progress)
+        verdict = as_expected(spec, decl, options, progress)
+        if spec.source.invariants and verdict.outcome is Outcome.UNKNOWN:  # the hunt has run out of new states
+            return check(spec, decl, options, progress, engine=advised)
+        return verdict
     if may_hunt and engine == "auto" and decl.engine in (None, "auto") and not needs_plain_search(decl, options):
         from quorate.portfolio.turns import take_turns
 

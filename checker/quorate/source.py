@@ -30,6 +30,11 @@ def has_spec_suffix(name: str | PathLike[str]) -> bool:
     return fspath(name).lower().endswith(SUFFIXES)
 
 
+def is_option(name: str) -> bool:
+    """Whether a source of this name is the value of an option, and not a file."""
+    return name in ("--invariant", "--watch", "--set")
+
+
 def printable(text: str) -> str:
     """One line of text without control characters, which could manipulate the terminal or start a new line."""
     return "".join(c if c.isprintable() else "?" for c in text)
@@ -39,12 +44,14 @@ def printable(text: str) -> str:
 class Source:
     """The text of a file, and the name of the file for messages.
 
-    `invariants` are given for a spec from outside the file, and count as if it declared them.
+    `invariants` are given for a spec from outside the file, and count as if it declared them. The `host` of each
+    is the spec as it was then, before any edit.
     """
 
     name: str
     text: str
     invariants: tuple[Source, ...] = field(default=(), compare=False, repr=False)
+    host: Source | None = field(default=None, compare=False, repr=False)
 
     @cached_property
     def lines(self) -> tuple[str, ...]:

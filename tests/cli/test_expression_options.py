@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import json
+import re
 import shlex
 from pathlib import Path
 from types import SimpleNamespace
@@ -120,6 +121,67 @@ def test_a_search_on_disk_is_not_resumed_with_another_invariant():
     stored = SimpleNamespace(identity=identity)
     assert search("pings != 7")[0] == identity
     assert refusal(stored, *search("pings != 1"), None) == (CHANGED,)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("verb", "formula", "code"), [("hunt", "x < 2", 1), ("check", "L", 1), ("hunt", "x < 4", 4), ("check", "x < 4", 0)]
+)
+def test_an_expected_violation_does_not_end_the_hunt_for_a_requested_invariant(verb, formula, code):
+    Path("pings.spec").write_text(
+        "spec C\nstate x: 0..3 = 0\naction inc\n    x := (x + 1) % 4\ninvariant Bad\n    x < 1\nlemma L\n    x < 2\n"
+        "instance hunted\n    check without lemmas\n    expect violated Bad by hunt\n"
+    )
+    assert command(f"{verb} --jobs 1 --invariant '{formula}'") == code
+
+
+CHAIN = """spec Chain
+sort Node
+state a: Set[Node] = {}
+state b: Set[Node] = {}
+state c: Set[Node] = {}
+action A(n in Node)
+    a := a union {n}
+action B(n in a)
+    b := b union {n}
+action C(n in b)
+    c := c union {n}
+invariant Ok
+    forall n in Node: n in c => n in a
+instance two
+    Node = 2
+"""
+
+
+@pytest.mark.slow
+def test_a_repair_can_have_a_proof_of_an_added_invariant(capsys):
+    Path("pings.spec").write_text(CHAIN)
+    assert command("infer --jobs 1 --no-hunt --invariant 'a == {} => c == {}' --html run.html") == 4
+    assert "proof Invariant1" in capsys.readouterr().out
+    assert "declare the invariant in it" in Path("run.html").read_text(encoding="utf-8")
+
+
+@pytest.mark.slow
+def test_a_requested_lemma_is_not_removed(capsys):
+    Path("pings.spec").write_text(CHAIN + "lemma Wrong\n    forall n in Node: not (n in c)\n")
+    assert command("infer --jobs 1 --no-hunt --invariant Wrong") == 1
+    assert "not repaired: a run violates Wrong" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("formula", ["pings < 2", "pinks < 2", "pings > 2 => quiet()"])
+def test_reports_do_not_take_the_option_for_a_file(formula, capsys):
+    command(f"check --invariant '{formula}' --gitlab lab.json --sarif o.sarif")
+    assert {issue["location"]["path"] for issue in json.loads(Path("lab.json").read_text())} == {"pings.spec"}
+    assert set(re.findall(r'"uri": "(.*)"', Path("o.sarif").read_text())) == {"pings.spec"}
+    assert "--invariant:1" not in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(("formula", "steps"), [("not c0.asked", 1), ("c0.asked => not c1.asked", 2)])
+def test_the_hint_for_a_named_element_can_be_pasted(formula, steps, capsys):
+    assert command(f"check --invariant '{formula}'") == 2
+    (option,) = set(re.findall(r"symmetry.*`(--invariant .*)`", capsys.readouterr().err))
+    assert command(f"check {option}") == 1
+    assert f"Invariant1 is violated after {steps} step" in capsys.readouterr().out
 
 
 def test_the_next_command_keeps_the_expressions(capsys):

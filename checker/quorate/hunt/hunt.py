@@ -23,6 +23,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language.liveness import checked_liveness, without_liveness
+from quorate.language.load import requested_invariants
 from quorate.language.specialise import for_instance
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Budget
@@ -123,7 +124,8 @@ def question_for(
     """The problem for a hunt. Since it cannot cover an instance, it ends when it has found what was asked for:
 
     the expected violations, and the `witnesses`, which are also those that the `check` line names. If none is asked
-    for, it ends when nothing is left to find. `liveness` has the properties that are hunted beside this problem.
+    for, it ends when nothing is left to find. It never ends by itself while a requested invariant may be violated.
+    `liveness` has the properties that are hunted beside this problem.
     """
     plain = problem(interpreter, options)
     plain = replace(plain, goals=tuple(goal for goal in plain.goals if goal.kind != "probe"))  # these are the last
@@ -148,7 +150,10 @@ def _asked(question: Problem, options: Options, witnesses: Collection[str], live
         asked |= reachable.intersection(decl.only or ()) - unreachable
     if not options.stop_at_first:
         asked |= violations
-    return asked | reachable.intersection(witnesses)
+    asked |= reachable.intersection(witnesses)
+    if asked:
+        asked |= violations & requested_invariants(question.interpreter.spec)
+    return asked
 
 
 def verdict_of(
@@ -160,16 +165,17 @@ def verdict_of(
 ) -> Verdict:
     """The verdict for the answer of a hunt. Raises NotARun if the interpreter cannot replay one of its runs."""
     reach = replace(_extent(answer, options or Options()), seed=plan.seed)
-    return concluded(to_verdict(question, answer, reach, liveness), question.interpreter.instance.decl)
+    interpreter = question.interpreter
+    return concluded(to_verdict(question, answer, reach, liveness), interpreter.spec, interpreter.instance.decl)
 
 
-def concluded(verdict: Verdict, decl: ir.InstanceDecl) -> Verdict:
+def concluded(verdict: Verdict, spec: ir.Spec, decl: ir.InstanceDecl) -> Verdict:
     """The verdict without the expectations that a hunt cannot decide. It passes if it has found what was asked for."""
     expected = decl.expected_violations
     checked = {p.name for p in verdict.properties}
     wanted = tuple(e for e in verdict.expectations if e.met is not None or e.about in expected & checked)
     verdict = replace(verdict, expectations=wanted)
-    if verdict.failures:
+    if verdict.failures or requested_invariants(spec) - {p.name for p in verdict.violations}:
         return verdict
     all_met = verdict.assurance is Assurance.VIOLATED and all(e.met for e in wanted)
     if all_met or (verdict.properties and all(p.status is Status.REACHED for p in verdict.properties)):

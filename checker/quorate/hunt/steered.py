@@ -36,7 +36,7 @@ def hunt_along(
     except Unavailable as reason:
         raise uncompiled(reason) from None
     verdict = replace(verdict, seed=plan.seed)
-    return concluded(verdict, decl) if verdict.violations else verdict
+    return concluded(verdict, spec, decl) if verdict.violations else verdict
 
 
 def _attempts(plan: Hunt) -> Iterator[Solve]:

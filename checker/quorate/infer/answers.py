@@ -44,6 +44,7 @@ def find_lemmas(
         stuck=found.stuck,
         counterexamples=found.counterexamples,
         seconds=found.seconds,
+        invariants=tuple(each.text for each in spec.source.invariants),
     )
     if (change := found.patch) is None:
         return result

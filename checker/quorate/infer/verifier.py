@@ -13,6 +13,7 @@ from quorate.infer.search.fallbacks import Additions
 from quorate.infer.text.patch import Patch, Premises, patched
 from quorate.infer.violations import RunFinder
 from quorate.language import ir
+from quorate.language.load import requested_invariants
 from quorate.prove.obligations import ProofPlan
 from quorate.prove.prove import inheritance, planned, prove
 from quorate.prove.solver.budget import Budget
@@ -160,9 +161,13 @@ class Verifier:
             raise ObligationsChanged
 
     def _is_removable(self, lemma: str) -> bool:
-        """An assertion is part of a step, and an instance that names a lemma needs it."""
+        """An assertion is part of a step, and an instance or a request that names a lemma needs it."""
         named = [name for decl in self.spec.instances for name in (*(decl.only or ()), *decl.expected_violations)]
-        return lemma not in (*named, *(p.name for p in self.spec.properties if p.asserted))
+        return lemma not in (
+            *named,
+            *requested_invariants(self.spec),
+            *(p.name for p in self.spec.properties if p.asserted),
+        )
 
 
 def _failing(verdict: Verdict) -> list[ObligationResult]:

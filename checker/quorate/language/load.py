@@ -15,7 +15,7 @@ from quorate.language.lint import warnings
 from quorate.language.name_uses import NameUses
 from quorate.language.refinement.abstract_specs import abstract_specs, not_inherited
 from quorate.language.sparse_maps.selection import about, has_sparse_maps, with_sparse_maps
-from quorate.language.syntax.added_invariants import with_invariants
+from quorate.language.syntax.added_invariants import named_invariants, with_invariants
 from quorate.language.syntax.compose import Reader, compose
 from quorate.language.syntax.parser import parse, parse_expression, read_source
 from quorate.language.syntax.tree import File
@@ -98,6 +98,12 @@ def reloaded(spec: Spec, network: Literal["declared", "set"], text: str | None =
 def extended(spec: Spec, invariants: Iterable[str]) -> Loaded:
     """A loaded spec with more invariants. Raises SpecError."""
     return reloaded(replace(spec, source=with_invariants(spec.source, invariants)), "declared")
+
+
+def requested_invariants(spec: Spec) -> frozenset[str]:
+    """The properties that were added or named from outside the file. No success may leave one of them open."""
+    added, named = spec.source.invariants, named_invariants(spec.source)
+    return frozenset(p.name for p in spec.properties if p.name in named or p.span.source in added)
 
 
 def as_written(spec: Spec) -> Spec:

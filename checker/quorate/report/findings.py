@@ -13,7 +13,7 @@ from typing import Literal, TypeVar
 from quorate.report.results import PLAIN, Report, Result
 from quorate.report.text import proof
 from quorate.report.text.exploration import headline, render_result
-from quorate.source import Diagnostic, Severity
+from quorate.source import Diagnostic, Severity, is_option
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, ObligationResult, Outcome, Place, PropertyResult, Status, Trace, Verdict
 
@@ -123,7 +123,13 @@ class Finding:
 def findings(report: Report) -> tuple[Finding, ...]:
     """All findings of all results, in order, then warnings about the files."""
     found = [f for result in report.results for f in (*_of_result(result), *_within_bounds(result))]
-    return tuple(_numbered((*found, *(_of_diagnostic(d, "") for d in report.warnings), *remarks(report.results))))
+    found += [*(_of_diagnostic(d, "") for d in report.warnings), *remarks(report.results)]
+    return tuple(_numbered(map(_in_a_file, found)))
+
+
+def _in_a_file(finding: Finding) -> Finding:
+    """A finding in the value of an option belongs to the checked file as a whole."""
+    return replace(finding, place=None, end=None) if is_option(finding.source) else finding
 
 
 def _within_bounds(result: Result) -> Iterator[Finding]:
@@ -219,10 +225,12 @@ def _whole(result: Result) -> Finding:
 def _of_diagnostic(diagnostic: Diagnostic, file: str) -> Finding:
     span = diagnostic.span
     place = None if span is None else Place(span.source.name, span.line, span.column, span.source.line(span.line))
+    if span is not None and not is_option(name := (span.source.host or span.source).name):
+        file = name
     return Finding(
         diagnostic.code,
         "error" if diagnostic.severity is Severity.ERROR else "warning",
-        file if place is None else place.file,
+        file,
         diagnostic.message,
         diagnostic.render(),
         about="" if span is None else span.text,

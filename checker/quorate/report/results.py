@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from typing import Literal
 
 from quorate.report.text.style import Look
-from quorate.source import Diagnostic
+from quorate.source import Diagnostic, is_option
 from quorate.support.frozen import frozen
 from quorate.verdict import Outcome, Place, PropertyResult, Verdict
 from quorate.verdict.repair import ProofRepair
@@ -105,7 +105,7 @@ def unknown(file: str, name: str, kind: Literal["instance", "proof", "file"], wh
 def invalid(diagnostics: Iterable[Diagnostic], file: str = "", name: str = "") -> Result:
     """The result for a file, or an instance of it, that has errors."""
     found = tuple(diagnostics)
-    named = next((d.span.source.name for d in found if d.span is not None), "")
+    named = next((d.span.source.name for d in found if d.span is not None and not is_option(d.span.source.name)), "")
     kind: Literal["instance", "file"] = "instance" if name else "file"
     message = found[0].message if found else "the file has errors"
     return Result(file or named, name, kind, Outcome.INVALID, None, found, message)

@@ -38,6 +38,8 @@ class ProofRepair:
 
     If the search fails, `candidates` has formulas that are true in all explored states but not proved, and `stuck` may
     name an obligation with a counterexample that no formula excludes.
+
+    `invariants` were requested from outside the file, so the edits alone may not complete its proof.
     """
 
     verdict: Verdict = field(repr=False)
@@ -51,6 +53,7 @@ class ProofRepair:
     stuck: str = ""
     counterexamples: int = 0
     seconds: float = 0.0
+    invariants: tuple[str, ...] = field(default=(), repr=False)
 
     @property
     def proved(self) -> bool:

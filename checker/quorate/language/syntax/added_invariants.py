@@ -6,10 +6,12 @@ They belong to the `Source` of the spec, so an engine that loads the spec again 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+import shlex
+from collections.abc import Container, Iterable
 from dataclasses import replace
-from itertools import count
+from itertools import combinations, count
 
+from quorate.language.element_names import position, prefixes
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.parser import parse_expression
 from quorate.source import Diagnostic, Source, Span, SpecError
@@ -17,8 +19,13 @@ from quorate.source import Diagnostic, Source, Span, SpecError
 
 def with_invariants(source: Source, texts: Iterable[str]) -> Source:
     """The source with more invariants. Each text is a formula, or the name of an invariant or lemma of the spec."""
-    added = (Source("--invariant", text.strip()) for text in texts)
+    added = (Source("--invariant", text.strip(), host=source) for text in texts)
     return replace(source, invariants=(*source.invariants, *added))
+
+
+def named_invariants(source: Source) -> set[str]:
+    """The added invariants that are only a name."""
+    return {formula.text for formula in map(parse_expression, source.invariants) if isinstance(formula, s.Name)}
 
 
 def declare_invariants(file: s.File) -> s.File:
@@ -27,7 +34,8 @@ def declare_invariants(file: s.File) -> s.File:
     if not added:
         return file
     assert sees is not None, "the file is not composed"
-    used = {word for source in (file.source, *file.bases, *added) for word in re.findall(r"\w+", source.text)}
+    unedited = added[0].host or file.source  # a repair can mention the new names, and must not change them
+    used = {word for source in (unedited, *file.bases, *added) for word in re.findall(r"\w+", source.text)}
     unused = (name for n in count(1) if (name := f"Invariant{n}") not in used)
     items, names = list(file.items), []
     for formula in map(parse_expression, added):
@@ -43,6 +51,22 @@ def declare_invariants(file: s.File) -> s.File:
         items=tuple(_checking(item, tuple(names)) for item in items),
         sees=lambda place, name: sees(end if place.source in added else place, name),
     )
+
+
+def quantifier_hint(added: Source, sorts: Iterable[str], declared: Container[str]) -> str:
+    """The hint for an added invariant that names elements: the same formula about any distinct elements."""
+    trees = list(s.walk(parse_expression(added)))
+    bound = {tree.text for tree in trees if isinstance(tree, s.Word)}
+    free = sorted({tree.text for tree in trees if isinstance(tree, s.Name) and tree.text not in declared} - bound)
+    sort_of = {n: sort for sort, prefix in prefixes(sorts).items() for n in free if position(n, prefix) is not None}
+    reason = "an invariant cannot name an element, because symmetry and proofs treat all elements of a sort alike"
+    if not sort_of:
+        return f"{reason}; use a quantifier"
+    binders = ", ".join(f"{name} in {sort}" for name, sort in sort_of.items())
+    distinct = " and ".join(f"{a} != {b}" for a, b in combinations(sort_of, 2) if sort_of[a] == sort_of[b])
+    text = " ".join(added.text.split())
+    formula = f"forall {binders}: " + (f"{distinct} => ({text})" if distinct else text)
+    return f"{reason}; state it for each one: `--invariant {shlex.quote(formula)}`"
 
 
 def _is_declared(name: s.Name, file: s.File) -> bool:

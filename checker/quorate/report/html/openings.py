@@ -93,7 +93,8 @@ def _of_repair(result: Result, found: ProofRepair) -> Opening:
     head, _, rest = answer.partition(": ")
     sentences = [rest, *(found.repaired.notes if found.repaired is not None else ())]
     if found.repaired is not None and not is_written:
-        sentences.append(f"{result.file} is unchanged: add `--write` to put this into the file")
+        how = "declare the invariant in it, and replace `--invariant` by" if found.invariants else "add"
+        sentences.append(f"{result.file} is unchanged: {how} `--write` to put this into the file")
         sentences.append("the results below the lemmas are those of the unchanged file")
     listed: dict[str, Sequence[str]] = {
         "New lemmas": [lemma.text for lemma in found.lemmas],

@@ -13,6 +13,7 @@ from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import TIED, Cell, Look, Tone, printable, seconds, sentence, table, wrap, wrap_advice
 from quorate.report.text.trace import DEFAULT_VIEW, View, forever, render_trace, state_lines
+from quorate.source import is_option
 from quorate.support.plurals import count
 from quorate.verdict import Assurance, Clause, Contribution, Expectation, Place, PropertyResult, Status, Trace, Verdict
 from quorate.verdict.check import FAILED_ASSERTION
@@ -336,7 +337,9 @@ def labelled(label: str, text: str, place: Place | None, look: Look) -> Iterator
 
 def location(place: Place | None) -> str:
     """The file and line of a place, or an empty text."""
-    return printable(f"{place.file}:{place.line}") if place else ""
+    if place is None:
+        return ""
+    return place.file if is_option(place.file) else printable(f"{place.file}:{place.line}")
 
 
 def witnesses(clause: Clause, look: Look, indent: int) -> Iterator[str]:

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, qualified, render_result
+from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, location, qualified, render_result
 from quorate.report.text.state_changes import brief
 from quorate.report.text.style import Cell, Look, printable, seconds, sentence, table, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
@@ -254,7 +254,7 @@ def _diagnosis(o: ObligationResult) -> Iterator[tuple[str, str]]:
 def _labelled(label: str, text: str, place: Place | None, look: Look) -> Iterator[str]:
     yield from labelled(label, text, None, look)
     if place is not None:
-        yield " " * 11 + look.paint(f"at {printable(place.file)}:{place.line}", "soft")
+        yield " " * 11 + look.paint(f"at {location(place)}", "soft")
 
 
 # --- properties -------------------------------------------------------------------------------------

@@ -35,6 +35,7 @@ from quorate.language.elaborate.type_trees import type_of
 from quorate.language.element_names import is_element
 from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
+from quorate.language.syntax.added_invariants import quantifier_hint
 from quorate.language.traverse import subterms
 from quorate.source import Span
 
@@ -148,6 +149,8 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
         otherwise = f"`{word.text}` is {symbols.not_values[word.text]}, which has no value"
     elif what == "name" and is_element(word.text, sorts):
         otherwise = "elements have names only in instances: use a quantifier, or declare a constant"
+        if word.span.source.host is not None:
+            otherwise = quantifier_hint(word.span.source, sorts, symbols.names)
     own = scope.role.members if scope.role is not None else {}
     of_role = [n for n, known in own.items() if not isinstance(known, Procedure)]
     if what == "name":
