@@ -153,6 +153,22 @@ def test_a_name_has_the_relations_and_negations_of_its_lemma(body: str, name: st
     assert patched(store(), read(store(), f"forall x, y in Node: {body}")).names == (name,)
 
 
+@pytest.mark.parametrize(
+    ("body", "name"),
+    [
+        ("stock < 2", "StockIsBelow2"),
+        ("stock <= 2", "StockIsAtMost2"),
+        ("stock > 1", "StockIsAbove1"),
+        ("stock >= -1", "StockIsAtLeastMinus1"),
+        ("stock == 2", "StockIs2"),
+        ("busy => stock < 2", "BusyMeansStockBelow2"),
+    ],
+)
+def test_a_name_has_the_number_that_its_lemma_compares_with(body: str, name: str) -> None:
+    spec = load_source(Source("shop.spec", "spec Shop\nstate stock: -3..3 = 1\nstate busy: Bool = false\n")).spec
+    assert patched(spec, read(spec, body)).names == (name,)
+
+
 ANY_STATE = """
 spec AnyState
 sort Node

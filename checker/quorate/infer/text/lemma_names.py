@@ -25,6 +25,7 @@ _RELATIONS = {
     "in": ("{left}{verb}In{right}", "{right}", "With{left}", "{left}{verb}InItself"),
     "subset": ("{left}{verb}PartOf{right}", "AllIn{right}", "WithAll{left}", "{left}{verb}Nested"),
 }
+_MIRRORED = {"<": "Above", "<=": "AtLeast"}
 _ENDS = {"from": "Sender", "to": "Receiver"}
 
 
@@ -75,7 +76,10 @@ def _starts_a_range(premise: ir.Expr) -> bool:
 def _fact(spec: ir.Spec, literal: ir.Expr) -> str:
     """The name of a lemma without premises."""
     sentence, word = _word(spec, literal, "Is"), _word(spec, literal)
-    is_equation = isinstance(literal, ir.Binary) and word == f"{_subject(literal.left)}Is{_subject(literal.right)}"
+    is_equation = (
+        isinstance(literal, ir.Binary)
+        and word == f"{_subject(literal.left)}Is{_subject(literal.right) or _number(literal.right)}"
+    )
     if is_equation or (sentence != word and not isinstance(literal, ir.Not)):
         return sentence
     claim = f"Never{_word(spec, literal.operand)}" if isinstance(literal, ir.Not) else f"Always{word}"
@@ -137,9 +141,24 @@ def _comparison(spec: ir.Spec, literal: ir.Binary, verb: str) -> str:
             return _prefixed("" if equal == value.value else "Not", left)
         if is_blank(value) and (not isinstance(value, ir.Const) or value.value == 0):
             return _prefixed("No" if equal else "", left)
+    if right and literal.operator in _MIRRORED and (number := _number(literal.left)):
+        return f"{right}{verb}{_MIRRORED[literal.operator]}{number}"
+    if left and not right:
+        right = _number(value)
     both, only_right, only_left, same = _RELATIONS[literal.operator]
     form = (same if left == right else both) if left and right else only_left if left else only_right if right else ""
     return form.format(left=left, right=right, verb=verb)
+
+
+def _number(expr: ir.Expr) -> str:
+    """An integer other than 0 as a part of a name; empty for any other expression."""
+    match plain(expr):
+        case ir.Const(value, type=ty.Int()) if value:
+            return str(value).replace("-", "Minus")
+        case ir.Binary("-", ir.Const(0), operand):
+            return _prefixed("Minus", _number(operand))
+        case _:
+            return ""
 
 
 def _of_variables(literal: ir.Expr) -> str:
