@@ -7,7 +7,6 @@ from collections.abc import Iterable
 from quorate.language import ir
 from quorate.prove.obligations import stated
 from quorate.prove.solver.results import Discharged
-from quorate.prove.transitions import DEFINEDNESS
 from quorate.verdict import ProofGraph
 
 
@@ -26,15 +25,15 @@ def needs(results: Iterable[Discharged]) -> dict[str, tuple[str, ...]]:
 def proof_graph(spec: ir.Spec, results: Iterable[Discharged]) -> ProofGraph:
     """The dependencies between the properties of the spec, and the unused lemmas.
 
-    A lemma is unused if no other property depends on it. This is only known when everything is proved. An inherited
-    lemma is never unused, because its own spec may need it.
+    A lemma is unused if only the obligations of unused lemmas depend on it. This is only known when everything is
+    proved. An inherited lemma is never unused, because its own spec may need it.
     """
     results = tuple(results)
     rests = needs(results)
     names = [p.name for p in spec.provable]
     edges = tuple((name, tuple(n for n in names if n in rests.get(name, ()))) for name in names)
     kept: set[str] = set()
-    todo = [p.name for p in spec.claims if p.kind in ("invariant", "step", "liveness")] + [DEFINEDNESS]
+    todo = list(rests.keys() - {p.name for p in spec.provable if p.kind == "lemma"})
     while todo:
         name = todo.pop()
         if name not in kept:
