@@ -225,7 +225,7 @@ class Spec:
         if hunt and not patterns and verdict.outcome is Outcome.UNKNOWN:
             from quorate.hunt.suspects import with_hunt
 
-            verdict = with_hunt(self.typed, verdict, options.total, options.jobs)
+            verdict = with_hunt(self.typed, verdict, options.total, options.jobs, engine=options.engine)
         return with_suggestions(self.typed, verdict, options) if suggest else verdict
 
     def repair(

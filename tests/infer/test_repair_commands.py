@@ -134,6 +134,30 @@ def test_a_missing_ranking_is_not_blamed_on_lemmas(shell: Shell) -> None:
     )
     assert shell("infer") == 4
     assert "a liveness property needs a ranking" in shell.out and "suggestion for `proof Set_`" in shell.out
+    assert "need more lemmas" in shell.out and shell.err.endswith("quorate explain language/liveness\n")
+
+
+UNFAIR = "spec Unfair\nsort Node\nstate x: Bool = false\naction set\n    x := true\nliveness Set_\n    eventually x\n"
+
+
+@pytest.mark.parametrize("command", ["prove", "infer"])
+def test_a_false_liveness_property_gets_its_run_and_no_advice_about_rankings(shell: Shell, command: str) -> None:
+    shell.path.write_text(text := UNFAIR + "instance one\n    Node = 1\n")
+    assert shell(command) == 1
+    assert "Set_ is violated" in shell.out and "ranking" not in shell.out + shell.err
+    assert shell(command, "--no-hunt") == 4
+    shell.path.write_text(text + "    expect violated Set_\n")
+    assert shell(command) == 4
+
+
+def test_a_lemma_that_only_a_range_needs_is_not_unused(shell: Shell) -> None:
+    text = "spec Copy\nstate x: 0..2 = 1\nstate y: 0..2 = 0\naction copy\n    y := x + 1\n"
+    text += "action clear\n    x := 0\ninvariant Any\n    y == y\n"
+    shell.path.write_text(text)
+    assert shell("prove") == 4 and "copy can put y out of its range in line 5" in shell.out
+    shell.path.write_text(text + "lemma Small\n    x < 2\nlemma Idle\n    x == x\n")
+    assert shell("prove") == 0
+    assert "depends on Idle" in shell.out and "depends on Small" not in shell.out
 
 
 def test_a_search_without_time_is_inconclusive(shell: Shell) -> None:

@@ -152,12 +152,13 @@ def _after_verdict(result: Result, context: click.Context) -> Next | None:
 def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | None:
     if any(p.kind != "lemma" for p in verdict.violations):
         return _as_page(verdict, context)
-    if context.info_name == "infer" or context.params.get("repair"):
-        return None
+    has_searched = context.info_name == "infer" or context.params.get("repair")
     infer = ["infer", file, *expression_options(context.params.get("invariants", ()), ())]
     if {p.kind for p in verdict.properties if p.status is not Status.HOLDS} == {"liveness"}:
-        return None if context.params.get("suggest") else Next("look for a ranking", infer)
-    if any(o.failure or o.diagnosis for o in verdict.obligations):
+        if has_searched or context.params.get("suggest"):
+            return Next("write a ranking", ["explain", "language/liveness"])
+        return Next("look for a ranking", infer)
+    if not has_searched and any(o.failure or o.diagnosis for o in verdict.obligations):
         return Next("find the missing lemmas", infer)
     return None
 

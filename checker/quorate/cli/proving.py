@@ -129,7 +129,9 @@ def _new_verdict(loaded: Loaded, request: ProofRequest, console: Console, *, rec
                 from quorate.hunt.suspects import with_hunt
 
                 with options.profile.phase("exploration"):
-                    verdict = with_hunt(loaded.spec, verdict, options.total, options.jobs, hunting)
+                    verdict = with_hunt(
+                        loaded.spec, verdict, options.total, options.jobs, hunting, engine=options.engine
+                    )
             if request.solver["suggest"]:
                 from quorate.infer.suggest import with_suggestions
 

@@ -153,7 +153,8 @@ class _FileSearch:
     def advice(self, found: ProofRepair) -> Next | None:
         """The next command, if the file is not proved afterwards."""
         if found.repaired is not None and self.request.write:
-            return Next("search for what is still missing", ["infer", self.path])
+            purpose = "look for a ranking" if lacks_only_rankings(found) else "search for what is still missing"
+            return Next(purpose, ["infer", self.path])
         if found.repaired is not None and self.loaded.spec.source.invariants:
             return Next("write the lemmas, first declare the invariant in the file", ["infer", self.path, "--write"])
         if found.repaired is not None:
@@ -165,7 +166,7 @@ class _FileSearch:
         if lacks_only_rankings(found) and not found.verdict.cut:
             if not self.request.solver.get("suggest", True):
                 return Next("look for a ranking", ["infer", self.path])
-            return Next("add a ranking", ["explain", "proofs"])
+            return Next("write a ranking", ["explain", "language/liveness"])
         return None
 
 

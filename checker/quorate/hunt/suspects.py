@@ -11,11 +11,14 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate.explore.check import check
+from quorate.explore.engine import Engine
 from quorate.explore.forecast import command_line
 from quorate.explore.problem import Options
 from quorate.explore.progress import OnProgress
+from quorate.explore.reference import INTERPRETER
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
+from quorate.hunt.unproved_liveness import liveness_refutation
 from quorate.interpret.instance import default_instance, instantiate
 from quorate.interpret.replay import place
 from quorate.language import ir
@@ -36,13 +39,20 @@ _SAFETY = ("invariant", "lemma", "step")
 
 
 def with_hunt(
-    spec: ir.Spec, proof: Verdict, budget: Budget, threads: int | None = None, progress: OnProgress = None
+    spec: ir.Spec,
+    proof: Verdict,
+    budget: Budget,
+    threads: int | None = None,
+    progress: OnProgress = None,
+    *,
+    engine: Engine = INTERPRETER,
 ) -> Verdict:
     """The verdict of a proof for every size, or else one with a run that violates a property that it has left open."""
     if proof.assurance is not Assurance.INCONCLUSIVE or proof.cut:
         return proof
     try:
         found = refutation(spec, suspects(spec, proof.obligations), proof.seed or 0, budget, threads, progress)
+        found = found or liveness_refutation(spec, proof, engine, budget, progress)
     except STOPS as stop:
         return replace(proof, cut=cause_of(stop))
     return proof if found is None else replace(found, seconds=proof.seconds + found.seconds)

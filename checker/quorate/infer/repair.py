@@ -126,10 +126,12 @@ class _Session:
         """Search until the prover has nothing to object, or nothing is left to try."""
         self.enter("checking")
         base = self.verifier.patched(Additions())
-        if not (failing := self.verifier.failing(base, ProofEffort.QUICK)):
+        if failing := self.verifier.failing(base, ProofEffort.QUICK):
+            self.explore(failing, _STATES_BEFORE)
+            self.verifier.hunt(failing)
+        self.verifier.check_liveness()
+        if not failing:
             return
-        self.explore(failing, _STATES_BEFORE)
-        self.verifier.hunt(failing)
         goals, profile = Goals(self.verifier.plan(base)), self.options.profile
         search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.working(search, goal))
         with closing(search):

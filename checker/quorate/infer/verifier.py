@@ -8,10 +8,12 @@ from enum import Enum, auto
 from typing import cast
 
 from quorate.hunt.suspects import refutation, suspects
+from quorate.hunt.unproved_liveness import liveness_refutation
 from quorate.infer.results import RepairOptions
 from quorate.infer.search.fallbacks import Additions
 from quorate.infer.text.patch import Patch, Premises, patched
 from quorate.infer.violations import RunFinder
+from quorate.interpret.replay import place
 from quorate.language import ir
 from quorate.language.load import requested_invariants
 from quorate.prove.obligations import ProofPlan
@@ -133,6 +135,17 @@ class Verifier:
             if found is not None:
                 self._note_violations(found)
             self.hunted.update(names)
+
+    def check_liveness(self) -> None:
+        """Check liveness on the instances if it is not proved, and the options ask for a hunt. Only once."""
+        holding = {p.name for p in self.verdict.properties if p.status is Status.HOLDS}
+        if self.may_hunt and (names := {p.name for p in self.spec.liveness} - holding - self.hunted):
+            self.hunted.update(names)
+            # A quick proof is not validated, so its results are not reported.
+            rows = tuple(PropertyResult(p.name, p.kind, Status.UNKNOWN, place(p.span)) for p in self.spec.provable)
+            blank, options = replace(self.verdict, properties=rows, notes=()), self.options
+            if found := liveness_refutation(self.spec, blank, options.engine, options.total, lambda _: self.tick()):
+                self._note_violations(found)
 
     def make_inductive(self, name: str) -> None:
         """Give up the `proof` that derives a property from others."""

@@ -250,7 +250,8 @@ def _ranking_notes(spec: ir.Spec, found: Verdict, options: ProofOptions, refused
             if line := suggested_ranking(spec, p, options.total.turn(3 * options.budget.suggest).seconds or 0.0):
                 yield f"suggestion for `proof {p.name}`, tested on states of an instance but not proved: `{line}`"
             elif options.budget.suggest:
-                yield f"{p.name}: no better ranking was found"
+                is_written = any(ranking.name == p.name for ranking in spec.rankings)
+                yield f"{p.name}: no ranking was found" + (" to replace the one in its `proof`" if is_written else "")
 
 
 class _False(Exception):

@@ -51,8 +51,7 @@ def _property(p: ir.Property, results: Iterable[Discharged], holds: bool) -> Pro
     if holds:
         message = ""
     elif failed:
-        what = "was not decided" if failed[0].status == "unknown" else "has a counterexample to induction"
-        message = f"{failed[0].obligation.name} {what}"
+        message = _why(failed[0])
     else:
         message = "its own obligations are proved, but it depends on properties that are not proved"
     run = next((r.failure for r in failed if r.failure is not None and r.failure.reachable), None)
@@ -60,6 +59,25 @@ def _property(p: ir.Property, results: Iterable[Discharged], holds: bool) -> Pro
         clauses = () if run.clause is None else (run.clause,)
         return PropertyResult(p.name, p.kind, Status.VIOLATED, place(p.span), run.run, clauses)
     return PropertyResult(p.name, p.kind, Status.HOLDS if holds else Status.UNKNOWN, place(p.span), message=message)
+
+
+def _why(failed: Discharged) -> str:
+    """Why a safety property is not proved, as a sentence about "it"."""
+    o = failed.obligation
+    match o.kind:
+        case "kept":
+            claim, denial = f"is preserved by {o.action}", f"is not preserved by {o.action}"
+        case "step":
+            claim, denial = f"holds for {o.action}", f"does not follow for {o.action}"
+        case "initially":
+            claim, denial = "holds initially", "does not hold initially"
+        case "derived":
+            claim, denial = "follows from its premises", "does not follow from its premises"
+        case "defined":
+            claim, denial = "is always defined", "can be undefined"
+        case _:
+            claim, denial = f"meets the obligation `{o.name}`", f"does not meet the obligation `{o.name}`"
+    return f"it was not decided whether it {claim}" if failed.status == "unknown" else f"it {denial}"
 
 
 def _reason(failed: list[Discharged]) -> str:

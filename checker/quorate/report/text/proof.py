@@ -158,10 +158,25 @@ def headline(o: ObligationResult) -> str:
             return f"{o.property}: {o.action} interferes with a helpful step"
         case "helpful":
             return f"{o.property}: no fair step makes the ranking smaller"
-        case "defined":
-            return o.name.replace(" is defined", " can be undefined").replace(" always holds", " can be false")
+        case "range":
+            variable, where = o.property.removeprefix("range of "), f" in line {o.place.line}" if o.place else ""
+            if o.action:
+                return f"{o.action} can put {variable} out of its range{where}"
+            return f"the initial value of {variable} can be out of its range"
+        case "defined" if (denial := _undefined(o.name)) != o.name:
+            return denial
         case _:
-            return f"{o.name} is false"
+            return f"the obligation `{o.name}` has a counterexample"
+
+
+def _undefined(name: str) -> str:
+    """The opposite of what the name of an obligation about definedness says."""
+    return (
+        name.replace(" is defined", " can be undefined")
+        .replace(" always holds", " can be false")
+        .replace(" initially defined", " can be undefined initially")
+        .replace(" has an initial value", " can lack an initial value")
+    )
 
 
 def in_brief(o: ObligationResult) -> str:

@@ -67,8 +67,11 @@ def changes(found: ProofRepair) -> str:
 
 def lacks_only_rankings(found: ProofRepair) -> bool:
     """Whether all that is not proved are liveness properties without a `proof`."""
-    kinds = {p.kind for p in found.verdict.properties if p.status is not Status.HOLDS}
-    return kinds == {"liveness"} and all(o.status is Status.HOLDS for o in found.verdict.obligations)
+    verdict = found.repaired or found.verdict
+    kinds = {p.kind for p in verdict.properties if p.status is not Status.HOLDS}
+    return (
+        kinds == {"liveness"} and not verdict.violations and all(o.status is Status.HOLDS for o in verdict.obligations)
+    )
 
 
 def _obstacle(found: ProofRepair) -> str:
@@ -78,7 +81,7 @@ def _obstacle(found: ProofRepair) -> str:
         case "time" | "memory":
             return f"the search ran out of {found.verdict.cut}"
         case _ if lacks_only_rankings(found):
-            return "no lemma is missing, but a liveness property needs a ranking"
+            return "a liveness property needs a ranking; its proof may then need more lemmas"
         case _ if found.stuck:
             return f"no candidate excludes a counterexample to `{found.stuck}`"
         case _ if false := found.verdict.violations:

@@ -1,0 +1,57 @@
+"""A short check of the liveness properties that a proof has left open. No ranking helps against a violation."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.explore.check import check
+from quorate.explore.engine import Engine
+from quorate.explore.problem import Options
+from quorate.explore.progress import OnProgress
+from quorate.language import ir
+from quorate.source import SpecError
+from quorate.support.budget import Budget, stop_for
+from quorate.verdict import Assurance, ProofGraph, Status, Verdict
+
+_STATES, _SECONDS = 20_000, 15.0  # for all instances together
+
+
+def liveness_refutation(
+    spec: ir.Spec, proof: Verdict, engine: Engine, budget: Budget, progress: OnProgress = None
+) -> Verdict | None:
+    """The verdict of the proof with a fair run of a declared instance that violates such a property, if one is found.
+
+    A violation that an instance expects is known, and is left out. Raises KeyboardInterrupt, and Stopped if the time of
+    the `budget` is up.
+    """
+    known = {name for decl in spec.instances for name in decl.expected_violations}
+    open_ = [p.name for p in proof.properties if p.kind == "liveness" and p.status is Status.UNKNOWN]
+    options, left = Options(budget=budget.turn(_SECONDS), deadlock=False, threads=1), _STATES
+    for decl in spec.instances:
+        names = tuple(name for name in open_ if name not in known and (decl.only is None or name in decl.only))
+        if not names or left <= 0 or options.budget.is_late:
+            continue
+        plain = replace(decl, only=names, expected=(), engine=None, view=None)
+        try:
+            found = check(spec, plain, replace(options, states=left), progress, engine=engine)
+        except SpecError:  # `check` reports errors of instances; proofs do not depend on them
+            continue
+        if found.cut == "interrupted":
+            raise stop_for(found.cut)
+        if false := {p.name: p for p in found.violations if p.name in names and p.trace is not None}:
+            note = f"found by checking the instance {decl.name}; `--no-hunt` skips this check"
+            return replace(
+                proof,
+                instance=decl.name,
+                sizes=found.sizes,
+                assurance=Assurance.VIOLATED,
+                reason="",
+                properties=tuple(false.get(p.name, p) for p in proof.properties),
+                obligations=(),
+                graph=ProofGraph(),
+                seconds=found.seconds,
+                notes=(*proof.notes, note),
+            )
+        budget.check_time()
+        left -= found.census.states
+    return None
