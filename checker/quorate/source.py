@@ -25,6 +25,10 @@ class Severity(Enum):
     WARNING = "warning"
 
 
+POSITION = {"position": True}
+"""The metadata of a field that, like `span`, only says where something was written."""
+
+
 def has_spec_suffix(name: str | PathLike[str]) -> bool:
     """Whether a file is named like a spec, in any letter case."""
     return fspath(name).lower().endswith(SUFFIXES)

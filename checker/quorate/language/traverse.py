@@ -10,12 +10,12 @@ from functools import cache
 from typing import Any, assert_never, cast
 
 from quorate.language import ir
-from quorate.source import Source, Span
+from quorate.source import POSITION, Source, Span
 
 
 def is_position(field: Field[Any]) -> bool:
     """Whether a field only says where a part was written."""
-    return field.name == "span" or (not field.compare and "Span" in str(field.type))
+    return field.name == "span" or field.metadata == POSITION
 
 
 @cache

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import Literal, TypeAlias
 
-from quorate.source import Span
+from quorate.source import POSITION, Span
 from quorate.support.frozen import frozen
 
 # --- types ------------------------------------------------------------------------------------------
@@ -314,7 +314,8 @@ class If(Node):
     condition: Expr
     then: Expr
     otherwise: Expr
-    written: Span | None = field(default=None, compare=False, repr=False)  # of the user's `if`; None if generated
+    written: Span | None = field(default=None, compare=False, repr=False, metadata=POSITION)
+    """The user's `if`, or None for a generated one."""
 
 
 @frozen

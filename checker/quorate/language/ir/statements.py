@@ -12,7 +12,7 @@ from typing import TypeAlias
 
 from quorate.bounds import Constraint, Limit
 from quorate.language.ir.expressions import Binder, Expr
-from quorate.source import Span
+from quorate.source import POSITION, Span
 from quorate.support.frozen import frozen
 
 
@@ -22,7 +22,7 @@ class Require:
 
     condition: Expr
     span: Span = field(compare=False, repr=False)
-    enters: tuple[Span, int] | None = field(default=None, compare=False, repr=False)
+    enters: tuple[Span, int] | None = field(default=None, compare=False, repr=False, metadata=POSITION)
 
 
 @frozen
