@@ -11,4 +11,6 @@ sizes in the spec. The candidate facts are a fixed list, about at most three quo
 A comparison becomes "a quorum of this threshold is inside these sets", which is exact in both polarities. A threshold
 is a normal form, so comparisons that are written differently share their quorums. Each fact is an obligation of its
 own.
+
+Quorums cannot relate a size to a variable. For this, one encoding of queries has sizes as integers (`differences`).
 """

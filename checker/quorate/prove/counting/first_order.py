@@ -21,7 +21,7 @@ from quorate.support.frozen import frozen
 
 MOST_WITNESSES = 5
 
-_NOT_COMPARED = "support `size` only in comparisons of sums of sizes with constants"
+_NOT_COMPARED = "support `size` only in comparisons of sums, such as `free + size(used) == N`"
 _NOT_ALIKE = f"can compare only the sizes of at most {MOST_SETS} sets of one type without optional fields"
 _NOT_FINITE = f"can compare a size only with a literal below {MOST_WITNESSES}, unless the elements are of a `sort`"
 
@@ -69,7 +69,7 @@ class SizeRemover:
 
     A denied comparison also says that the complements contain a quorum of the opposite threshold. Below a universal
     quantifier this creates many quorums, so it is stated there only if `generous` is set. A size that cannot be
-    translated becomes an unknown integer, and `obstacle` says why.
+    translated becomes an unknown integer, and `obstacle` says why if no encoding supports it.
     """
 
     def __init__(self, vocabulary: Vocabulary, generous: bool) -> None:
@@ -178,8 +178,8 @@ class SizeRemover:
         if len(sizes) > MOST_SETS or len({_sorts(x) for x in sizes}) > 1:
             return _NOT_ALIKE
         bound = {x: -factor for x, factor in total.items() if x not in sizes}
-        if not all(map(self.is_constant, bound)):
-            return _NOT_COMPARED
+        if not all(map(self.is_constant, bound)):  # only `differences` has facts about such a comparison
+            return "" if finite_sort(sizes[0].bound) else _NOT_FINITE
         variables = tuple(self.fresh(v.sort) for v in sizes[0].bound)
         whole = self.whole(variables[0].sort) if len(variables) == 1 else {t.count(variables, t.TRUE): 1}
         claim = levels(combined(*((total[x], {member(x, *variables): 1}) for x in sizes)), bound, whole)

@@ -136,5 +136,13 @@ class Threshold:
 
 def unknown_size(count: Term) -> Term:
     """An unknown integer in place of a count, as a function of its free variables."""
-    free = [x for x in t.subterms(count) if isinstance(x.name, LogicVariable) and x.name in count.free]
-    return t.app(Counting("size", digest(identity(t.renamed(count)))), tuple(free), t.INT)
+    free = parameters(count)
+    form = t.renamed(count, free={x.name: t.var(LogicVariable("p", i), x.sort) for i, x in enumerate(free)})
+    return t.app(Counting("size", digest(identity(form), *(sort_name(x.sort) for x in free))), free, t.INT)
+
+
+def parameters(x: Term) -> tuple[Term, ...]:
+    """The free variables of a term, from left to right."""
+    if x.op == "var":
+        return (x,)
+    return tuple(dict.fromkeys(v for a in x.args if a.free & x.free for v in parameters(a) if v.name in x.free))

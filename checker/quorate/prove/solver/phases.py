@@ -71,6 +71,8 @@ CORE = (
     Query("instances", "core first", 1.0),
     Query("marks, integers", "core", 0.06),
     Query("plain", "core", 0.035),
+    Query("sizes", "own", 0.05),
+    Query("sizes", "core", 0.1),
 )
 CORE_WITH_MORE_WORK = (
     *_each("core", 0.15, "marks", "marks, integers"),

@@ -12,6 +12,8 @@ from dataclasses import dataclass, field, replace
 from typing import assert_never
 
 from quorate.prove.assumptions import Assumption
+from quorate.prove.counting.differences import counted
+from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.logic.terms import Term
 from quorate.prove.obligations import Obligation, ProofPlan
 from quorate.prove.premise_selection import Relevance
@@ -135,6 +137,10 @@ class QuerySession:
     def attempt(self, work: ObligationWork, query: Query) -> Proof | None:
         """Run a query unless it has failed before, and try to make the unsat core of its proof smaller."""
         facts, limit, before = self.writer.premises(work, query.premises), steps(query.seconds), work.left
+        if ENCODINGS[query.encoding].style.sizes:
+            facts = [f for f in facts if f.source != COUNTING]  # these are about hidden quorums
+            if not counted([work.obligation.goal, *(f.formula for f in facts)]):
+                return None
         same = (query.encoding, query.seed, tuple(f.name for f in facts))
         if work.failed.get(same, 0) >= limit or (query.widens and not work.gave_up):
             return None

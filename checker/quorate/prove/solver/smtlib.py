@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from quorate.language import types as ty
+from quorate.prove.counting.differences import as_integers, counted, laws
 from quorate.prove.counting.first_order import first_order
 from quorate.prove.logic import choices, normal_forms
 from quorate.prove.logic import terms as t
@@ -47,6 +48,7 @@ class Style:
     `witnesses`: also mark the witnesses of existential hypotheses. `generous`: also instantiate the universal
     formulas of guards and the goal with every closed term, including integers. `thorough`: also mark the quorums
     that the state has for marked terms, and choose some triggers (see `_trigger`). `skolem`: in Skolem normal form.
+    `sizes`: the sizes of sets are integers, with the laws of `counting.differences`.
     """
 
     orders: Literal["free", "int", "naturals"] = "free"
@@ -55,6 +57,7 @@ class Style:
     generous: bool = False
     thorough: bool = False
     skolem: bool = False
+    sizes: bool = False
 
 
 @frozen
@@ -86,6 +89,9 @@ class Writer:
 
     def script(self, facts: Sequence[tuple[str, Term]], goal: Term, splits: bool = False) -> Script:
         """The script for the facts and the negated goal. It only has case splits if `splits` is set."""
+        if self.style.sizes:
+            counts = counted([goal, *(formula for _, formula in facts)])
+            facts = [*facts, *(("sizes of sets", law) for law in laws(counts, self.vocabulary))]
         pieces = self.pieces_of(facts, goal)
         if same := [*choices.congruences(chosen for piece in pieces for chosen in piece.firsts)]:
             facts = [*facts, *(("choices from equal sets", formula) for formula in same)]
@@ -186,7 +192,7 @@ class _Text:
         return self._quantifier("forall", axiom.variables, t.renamed(body), *([x] for x in axiom.triggers))
 
     def first_order(self, formula: Term) -> Term:
-        return first_order(formula, self.vocabulary, self.style.generous)
+        return first_order(as_integers(formula) if self.style.sizes else formula, self.vocabulary, self.style.generous)
 
     def comparable(self, a: Term, b: Term) -> bool:
         return a.sort == b.sort and a.sort in self.vocabulary.orders and not (a.args or b.args)

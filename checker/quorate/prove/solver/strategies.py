@@ -1,7 +1,7 @@
 """Strategies for unbounded queries. A strategy is an encoding and a selection of premises.
 
 No single strategy decides all obligations. None can prove a false one: marks (see `smtlib`), fewer hypotheses and case
-splits only weaken or instantiate the assumptions.
+splits only weaken or instantiate the assumptions, and the laws of sizes are true of all finite sets.
 """
 
 from __future__ import annotations
@@ -76,4 +76,5 @@ ENCODINGS = {
     "few marks, eager": QueryEncoding(Style("free", witnesses=False), relevancy=0),
     "default solver": QueryEncoding(_PLAIN, mbqi=True, simple=False),
     "case splits": QueryEncoding(Style("free"), relevancy=0, split=True),
+    "sizes": QueryEncoding(Style("free", marks=False, witnesses=False, sizes=True), mbqi=True),
 }

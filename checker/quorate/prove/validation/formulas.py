@@ -7,8 +7,9 @@ from collections import Counter
 from collections.abc import Iterable
 from functools import cache
 
+from quorate.prove.counting.differences import counted, laws
 from quorate.prove.counting.first_order import SizeRemover, has_count
-from quorate.prove.counting.thresholds import Threshold, unknown_size
+from quorate.prove.counting.thresholds import Threshold, parameters, unknown_size
 from quorate.prove.logic import choices
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.normal_forms import negation_normal
@@ -59,6 +60,12 @@ class Formulas:
         if not all(map(self._is_confirmed, doubtful)):
             raise TooCostly
         return None
+
+    def laws_of_sizes(self, formulas: Iterable[Term]) -> list[Term]:
+        """The laws about the sets that the formulas count. Their unknown integers get the values of the counts."""
+        counts = counted(formulas)
+        self.evaluator.sizes |= {unknown_size(count).symbol: (count, parameters(count)) for count in counts}
+        return [*laws(counts, self.plan.vocabulary)]
 
     def _is_confirmed(self, formula: Term) -> bool:
         """Whether the solver confirms that a formula is false. It is asked about each formula once or twice."""

@@ -5,6 +5,7 @@ All have one form: what the interpreter sees, the solver must be able to assume.
 * An instance satisfies the axioms. An initial state satisfies the initial conditions, and has the initial values.
 * A step satisfies the guards and updates of a path. An undefined step refutes a check of its action.
 * A true clause satisfies its premises. A false or undefined clause refutes its goal.
+* The sets that a goal counts, before and after its step, satisfy the laws of sizes.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from quorate.interpret.evaluation_errors import Fault
 from quorate.interpret.interpreter import FailedStep, State, Taken
 from quorate.language import types as ty
 from quorate.prove.assumptions import Assumption, Basis
+from quorate.prove.counting.first_order import has_count
 from quorate.prove.cross_check import FalseProof
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Parameter, Stored
@@ -66,6 +68,7 @@ class Rules:
         self._asked: Counter[int] = Counter()
         self._made: dict[object, Term | None] = {}
         self._reads = cache(lambda key: plan.evaluator.analysis.reads(self.situations.clause(key)))
+        self._laws = cache(self._laws_of_sizes)
         groups = (self.situations.start, self.situations.state, *self.situations.steps)
         self._partial = {(o.about, o.clause) for each in groups for o in each.goals if o.kind == "defined"}
         self._incomplete = {path.action for path in plan.left_out}
@@ -217,6 +220,14 @@ class Rules:
                 key, wrong = (o.about, o.clause), None if o.kind == "defined" else False
                 if now(key) is wrong and (o.decided != "frame" or self.before(key) is not wrong):
                     self._goal(o, now if is_real else None)
+                for law in self._least_tried(self._laws(o), 1) if self._laws(o) else ():
+                    if not self.formulas.holds(law):
+                        raise self._alarm(f"a law of sizes is false for the sets of `{o.name}`")
+
+    def _laws_of_sizes(self, o: Obligation) -> list[Term]:
+        if o.decided or o.unguided is not None or not has_count(o.goal):
+            return []
+        return self.formulas.laws_of_sizes([o.goal, *(f.formula for f in o.hypotheses if f.source == o.about)])
 
     def _least_tried(self, items: Iterable[T], count: int) -> list[T]:
         """Some of the items. One that was tested waits longer than one whose clause had the wrong value for a test."""
