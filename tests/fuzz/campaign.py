@@ -43,6 +43,7 @@ from tests.fuzz.checks import (
 )
 from tests.fuzz.choice_specs import choices_text
 from tests.fuzz.combined_specs import combined_text
+from tests.fuzz.counter_specs import counters_text
 from tests.fuzz.counting_specs import counting_text
 from tests.fuzz.disk_specs import disks_text
 from tests.fuzz.formula_specs import formulas_text, quantifiers_text
@@ -224,6 +225,7 @@ KINDS = {
     "aggregates": (aggregates_text, {reduction.summaries_agree: 1}),
     "guards": (guards_text, {lifetimes.lifetimes_hold: 1, **PROTOCOLS}),
     "counting": (counting_text, COUNTING),
+    "counters": (counters_text, {counting.counts_hold: 1, validation.formulas_agree: 3}),
     "extremes": (extremes_text, PARTIAL),
     "arguments": (arguments_text, PARTIAL),
     "choices": (choices_text, CHOICES),

@@ -100,7 +100,15 @@ def test_engines_agree_where_they_did_not(path: Path) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "specs"),
-    [("safety", 40), ("liveness", 20), ("formulas", 10), ("counting", 10), ("extremes", 10), ("arguments", 10)],
+    [
+        ("safety", 40),
+        ("liveness", 20),
+        ("formulas", 10),
+        ("counting", 10),
+        ("counters", 4),
+        ("extremes", 10),
+        ("arguments", 10),
+    ],
 )
 def test_most_specs_have_no_errors(kind: str, specs: int) -> None:
     refused = 0

@@ -86,7 +86,7 @@ def test_false_claim_has_a_counterexample_that_counts(claim: str, assumed: str) 
     ("claim", "reason"),
     [
         ("size(a) * size(b) >= 0", "only in comparisons"),
-        ("forall k in 0..f: size(a) >= k", "only in comparisons"),
+        ("forall k in 0..f: size(rounds) >= k", "unless the elements are of a `sort`"),
         ("size(rounds) <= f", "unless the elements are of a `sort`"),
         ("size(rounds) <= size(a)", "sets of one type"),
     ],
@@ -112,7 +112,7 @@ def test_wrong_threshold_has_a_counterexample_of_the_size_that_it_needs(claim: s
 
 
 def test_a_size_that_an_assertion_cannot_compare_prevents_no_other_proof() -> None:
-    text = "action grow(k in 0..2)\n    a := a union b\nafter grow\n    assert Large: size(a) >= k\n"
+    text = "action grow(k in 0..2)\n    a := a union b\nafter grow\n    assert Large: size(a) % 3 >= k\n"
     assert list(planned(spec(claiming("strong(a) => strong(a union b)") + text)).refused) == ["Large"]
 
 

@@ -23,7 +23,7 @@ invariant OnlyAsked
     yes subset asked
 """
 FINISH = "action finish\n    require size(yes) % 2 == 1\n    done := true\n"
-SIZE = "proofs for every size support `size` only in comparisons of sums of sizes with constants"
+SIZE = "proofs for every size support `size` only in comparisons of sums, such as `free + size(used) == N`"
 
 
 def proved(found: Verdict) -> set[str]:

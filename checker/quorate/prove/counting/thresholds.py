@@ -138,7 +138,7 @@ def unknown_size(count: Term) -> Term:
     """An unknown integer in place of a count, as a function of its free variables."""
     free = parameters(count)
     form = t.renamed(count, free={x.name: t.var(LogicVariable("p", i), x.sort) for i, x in enumerate(free)})
-    return t.app(Counting("size", digest(identity(form), *(sort_name(x.sort) for x in free))), free, t.INT)
+    return t.app(Counting("size", digest(identity(form))), free, t.INT)
 
 
 def parameters(x: Term) -> tuple[Term, ...]:

@@ -30,7 +30,7 @@ class Adviser:
         return (
             self._folding(suspects or self.needed)
             or self._instances(suspects)
-            or f"state the first step of the argument as {first}: it needs a term that no formula has, or a premise"
+            or f"state the first step of the argument as {first}, and name the values that it is about"
         )
 
     def for_too_many(self, runaway: Sequence[str]) -> str:
