@@ -66,8 +66,9 @@ def test_names_change_no_proof() -> None:
 
 
 @pytest.mark.slow
-def test_proofs_about_sizes_hold() -> None:
-    campaign = compare(seed=1, specs=4, kind="counting")
+@pytest.mark.parametrize("kind", ["counting", "counters"])
+def test_proofs_about_sizes_hold(kind: str) -> None:
+    campaign = compare(seed=1, specs=4, kind=kind)
     assert campaign.outcomes["proved"] and campaign.outcomes["violated"] and not campaign.unsupported.total()
 
 

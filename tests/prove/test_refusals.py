@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from proving import verdict
+from quorate.cli import run
 from quorate.report.text.proof import report
 from quorate.report.text.style import Look
 from quorate.source import SpecError
@@ -105,3 +106,10 @@ def test_initial_conditions_are_hypotheses() -> None:
     assert verdict(start).assurance is Assurance.VIOLATED
     assert verdict(start + "initially yes subset asked\n").assurance is Assurance.PROVED
     assert "vacuous" in verdict(start + "initially yes subset asked and done\n").reason
+
+
+def test_no_search_for_lemmas_is_recommended(tmp_path, capsys) -> None:
+    path = tmp_path / "votes.spec"
+    path.write_text(VOTES + "invariant Few\n    size(yes) % 2 <= 1\ninvariant Weak\n    done => yes == {}\n")
+    assert run(["prove", str(path), "--no-hunt"]) == 4
+    assert capsys.readouterr().err.endswith("quorate explain Q0902\n")

@@ -152,6 +152,8 @@ def _after_verdict(result: Result, context: click.Context) -> Next | None:
 def _after_proof(verdict: Verdict, file: str, context: click.Context) -> Next | None:
     if any(p.kind != "lemma" for p in verdict.violations):
         return _as_page(verdict, context)
+    if any(o.kind == "refused" for o in verdict.obligations):
+        return Next("replace the unsupported construct", ["explain", "Q0902"])
     has_searched = context.info_name == "infer" or context.params.get("repair")
     infer = ["infer", file, *expression_options(context.params.get("invariants", ()), ())]
     if {p.kind for p in verdict.properties if p.status is not Status.HOLDS} == {"liveness"}:

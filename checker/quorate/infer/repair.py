@@ -23,6 +23,7 @@ from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import Patch
 from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol
 from quorate.language import ir
+from quorate.prove.counting.counters import counter_advice
 from quorate.prove.known_start import with_known_steps
 from quorate.prove.prove import growing
 from quorate.source import Diagnostic, SpecError
@@ -93,7 +94,7 @@ class _Session:
     def working(self, search: Strengthening, goal: InductionGoal) -> None:
         self.known = search.needed() or self.known
         stage: Stage = "reducing" if self.now.stage == "reducing" else "searching"
-        self.now = RepairProgress(stage, search.counterexamples, len(self.known), goal.name)
+        self.now = RepairProgress(stage, search.counterexamples, len(self.known), goal.name, self.now.advice)
         self.verifier.tick()
 
     def source(self) -> ClauseSource:
@@ -133,6 +134,8 @@ class _Session:
         if not failing:
             return
         goals, profile = Goals(self.verifier.plan(base)), self.options.profile
+        refuted = {o.property for o in failing if o.status is Status.VIOLATED}
+        self.now = replace(self.now, advice=tuple(counter_advice(goals.plan, refuted)))
         search: Strengthening = Strengthening(goals, self.source, profile, lambda goal: self.working(search, goal))
         with closing(search):
             fallbacks = Fallbacks(search)

@@ -38,6 +38,8 @@ class RepairProgress:
     """The number of clauses that it uses at present."""
     subject: str = ""
     """Its current obligation."""
+    advice: tuple[str, ...] = ()
+    """Lemmas that the proof may need, and that the search does not look for."""
 
 
 @frozen

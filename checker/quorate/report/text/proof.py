@@ -33,7 +33,7 @@ _MOST_ROWS = 12  # of the table of a failed proof, before properties with the sa
 _MOST_DEPENDENCIES = 20  # lines of the tree in a short report
 _OF_RANKINGS = ("start", "pending", "ranking", "helpful", "stays", "stable")  # kinds of obligations
 _CAUSES = {
-    "instances": "the solver ran out of instances",
+    "instances": "the solver found no more values to try in the premises",
     "work": "the solver ran out of work",
     "hints": "with the hints, it is false for a few elements of each sort",
 }
@@ -227,7 +227,8 @@ def meaning(o: ObligationResult, failure: InductionFailure) -> str:
             f"no run of this size violates the property{larger}: "
             "a lemma must exclude the state above, or the property is false in another instance"
         )
-    return "it is unknown whether this state is reachable: the lemmas are too weak, or the protocol is wrong"
+    what = "this state" if failure.relevant else "this failure"
+    return f"it is unknown whether {what} is reachable: the lemmas are too weak, or the protocol is wrong"
 
 
 def _undecided(verdict: Verdict, look: Look, view: View) -> Iterator[str]:
@@ -261,7 +262,7 @@ def _diagnosis(o: ObligationResult) -> Iterator[tuple[str, str]]:
         names = (f"{_PREMISES.get(name, name)} ({instances:,})" for name, instances in found.runaway)
         causes.append(f"most instances: {', '.join(names)}")
     if found.idle:
-        causes.append(f"never instantiated: {', '.join(found.idle)}")
+        causes.append(f"never used: {', '.join(found.idle)}")
     yield "cause:", "; ".join(causes)
     yield "try:", found.advice
 

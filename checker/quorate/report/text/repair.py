@@ -82,6 +82,8 @@ def _obstacle(found: ProofRepair) -> str:
             return f"the search ran out of {found.verdict.cut}"
         case _ if lacks_only_rankings(found):
             return "a liveness property needs a ranking; its proof may then need more lemmas"
+        case _ if any(o.name == found.stuck and o.status is Status.UNKNOWN for o in found.verdict.obligations):
+            return f"the solver did not decide `{found.stuck}`, and no candidate helped"
         case _ if found.stuck:
             return f"no candidate excludes a counterexample to `{found.stuck}`"
         case _ if false := found.verdict.violations:
@@ -125,6 +127,8 @@ def _failed_search(found: ProofRepair, look: Look, view: View) -> Iterator[str]:
         return
     if verdict.obligations:  # otherwise the report of the proof has shown them
         yield from _false_lemmas(found, look, view)
+    if verdict.cut and any(o.failure and not o.failure.relevant for o in verdict.obligations):
+        yield look.fitted("  `quorate prove` shows the state in which a counterexample starts.")
     shown = found.candidates if view.full else found.candidates[:_MOST_CANDIDATES]
     if shown:
         lines = ["  Candidates that are true in all explored states, but NOT proved:"]
