@@ -164,6 +164,20 @@ def test_a_known_violation_is_reported_and_does_not_fail(project: Project) -> No
 
 
 @pytest.mark.slow
+def test_a_known_violation_that_was_not_looked_for_is_not_stale(project: Project) -> None:
+    project.write("a.spec", BROKEN)
+    project.write("b.spec", BROKEN.replace("p.inside and q.inside => p == q", "p.inside => p.inside"))
+    project.write("quorate.toml", 'baseline = ["*.spec:two"]\n')
+    ran = project.quorate("ci", "b.spec")
+    assert ran.code == 0 and "Q0733" not in ran.err
+    deep = "spec Deep\nstate x: 0..50 = 0\naction up\n    x := min(x + 1, 50)\ninvariant Zero\n    x < 1\n"
+    project.write("a.spec", deep + "invariant Low\n    x < 40\ninstance two\n    expect violated Zero by hunt\n")
+    project.write("quorate.toml", 'baseline = ["a.spec:two:Low"]\n')
+    ran = project.quorate("ci")
+    assert ran.code == 0 and "Q0733" not in ran.err
+
+
+@pytest.mark.slow
 def test_the_required_assurance_must_be_reached(project: Project) -> None:
     project.write("a.spec", good(5).replace("expect states 6", ""))
     project.write("quorate.toml", "depth = 6\n")

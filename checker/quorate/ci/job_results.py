@@ -5,6 +5,7 @@ A result is a success only if the answer has the required assurance and meets al
 
 from __future__ import annotations
 
+import glob
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
@@ -15,7 +16,7 @@ from quorate.ci.settings import JobLimits, ProjectSettings, matches
 from quorate.report.findings import findings
 from quorate.report.results import Report, Result, invalid
 from quorate.source import Diagnostic, Severity, SpecError
-from quorate.verdict import Assurance, Expectation, Outcome, Verdict
+from quorate.verdict import Assurance, Expectation, Outcome, Status, Verdict
 
 _FINISHED = (Outcome.PASSED, Outcome.KNOWN, Outcome.NOTHING)
 """After any other outcome, the search may have ended before a known violation."""
@@ -120,7 +121,9 @@ def stale(
         mine = [r for path, r in checked if matches(entry, path, r.name)]
         used = any(matches(entry, path, r.name, name) for path, r in checked for name in r.known)
         may_occur = any(_concerns(entry, from_root(settings, r.file), r.name) for r in unfinished)
-        if not used and not may_occur and (mine or whole):
+        may_occur |= any(matches(entry, path, r.name, name) for path, r in checked for name in _undecided(r))
+        is_covered = whole or (mine and not glob.has_magic(entry.partition(":")[0]))
+        if is_covered and not used and not may_occur:
             yield _stale(settings, f"`{entry}` in `baseline` was not violated", "delete it")
     if whole:
         places = [(from_root(settings, job.file), job.name) for job in jobs]
@@ -128,6 +131,10 @@ def stale(
         for setting, pattern in patterns:
             if not any(matches(pattern, path, name) for path, name in places):
                 yield _stale(settings, f"`{pattern}` in `{setting}` has no match", "write FILE or FILE:INSTANCE")
+
+
+def _undecided(result: Result) -> list[str]:
+    return [p.name for p in result.verdict.properties if p.status is Status.UNKNOWN] if result.verdict else []
 
 
 def _concerns(entry: str, path: str, name: str) -> bool:
