@@ -158,6 +158,16 @@ def test_a_lemma_that_only_a_range_needs_is_not_unused(shell: Shell) -> None:
     shell.path.write_text(text + "lemma Small\n    x < 2\nlemma Idle\n    x == x\n")
     assert shell("prove") == 0
     assert "depends on Idle" in shell.out and "depends on Small" not in shell.out
+    assert shell("prove", "--invariant", "Idle") == 0 and "unused" not in shell.out
+
+
+@pytest.mark.slow
+def test_false_liveness_does_not_prevent_the_lemmas_for_safety(shell: Shell) -> None:
+    chain = "state y: Bool = false\nstate z: Bool = false\naction b\n    y := x\naction c\n    z := y\n"
+    shell.path.write_text(UNFAIR + chain + "invariant Follows\n    z => x\ninstance one\n    Node = 1\n")
+    shell("infer", "--write")
+    assert "\nlemma " in shell.path.read_text()
+    assert shell("infer") == 1 and "Set_ is violated" in shell.out
 
 
 def test_a_search_without_time_is_inconclusive(shell: Shell) -> None:

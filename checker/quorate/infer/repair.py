@@ -127,12 +127,11 @@ class _Session:
         """Search until the prover has nothing to object, or nothing is left to try."""
         self.enter("checking")
         base = self.verifier.patched(Additions())
-        if failing := self.verifier.failing(base, ProofEffort.QUICK):
-            self.explore(failing, _STATES_BEFORE)
-            self.verifier.hunt(failing)
-        self.verifier.check_liveness()
-        if not failing:
+        if not (failing := self.verifier.failing(base, ProofEffort.QUICK)):
+            self.verifier.check_liveness()  # only now, because the lemmas for safety are useful either way
             return
+        self.explore(failing, _STATES_BEFORE)
+        self.verifier.hunt(failing)
         goals, profile = Goals(self.verifier.plan(base)), self.options.profile
         refuted = {o.property for o in failing if o.status is Status.VIOLATED}
         self.now = replace(self.now, advice=tuple(counter_advice(goals.plan, refuted)))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from quorate.language import ir
+from quorate.language.load import requested_invariants
 from quorate.prove.obligations import stated
 from quorate.prove.solver.results import Discharged
 from quorate.verdict import ProofGraph
@@ -33,7 +34,7 @@ def proof_graph(spec: ir.Spec, results: Iterable[Discharged]) -> ProofGraph:
     names = [p.name for p in spec.provable]
     edges = tuple((name, tuple(n for n in names if n in rests.get(name, ()))) for name in names)
     kept: set[str] = set()
-    todo = list(rests.keys() - {p.name for p in spec.provable if p.kind == "lemma"})
+    todo = list(rests.keys() - {p.name for p in spec.provable if p.kind == "lemma"} | requested_invariants(spec))
     while todo:
         name = todo.pop()
         if name not in kept:

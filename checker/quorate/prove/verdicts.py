@@ -68,9 +68,9 @@ def _why(failed: Discharged) -> str:
         case "kept":
             claim, denial = f"is preserved by {o.action}", f"is not preserved by {o.action}"
         case "step":
-            claim, denial = f"holds for {o.action}", f"does not follow for {o.action}"
+            claim, denial = f"follows for {o.action}", f"does not follow for {o.action}"
         case "initially":
-            claim, denial = "holds initially", "does not hold initially"
+            claim, denial = "is true initially", "does not hold initially"
         case "derived":
             claim, denial = "follows from its premises", "does not follow from its premises"
         case "defined":
