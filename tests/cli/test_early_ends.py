@@ -75,3 +75,10 @@ def test_a_limit_while_loading_ends_with_a_command(verb, monkeypatch, capsys):
     assert run([verb, "n.spec", "--time-limit", "9", "--junit=o.xml"]) == 4
     assert capsys.readouterr().err.endswith(f"default limits: quorate {verb} n.spec --junit=o.xml\n")
     assert reported("errors") == 1
+
+
+def test_an_assertion_of_a_step_is_not_an_invariant(tmp_path, capsys):
+    path = tmp_path / "asserted.spec"
+    path.write_text(SPEC.replace("invariant Few", "    assert Added: n in a\ninvariant Few"))
+    assert run(["check", str(path), "--invariant", "Added"]) == 2
+    assert "is always checked" in capsys.readouterr().err

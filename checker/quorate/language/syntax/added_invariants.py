@@ -71,8 +71,12 @@ def quantifier_hint(added: Source, sorts: Iterable[str], declared: Container[str
 
 def _is_declared(name: s.Name, file: s.File) -> bool:
     """Whether the name is that of an invariant or lemma. Raises SpecError (Q0744) for another kind of property."""
+    after_steps = list(s.walk(tuple(item for item in s.walk(file.items) if isinstance(item, s.AfterItem))))
     for item in s.walk(file.items):
         match item:
+            case s.AssertStatement(name=s.Word(_, text)) if text == name.text and item not in after_steps:
+                message = f"`{text}` is an assertion of a step, which is always checked"
+                raise SpecError([Diagnostic("Q0744", message, name.span, f"remove `--invariant {text}`")])
             case s.PropertyItem(kind="invariant" | "lemma", name=word) | s.AssertStatement(name=word):
                 if word is not None and word.text == name.text:
                     return True
