@@ -128,6 +128,11 @@ def test_an_initial_condition_may_have_any_bound(bound: str) -> None:
     assert verdict(text).assurance is Assurance.PROVED
 
 
+def test_a_count_of_options_is_reported_as_a_count_of_their_sort() -> None:
+    text = "spec T\nsort N\nstate s: Set[N?] = {}\naction add(n in N?)\n    s := {n}\ninvariant I\n    size(s) <= 1\n"
+    assert "the proof counts the elements of N, so it covers only finitely many of them" in verdict(text).notes
+
+
 def test_the_facts_that_were_used_are_reported_and_written(tmp_path: Path) -> None:
     found = verdict(claiming("strong(a) and strong(b) => (a intersect b) minus faulty != {}", BYZANTINE), smt2=tmp_path)
     fact = "size(A) + f >= size(Node) and size(B) + f >= size(Node) => size(A intersect B minus faulty) > 0"

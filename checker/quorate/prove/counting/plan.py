@@ -76,7 +76,7 @@ def counting_notes(plan: ProofPlan, results: Sequence[Discharged]) -> Iterator[s
     yield from (f"by counting: {text}" for text in facts)
     parts = everything(plan.spec)
     items = {part.operand.type for part in parts if isinstance(part, ir.Size)}
-    items = {each.item if isinstance(each, ty.Set) else each for each in items}
+    items = {inner for each in items for inner in ty.types_in(each, plan.spec)}
     items |= {q.of for q in plan.spec.quorums if ty.Quorum(q.name) in items}
     if sorts := sorted(show_sort(each) for each in items if isinstance(each, ty.Sort)):
         yield f"the proof counts the elements of {', '.join(sorts)}, so it covers only finitely many of them"

@@ -1,4 +1,16 @@
-"""Where the time of a proof goes: CPU seconds and calls for each phase, in this process and in solver processes."""
+"""Where the time of a proof goes: CPU seconds and calls for each phase, in this process and in solver processes.
+
+* start and front end: starting Python, and reading the specs
+* obligations, text for solvers: the formulas for each property and control path, and their text
+* start of solvers, solver queries: the solver processes, and the proofs for every size
+* instantiation: the choice of instances for hard obligations, and their refutation
+* grounding: formulas for a few elements of each sort, as clauses
+* finite scopes: the SAT solver, which looks in them for counterexamples and hypotheses
+* exploration: the instances of the file, if an obligation may be false
+* kernel: the check of the plan and its results
+* validation: the comparison of the network and the formulas with the interpreter
+* cross-check: the interpreter's test of the proved properties
+"""
 
 from __future__ import annotations
 
