@@ -75,8 +75,8 @@ def test_watches_read_what_the_search_leaves_out_and_change_nothing_else(capsys)
     assert [each["values"] for each in found] == values
     assert [len(each["undefined"]) for each in found] == [0, 0, 2, 0, 3]
     assert watched | {"seconds": 0} == plain | {"seconds": 0}
-    assert capsys.readouterr().out.count("watch pings: 1") == 2
-    assert run(["show", "run.json", "--html", "run.html"]) == 0
+    assert capsys.readouterr().out.count("watch pings: 1") == 1
+    assert run(["show", "run.json", "--full", "--html", "run.html"]) == 0
     assert Path("run.html").read_text(encoding="utf-8").count("</em> pings: 1") == 2
     assert capsys.readouterr().out.count("watch pings: 1") == 2
 

@@ -120,7 +120,7 @@ def test_other_searches_are_refused(other):
 def test_the_page_has_the_coverage_as_text():
     shown = page([loads(SPEC.replace("n == 3", "n < 4")).check(coverage=True)])
     assert "text.spec:12  elif n &lt; 4" in shown
-    assert "states without it" in shown
+    assert "states without it: those that still differ" in shown
 
 
 DISK = """spec Disk

@@ -67,7 +67,7 @@ class Exploration:
         """
         with ResourceGuard(timeout, memory):
             found = read(self.files, invariants=self.invariants)
-        self.console.diagnose([*found.errors, *found.warnings])
+        self.console.diagnose_specs(found.errors, found.warnings)
         results = found.results
         if not results:
             results += self._results(found, explore, single, timeout, memory)

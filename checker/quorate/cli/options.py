@@ -171,7 +171,7 @@ invariant_option = click.option(
     "--invariant", "invariants", multiple=True, metavar="EXPR", help="Add this invariant to the spec; repeatable."
 )
 watch_option = click.option(
-    "--watch", "watches", multiple=True, metavar="EXPR", help="Show this value at each step of a run; repeatable."
+    "--watch", "watches", multiple=True, metavar="EXPR", help="Show this value and its changes in a run; repeatable."
 )
 
 SET_IN_ALL = "Set a size, constant or limit in all instances; repeatable."

@@ -21,6 +21,7 @@ from quorate.explore.liveness.results import of_fault
 from quorate.explore.problem import Goal, Options, Problem, problem
 from quorate.explore.progress import OnProgress
 from quorate.explore.reference import INTERPRETER
+from quorate.explore.terminal_advice import terminal_advice
 from quorate.explore.unchecked import with_unchecked_deadlock
 from quorate.explore.views import under_view, with_hidden_findings
 from quorate.interpret.evaluation_errors import shallow
@@ -73,12 +74,13 @@ def check(
             question, answer = replace(question, deadlock=False), replace(answer, notes=(unchecked, *answer.notes))
         found = _liveness_results(spec, decl, engine, answer, options, progress)
         verdict = to_verdict(question, answer, extent(answer, options), found)
+        advice = tuple(terminal_advice(question.interpreter, answer, verdict))
         if question.marked is not None:
             verdict = replace(verdict, coverage=coverage_of(spec, question.marked, answer))
     if wanted.deadlock and not question.deadlock and decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
     remarks = remarks if answer.end in (End.COMPLETE, End.DEPTH) else ()  # they only restrict a "holds"
-    remarks = (*remarks, *_without_symmetry(spec, question))
+    remarks = (*remarks, *_without_symmetry(spec, question), *advice)
     return replace(verdict, notes=(*notes(spec, decl), *delivery_notes(spec), *answer.notes, *remarks, *found.notes))
 
 

@@ -16,6 +16,7 @@ from quorate.explore.left_out import with_left_out
 from quorate.explore.liveness.check import LivenessResults
 from quorate.explore.problem import Options, Problem, problem
 from quorate.explore.progress import OnProgress
+from quorate.explore.terminal_advice import terminal_advice
 from quorate.explore.unchecked import with_unchecked_liveness
 from quorate.hunt.rounds import Hunt, search
 from quorate.interpret.evaluation_errors import shallow
@@ -91,7 +92,7 @@ def hunted(
             raise uncompiled(reason) from None
         verdict = verdict_of(question, answer, plan, options, results)
     notes = (*answer.notes, *results.notes, *unchecked_history(spec, decl, question.interpreter.spec))
-    verdict = replace(verdict, notes=notes)
+    verdict = replace(verdict, notes=(*notes, *terminal_advice(question.interpreter, answer, verdict)))
     if liveness:
         return verdict, results
     checked = for_instance(spec, decl)

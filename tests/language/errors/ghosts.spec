@@ -115,7 +115,7 @@ after Node.advance(n, j)
     n.history := n.history union {j}
     history := {}
 #   ^^^^^^^ Q0201: unknown name `history`
-#   help: it is a member of the role `Node`: write `n.history` for a node `n`
+#   help: it is a member of the role `Node`: write `n.history`
 
 after advance
 #     ^^^^^^^ Q0201: unknown action `advance`

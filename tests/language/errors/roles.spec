@@ -70,7 +70,7 @@ role Node
         self.term := 2
         leader.term := 3
 #       ^^^^^^ Q0418: a node cannot use state outside of its role
-#   help: declare it as a field of the role, or move this action out of the role
+#   help: if the nodes share it, move this action out of the role as `action changes(node in Node, n in Node)`, and write `node` for `self`; if each has its own, make it a field
 #       ^^^^^^^^^^^ Q0401: a node cannot change another node's state
 #   help: send a message that `Node` handles, or move this action out of the role
 
@@ -157,7 +157,7 @@ role Client
 #   note: the message is declared here | message Ask from Client to Node
         term := 3
 #       ^^^^ Q0201: unknown name `term`
-#   help: it is a member of the role `Node`: write `n.term` for a node `n`
+#   help: it is a member of the role `Node`: write `n.term`, with a parameter or quantifier `n in Node`
 
 procedure set_term(n in Node, k in 0..3)
     n.term := k

@@ -40,7 +40,7 @@ action look(n in Nodes)
     require wating and phase == idle
 #           ^^^^^^ Q0201: unknown name `wating`
 #                      ^^^^^ Q0201: unknown name `phase`
-#   help: it is a member of the role `Node`: write `n.phase` for a node `n`; also in line 51
+#   help: it is a member of the role `Node`: write `node.phase`, with a parameter or quantifier `node in Node`; also in line 51
     let first = n0
 #               ^^ Q0201: unknown name `n0`
 #   help: elements have names only in instances: use a quantifier, or declare a constant
@@ -98,7 +98,7 @@ invariant Kinds
 #              ^^^^ Q0201: unknown name `look`
 #   help: `look` is an action, which has no value
 #                       ^^^^ Q0201: unknown name `rest`
-#   help: it is a member of the role `Node`: write `n.rest` for a node `n`
+#   help: it is a member of the role `Node`: write `n.rest`, with a parameter or quantifier `n in Node`
 #                                ^^^^ Q0209: `Ping` is a kind of message, not a value
 #   help: write `sent Ping(…)` for whether it was sent, `sent Ping` for the set of those sent
     Node == {} and count in Phase and Ping(idle) and work(1)
@@ -116,7 +116,7 @@ invariant Kinds
 #   help: to read a map or sequence, write `busy[…]`
 #   note: it is declared here | enum Phase = idle, busy
 #                            ^^^^ Q0201: unknown definition `rest`
-#   help: it is a member of the role `Node`: write `n.rest` for a node `n`
+#   help: it is a member of the role `Node`: write `n.rest`, with a parameter or quantifier `n in Node`
 #                                                                     ^^^^^ Q0304: `phase` does not take arguments
 #   help: write `.phase`
 #   note: it is declared here | durable phase: Phase = idle

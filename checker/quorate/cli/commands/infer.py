@@ -98,7 +98,7 @@ def command(
         raise usage("Q0713", "`--write` cannot be used with `--invariant`", hint)
     with ResourceGuard(total or solver["timeout"], memory):
         found = read(files, invariants=invariants)
-    console.diagnose((*found.errors, *found.warnings))
+    console.diagnose_specs(found.errors, found.warnings)
     if found.errors:
         formats.write(console, report_of(found.results, found.warnings, Exit.USAGE))
         recommend(console, formats, found.results)

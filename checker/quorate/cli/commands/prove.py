@@ -105,7 +105,7 @@ def command(
     _check_repair_options(repair)
     with ResourceGuard(time_limit or solver["timeout"], memory):
         found = read(files, invariants=invariants)
-    console.diagnose((*found.errors, *found.warnings))
+    console.diagnose_specs(found.errors, found.warnings)
     if found.errors:
         formats.write(console, report_of(found.results, found.warnings, Exit.USAGE))
         recommend(console, formats, found.results)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import shutil
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from io import TextIOWrapper
 from typing import Literal, TextIO
 
@@ -84,6 +84,12 @@ class Console:
             label, colon, sentence = self._fitted(head).partition(": ")
             painted = look.paint(label, tone) + colon + look.paint(sentence, "strong")
             self._print(sys.stderr, "\n".join([painted, *rest]))
+
+    def diagnose_specs(self, errors: Sequence[Diagnostic], warnings: Sequence[Diagnostic]) -> None:
+        """Prints the diagnostics of specs. An empty line separates warnings from the results that follow."""
+        self.diagnose([*errors, *warnings])
+        if warnings:
+            self.note("")
 
     def _fitted(self, text: str) -> str:
         return self._look(sys.stderr).fitted(text)

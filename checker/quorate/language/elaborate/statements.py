@@ -19,6 +19,7 @@ from quorate.language.elaborate.context import (
     Note,
     Procedure,
     Reads,
+    Role,
     Scope,
     Symbols,
 )
@@ -32,6 +33,7 @@ from quorate.language.elaborate.formulas.binders import (
 )
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.left_out import is_left_out
+from quorate.language.elaborate.role_hints import moving_out
 from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.disks import Disks
 from quorate.language.syntax import tree as s
@@ -274,25 +276,26 @@ class Bodies:
             parameters, scope = value_parameters(self.expressions, procedure.item.parameters, scope)
             kind = BodyKind(parameters=parameters)
             body = self.body(procedure.item.body, scope, kind)
-            self.protocol_reads(procedure.reads, procedure.role is not None)
+            self.protocol_reads(procedure.reads, procedure.role)
             procedure.guard, procedure.syncs = kind.progress.guard, kind.progress.sync is not None
             parameters = (*node, *parameters)
             procedure.decl = ir.ProcedureDecl(procedure.qualified, procedure.span, parameters, body)
         return procedure.decl
 
-    def protocol_reads(self, reads: Reads, in_role: bool) -> None:
-        """Report accesses to state that steps must not read."""
+    def protocol_reads(self, reads: Reads, role: Role | None, action: s.ActionItem | None = None) -> None:
+        """Report accesses to state that steps must not read. `action` is the step, if it can leave its role."""
         if (ghost := reads.ghost) is not None:
             hint = "use a `state` variable, or a field of a role"
             self.report.add("Q0404", "a step cannot depend on ghost state", ghost.at, hint, *ghost.notes)
-        if not in_role:
+        if role is None:
             return
         if (nodes := reads.nodes) is not None:
             hint = "send the information in a message, or move this action out of the role"
             message = "a node cannot read another node's state or act for it"
             self.report.add("Q0401", message, nodes.at, hint, *nodes.notes)
         if (shared := reads.shared) is not None:
-            hint = "declare it as a field of the role, or move this action out of the role"
+            move = moving_out(self.symbols, role, action) if action else "use it only in actions outside of the role"
+            hint = f"if the nodes share it, {move}; if each has its own, make it a field"
             message = "a node cannot use state outside of its role"
             self.report.add("Q0418", message, shared.at, hint, *shared.notes)
         if (sent := reads.sent) is not None:

@@ -137,7 +137,7 @@ class Steps:
         fairness, statements = self.fairness.first_line(item.body, inner)
         own = self.bodies.body(statements, inner, BodyKind(parameters=parameters))
         body = (*guards, *first, *self._role_guards(item.name.text, scope), *own, *moved)
-        self.bodies.protocol_reads(scope.reads, role is not None)
+        self.bodies.protocol_reads(scope.reads, role, item)
         if len(parameters) < sum(len(binding.names) for binding in item.parameters):
             raise Failed
         kind: Literal["action", "timeout"] = "timeout" if item.kind == "timeout" else "action"
@@ -171,7 +171,7 @@ class Steps:
         fairness, statements = self.fairness.first_line(item.body, inner)
         body = self._role_guards(f"on {decl.name}", scope)
         body += self.bodies.body(statements, inner, BodyKind(parameters=(binder,)))
-        self.bodies.protocol_reads(scope.reads, in_role=True)
+        self.bodies.protocol_reads(scope.reads, scope.role)
         whole = (*guards, *taken, *body)
         binders = (node[0], binder)
         self._add(ir.ActionDecl("on", span, "on", role.name, binders, whole, decl.name, fairness=fairness))

@@ -183,7 +183,7 @@ def _beginning(failure: Failure) -> Diagnostic | None:
     elif (first.text == "durable" and start == "item") or (first.text == "volatile" and start == "item"):
         hint = f"move `{first.text}` into a `role`, or declare the variable with `state`"
     elif first.text in _FOREIGN:
-        hint = _FOREIGN[first.text]
+        hint = _FOREIGN[first.text] + _parameters_with_in(failure)
     elif places:
         hint = _ELSEWHERE[places[0]].format(first.text)
     else:
@@ -191,6 +191,12 @@ def _beginning(failure: Failure) -> Diagnostic | None:
         hint = did_you_mean(first.text, _KEYWORDS[start]) or _EXAMPLES[start]
     message = f"`{first.text}` does not start {_PLACES[start]}"
     return Diagnostic("Q0106", message, first.span, hint, fixes=replacing(first.span, close))
+
+
+def _parameters_with_in(failure: Failure) -> str:
+    """An addition to the hint for `def f(k: Key)`, whose parameters would be the next error."""
+    head = re.match(r"(?:def|function) (\w+) ?\(([^()]*:[^()]*)\)", failure.line[0].span.to(failure.line[-1].span).text)
+    return f", and parameters with `in`: `define {head[1]}({re.sub(' ?: ?', ' in ', head[2])})`" if head else ""
 
 
 _NO_STATEMENT = "a formula is not a statement"

@@ -70,5 +70,7 @@ def _spread(spread: Spread | None, census: Census, look: Look, full: bool) -> It
     yield table(rows, look, indent=4, right=frozenset({1, 2, 3}))
     if more := len(spread.variables) - len(shown):
         yield "    " + look.paint(f"and {more:,} more, which `--full` shows", "soft")
+    legend = "states without it: those that still differ if the variable is ignored; shrink the one with the fewest"
+    yield from _lines(legend, look, "soft")
     if census.symmetry:
         yield from _lines("symmetry reduction distorts these counts; `--no-symmetry` turns it off", look, "soft")

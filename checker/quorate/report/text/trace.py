@@ -57,7 +57,7 @@ class _Row:
 
     @property
     def has_effect(self) -> bool:
-        return bool(self.changed or self.sent) or any(line.changed for line in self.watched)
+        return bool(self.changed or self.sent or self.watched)
 
 
 def render_trace(trace: Trace, look: Look, view: View = DEFAULT_VIEW, mentioned: str = "") -> str:
@@ -101,7 +101,7 @@ def _rows(trace: Trace, shown: tuple[int, ...], look: Look, view: View) -> Itera
             tuple(text for _, text in sends(step)),
             state,
             marked.get(n, ""),
-            watch_lines(trace, n),
+            tuple(line for line in watch_lines(trace, n) if full or line.changed),
         )
 
 

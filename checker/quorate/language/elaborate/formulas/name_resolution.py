@@ -26,6 +26,7 @@ from quorate.language.elaborate.formulas.coercions import brief, conversion, fit
 from quorate.language.elaborate.formulas.copies import after, copied
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.operators import named_type_of
+from quorate.language.elaborate.role_hints import member_outside
 from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.connectivity import Links
 from quorate.language.elaborate.system.disks import Disks
@@ -142,7 +143,7 @@ def unknown(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
     sorts = symbols.sort_names()
     otherwise = ""
     if owner is not None:
-        otherwise = f"it is a member of the role `{owner.name}`: write `n.{word.text}` for a node `n`"
+        otherwise = member_outside(symbols, owner, word.text, scope)
     elif word.text in ("always", "eventually"):
         otherwise = f"`{word.text}` can only start a line of a `liveness` property; within it, write `P leads to Q`"
     elif word.text in symbols.not_values:

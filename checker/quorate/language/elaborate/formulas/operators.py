@@ -99,7 +99,9 @@ def _integers(
     """Both operands as integers. Two sets or two elements of an order are one mistake: the operator."""
     left, right = ex.report.both(first, lambda: _operand(ex, tree.right, scope))
     if any(isinstance(left.type, kind) and isinstance(right.type, kind) for kind in (t.Set | t.Quorum, t.Order)):
-        return _numeric(ex, left, tree.operator), _numeric(ex, right, tree.operator)
+        return _numeric(ex, left, tree.operator, _missing_the(left, right) + _missing_the(right, left)), _numeric(
+            ex, right, tree.operator
+        )
     return ex.report.both(lambda: _numeric(ex, left, tree.operator), lambda: _numeric(ex, right, tree.operator))
 
 
@@ -107,7 +109,19 @@ def _operand(ex: Expressions, tree: s.ExprTree, scope: Scope) -> ir.Expr:
     return ex.complete(lambda: ex.infer(tree, scope, t.Int()))
 
 
-def _numeric(ex: Expressions, expr: ir.Expr, operator: str) -> ir.Expr:
+def _missing_the(listed: ir.Expr, other: ir.Expr) -> str:
+    """An addition to a hint, for the items of a set literal that can be none, unlike the items of the other set."""
+    if not (isinstance(listed, ir.SetLiteral) and isinstance(other.type, t.Set)):
+        return ""
+    optional = (each for each in listed.items if not isinstance(each, ir.Lift) and each.span.text != "none")
+    return "".join(
+        f", and `the {brief(each.span)}` where it has a value"
+        for each in optional
+        if isinstance(each.type, t.Option) and fits(each.type.item, other.type.item)
+    )
+
+
+def _numeric(ex: Expressions, expr: ir.Expr, operator: str, also: str = "") -> ir.Expr:
     expr = members.as_kind(ex.symbols, expr, members.NUMBERS)
     match expr.type:
         case t.Int():
@@ -116,7 +130,7 @@ def _numeric(ex: Expressions, expr: ir.Expr, operator: str) -> ir.Expr:
             ex.mismatch(expr, "Int", "for elements of an order, use `.next` and `.prev`")
         case t.Set() | t.Quorum() if operator in ("+", "-", "*"):
             word = {"+": "union", "-": "minus", "*": "intersect"}[operator]
-            ex.mismatch(expr, "Int", f"for sets, write `{word}`")
+            ex.mismatch(expr, "Int", f"for sets, write `{word}`{also}")
         case t.Seq() if operator == "+":
             ex.mismatch(expr, "Int", "to put an item before a sequence, write `[x] + s`")
         case _:
