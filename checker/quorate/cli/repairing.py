@@ -185,7 +185,7 @@ class _SearchLine(ProgressLine):
         self.advice = now.advice
         counts = [count(now.counterexamples, "counterexample"), count(now.lemmas, "candidate")]
         self.text = ", ".join([_STAGES[now.stage], *(counts if now.counterexamples else [])])
-        self.text += f", at {now.subject}" if now.subject else ""
+        self.text += f", to prove {now.subject.partition(' [')[0]}" if now.subject else ""  # without its branch
 
     def refresh(self) -> None:
         self.limits.tick()

@@ -42,6 +42,7 @@ def find_lemmas(
         spec.source.text,
         candidates=tuple(dict.fromkeys(clause_texts(spec, found.unproved))),
         stuck=found.stuck,
+        last_obligation=found.last_obligation,
         counterexamples=found.counterexamples,
         seconds=found.seconds,
         invariants=tuple(each.text for each in spec.source.invariants),
@@ -57,6 +58,7 @@ def find_lemmas(
         ),
         lemmas=change.lemmas,
         proofs=change.proofs,
+        new_proofs=change.new_proofs,
         dropped=change.dropped,
     )
 

@@ -74,7 +74,7 @@ class _Session:
         self.verifier = Verifier(spec, options, lambda: progress(self.now))
         self.known = [Conjecture(clause_text(spec, formula), formula, _KNOWN_COST) for formula in options.known]
         self.clauses: ClauseSource | None = None
-        self.stuck = ""
+        self.stuck = self.obligation = ""
 
     def result(self, cut: Cut) -> Repair:
         verdict, patch = self.verifier.verdict, self.verifier.patch
@@ -84,8 +84,9 @@ class _Session:
             return found
         if patch is None and self.clauses is not None:
             verdict = replace(verdict, notes=(*verdict.notes, *self.clauses.notes))
+        last = self.obligation if cut else ""
         unproved = () if patch else tuple(clause.formula for clause in self.known)
-        return replace(found, verdict=verdict, unproved=unproved, stuck=self.stuck, cut=cut)
+        return replace(found, verdict=verdict, unproved=unproved, stuck=self.stuck, cut=cut, last_obligation=last)
 
     def enter(self, stage: Stage) -> None:
         self.now = replace(self.now, stage=stage, subject="")
@@ -94,7 +95,9 @@ class _Session:
     def working(self, search: Strengthening, goal: InductionGoal) -> None:
         self.known = search.needed() or self.known
         stage: Stage = "reducing" if self.now.stage == "reducing" else "searching"
-        self.now = RepairProgress(stage, search.counterexamples, len(self.known), goal.name, self.now.advice)
+        if stage == "searching":
+            self.obligation = search.purpose(goal) or self.obligation
+        self.now = RepairProgress(stage, search.counterexamples, len(self.known), self.obligation, self.now.advice)
         self.verifier.tick()
 
     def source(self) -> ClauseSource:
@@ -187,6 +190,7 @@ class _Session:
             if number > 0:
                 search.restart()
             if (o := search.attempt(limits)) is None:
+                self.obligation = ""
                 self.enter("reducing")
                 fallbacks.conclude([str(line.name) for line in self.verifier.dropped])
                 search.reduce()

@@ -37,7 +37,7 @@ class RepairProgress:
     lemmas: int = 0
     """The number of clauses that it uses at present."""
     subject: str = ""
-    """Its current obligation."""
+    """The obligation of the spec for which it seeks lemmas."""
     advice: tuple[str, ...] = ()
     """Lemmas that the proof may need, and that the search does not look for."""
 
@@ -64,6 +64,8 @@ class Repair:
     """The limit or interrupt that ended the search."""
     counterexamples: int = 0
     seconds: float = 0.0
+    last_obligation: str = ""
+    """The obligation for which lemmas were sought at the `cut`."""
 
     @property
     def proved(self) -> bool:

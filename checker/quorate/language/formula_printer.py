@@ -79,6 +79,11 @@ class FormulaPrinter:
             case _:
                 return ty.show(binder.type) if binder.domain is None else self.text(binder.domain, _P.SUM)
 
+    def _is_over_named_set(self, binder: ir.Binder) -> bool:
+        """Whether the name of its type is the set of its values. The name of a single node is that node."""
+        is_named = isinstance(binder.type, ty.Sort | ty.Order | ty.Enum)
+        return binder.domain is None and is_named and ty.show(binder.type) not in self.spec.fixed_sizes
+
     def _all(self, items: Iterable[ir.Expr]) -> str:
         return ", ".join(map(self.text, items))
 
@@ -148,6 +153,8 @@ class FormulaPrinter:
                 return f"fold {self.bindings([element])} from {start}: {step}", _P.BINDER
             case ir.Closure(binder, successors):
                 return f"reach {self.bindings([binder])} by {self.text(successors)}", _P.BINDER
+            case ir.SetOf((binder,), None, ir.Local(uid=uid)) if uid == binder.uid and self._is_over_named_set(binder):
+                return ty.show(binder.type), _P.POSTFIX
             case ir.SetOf((binder,), where, ir.Local(uid=uid)) if uid == binder.uid:
                 return f"{{{self.bindings([binder])} | {self.text(where) if where else 'true'}}}", _P.POSTFIX
             case ir.SetOf(binders, where, item):

@@ -97,6 +97,8 @@ def _reason(failed: list[Discharged]) -> str:
 def _notes(plan: ProofPlan, premises: Vacuity) -> Iterable[str]:
     if not any(p.kind == "reachable" for p in plan.spec.properties):
         yield "the spec has no `reachable`, so the proof would also accept a protocol that does nothing"
+    if any(p.kind == "terminal" for p in plan.spec.properties):
+        yield "a proof does not cover deadlocks or `terminal`: `quorate check` does, for an instance"
     actions = {action.qualified for action in plan.spec.actions}
     for name in (name for name in premises.idle if name in actions):
         yield f"{name} is not enabled in any small state that satisfies the properties"

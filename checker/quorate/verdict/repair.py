@@ -54,6 +54,10 @@ class ProofRepair:
     counterexamples: int = 0
     seconds: float = 0.0
     invariants: tuple[str, ...] = field(default=(), repr=False)
+    new_proofs: int = field(default=0, repr=False)
+    """How many of the `proofs` the spec did not have."""
+    last_obligation: str = field(default="", repr=False)
+    """The obligation for which lemmas were sought when a limit or an interrupt ended the search."""
 
     @property
     def proved(self) -> bool:

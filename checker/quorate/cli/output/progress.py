@@ -175,13 +175,15 @@ class ProofProgressLine(CountProgress):
     def __init__(self, console: Console, label: str) -> None:
         super().__init__(console, label)
         self.failures: list[ObligationResult] = []
+        self.printed = 0
 
     def note(self, latest: ObligationResult | None) -> None:
         """Take note of a result, and print the failures that are due."""
-        from quorate.report.text.proof import in_brief
+        from quorate.report.text.proof import distinct, in_brief
         from quorate.verdict import Status
 
         if latest is not None and latest.status is not Status.HOLDS:
-            self.failures.append(latest)
-        while self.failures and self.clock.seconds >= FIRST_PLAIN:
-            self.say(in_brief(self.failures.pop(0)))
+            self.failures = distinct([*self.failures, latest])
+        while self.printed < len(self.failures) and self.clock.seconds >= FIRST_PLAIN:
+            self.printed += 1
+            self.say(in_brief(self.failures[self.printed - 1]))

@@ -114,6 +114,17 @@ class Strengthening:
                     todo += self.goals.of_clause(clause)
         return found
 
+    def purpose(self, goal: InductionGoal) -> str:
+        """The name of the nearest obligation that rests on a goal; empty if none does."""
+        seen, todo = set[Premise](), [(root, root) for root in self.roots]
+        for root, each in todo:
+            if each.origin == goal.origin:
+                return root.name
+            new = self.support(each) - seen
+            seen |= new
+            todo += [(root, below) for p in new if isinstance(p, Conjecture) for below in self.goals.of_clause(p)]
+        return ""
+
     def support(self, goal: InductionGoal) -> frozenset[Premise]:
         return frozenset().union(*(self.supports.get((goal, solver), ()) for solver in self.solvers))
 

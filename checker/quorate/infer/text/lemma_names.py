@@ -27,13 +27,23 @@ _RELATIONS = {
 }
 _MIRRORED = {"<": "Above", "<=": "AtLeast"}
 _ENDS = {"from": "Sender", "to": "Receiver"}
+_LONGEST = 40  # characters
 
 
 def lemma_name(spec: ir.Spec, clauses: Sequence[Implication], taken: Container[str]) -> str:
-    """The shortest name for clauses with equal premises that is not taken."""
-    names = list(_names(spec, clauses))
+    """The shortest name for clauses with equal premises that is not taken.
+
+    If that is too long, it describes only the first clause, or only the topic. A part of a disjunction would be false.
+    """
+    topics = _distinct(map(_subject, (*clauses[0].premises, *clauses[0].conclusions)))
+    about = (f"About{'And'.join(topics[: i + 1])}" for i in range(len(topics)))
+    names = _short(_names(spec, clauses)) or _short(_names(spec, clauses[:1])) or _short(about) or ["Lemma"]
     numbered = (f"{names[0]}{number}" for number in count(2))
     return next(name for choices in (names, numbered) for name in choices if name not in taken)
+
+
+def _short(names: Iterable[str]) -> list[str]:
+    return [name for name in names if len(name) <= _LONGEST]
 
 
 def _names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:

@@ -45,6 +45,8 @@ class Patch:
     """The `proof` lines that are gone, such as `P by step`."""
     removed: tuple[str, ...]
     """The lemmas that are gone."""
+    new_proofs: int
+    """How many of the `proofs` are new."""
 
     @property
     def text(self) -> str:
@@ -81,7 +83,9 @@ def patched(
         editor.use(resolved(line.name), families.get(line.action, line.action), map(resolved, line.names))
     result = editor.result([lemma.text for lemma in lemmas])
     new = reload(spec, "declared", edited(spec.source, result.edits).text)
-    return Patch(new, result.edits, tuple(names), tuple(lemmas), result.proofs, result.dropped, tuple(removed))
+    return Patch(
+        new, result.edits, tuple(names), tuple(lemmas), result.proofs, result.dropped, tuple(removed), result.new_proofs
+    )
 
 
 def _groups(texts: Sequence[ClauseText], alone: set[int]) -> Iterable[list[int]]:

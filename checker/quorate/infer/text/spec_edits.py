@@ -28,6 +28,7 @@ class SpecEdits:
     edits: tuple[Edit, ...]
     proofs: tuple[str, ...]
     dropped: tuple[str, ...]
+    new_proofs: int
 
 
 class SpecEditor:
@@ -76,7 +77,7 @@ class SpecEditor:
                     new.append(shown[-1])
         fresh = ["\n".join([f"proof {_head(key)}", *_from(names)]) for key, names in added.items()]
         edits += self._insertions([*emptied, *lemmas], [*new, *fresh])
-        return SpecEdits(_merged(edits), (*shown, *fresh), tuple(dropped))
+        return SpecEdits(_merged(edits), (*shown, *fresh), tuple(dropped), len(fresh))
 
     def _without_lemmas(self) -> tuple[list[Edit], set[str], list[str]]:
         """The edits that remove lemmas, the names that then no longer exist, and new declarations.

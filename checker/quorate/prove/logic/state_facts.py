@@ -35,13 +35,13 @@ class FactWriter:
         if v is None:
             return ""
         args = (self.element(*argument) for argument in zip(sorts, values, strict=True))
-        entry = _Entry(self.spec, iter(name.path), args)
+        entry = _Entry(self.spec, iter(name.path), args, bool(value))
         if v.kind == "cut":
             return _literal(f"{next(args)}.reaches({next(args)})", not value)
         text = entry.variable(v)
         if name.path[-1:] == ("flag",):
             return f"{text} {'!=' if value else '=='} none"
-        return _literal(text, bool(value)) if isinstance(sort, ty.Bool) else f"{text} == {self.element(sort, value)}"
+        return text if isinstance(sort, ty.Bool) else f"{text} == {self.element(sort, value)}"
 
     def element(self, sort: Sort, value: int) -> str:
         match sort:
@@ -65,17 +65,21 @@ def _literal(text: str, holds: bool) -> str:
 
 @frozen
 class _Entry:
-    """Writes one scalar inside a variable. It consumes the path of the symbol and the texts of its arguments."""
+    """Writes one scalar inside a variable. It consumes the path of the symbol and the texts of its arguments.
+
+    A Boolean is negated unless it `holds`.
+    """
 
     spec: ir.Spec
     path: Iterator[Part]
     args: Iterator[str]
+    holds: bool
 
     def variable(self, v: ir.VariableDecl) -> str:
         if v.message is not None:
-            return f"{v.kind} {self.message(v.message)}"
+            return _literal(f"{v.kind} {self.message(v.message)}", self.holds)
         if v.kind == "moved":
-            return f"{next(self.args)}.moved"
+            return _literal(f"{next(self.args)}.moved", self.holds)
         if v.role is not None and isinstance(v.type, ty.Map):
             return self.inside(f"{next(self.args)}.{v.short_name}", v.type.value)
         return self.inside(v.name, v.type)
@@ -86,7 +90,7 @@ class _Entry:
             case ty.Map(key, value):
                 return self.inside(f"{text}[{self.argument(key)}]", value)
             case ty.Set(item):
-                return f"{self.argument(item)} in {text}"
+                return f"{self.argument(item)} {'in' if self.holds else 'not in'} {text}"
             case ty.Seq(_, item):
                 is_length = next(self.path) == "length"
                 return f"length({text})" if is_length else self.inside(f"{text}[{next(self.args)}]", item)
@@ -96,7 +100,9 @@ class _Entry:
                 part = next(self.path)
                 assert isinstance(part, FieldName)
                 return self.inside(f"{text}.{part.name}", dict(ty.fields(self.spec, type_))[part.name])
-            case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
+            case ty.Bool():
+                return _literal(text, self.holds)
+            case ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return text
             case ty.Bag() | ty.Queue():
                 raise TypeError(f"{ty.show(type_)} has no symbols")

@@ -4,7 +4,7 @@ induction."""
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from quorate.report.text.exploration import PART_OF_A_PROOF, labelled, location, qualified, render_result
@@ -14,6 +14,7 @@ from quorate.report.text.trace import DEFAULT_VIEW, View, render_trace
 from quorate.support.plurals import count
 from quorate.verdict import (
     Assurance,
+    Clause,
     InductionFailure,
     ObligationResult,
     Place,
@@ -40,12 +41,13 @@ _CAUSES = {
 _PREMISES = {"axioms": "the axioms of orders", "goal": "the goal"}  # those that the spec does not name
 
 
-def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW) -> str:
+def report(verdict: Verdict, look: Look, view: View = DEFAULT_VIEW, *, names_only: bool = False) -> str:
     """The report: counterexamples to induction, the verdict line, properties, dependencies, and statistics.
 
     Without `view.full`, the report of a failed proof is short: one counterexample, and no dependencies.
+    With `names_only`, it names the obligations that fail, and shows no counterexample to induction.
     """
-    blocks = counterexamples(verdict, look, view)
+    blocks = [_failing(verdict, look)] if names_only else counterexamples(verdict, look, view)
     if not blocks and not verdict.violations:
         blocks.append(look.paint(printable(f"{verdict.spec}, {verdict.instance}"), "strong"))
     blocks += [render_result(p, verdict, look, view) for p in verdict.violations if not verdict.obligations]
@@ -87,7 +89,28 @@ def counterexamples(verdict: Verdict, look: Look, view: View, option: str = "--f
     if view.full or len(broken) < 2:
         return [render_failure(o, look, view) for o in broken]
     first, *rest = sorted(broken, key=_clearest_first)
-    return [render_failure(first, look, view), "\n".join(_others("also:", [headline(o) for o in rest], look, option))]
+    others = [headline(o) for o in distinct([first, *rest])[1:]]
+    return [render_failure(first, look, view), *filter(None, ["\n".join(_others("also:", others, look, option))])]
+
+
+def _failing(verdict: Verdict, look: Look) -> str:
+    broken = distinct(o for o in verdict.obligations if o.failure is not None)
+    return "\n".join(_others("fails:", [headline(o) for o in broken], look, "`quorate prove --full`"))
+
+
+def distinct(failures: Iterable[ObligationResult]) -> list[ObligationResult]:
+    """The first of each group of failures that differ only in the clause, or in the branch or line of an action."""
+    groups: dict[object, ObligationResult] = {}
+    for o in failures:
+        fault = _fault_in_step(o)
+        groups.setdefault((o.action, fault.text) if fault else headline(o) if o.failure else o.name, o)
+    return list(groups.values())
+
+
+def _fault_in_step(o: ObligationResult) -> Clause | None:
+    """The first undefined operation that the interpreter has met, if the obligation is that a statement is defined."""
+    is_statement = o.kind == "defined" and o.action and o.name.endswith(" is defined")
+    return o.failure.clause if is_statement and o.failure else None
 
 
 def _clearest_first(o: ObligationResult) -> tuple[bool, int, bool]:
@@ -163,6 +186,10 @@ def headline(o: ObligationResult) -> str:
             if o.action:
                 return f"{o.action} can put {variable} out of its range{where}"
             return f"the initial value of {variable} can be out of its range"
+        case "defined" if (fault := _fault_in_step(o)) and o.place:
+            # An operation in another line may belong to another action.
+            is_here = fault.place and (fault.place.file, fault.place.line) == (o.place.file, o.place.line)
+            return f"{o.action}: line {o.place.line} can be undefined" + (f": {fault.text}" if is_here else "")
         case "defined" if (denial := _undefined(o.name)) != o.name:
             return denial
         case _:

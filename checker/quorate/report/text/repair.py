@@ -9,7 +9,7 @@ from quorate.report.text.exploration import headline, render_result
 from quorate.report.text.style import Cell, Look, printable, seconds, sentence, wrap
 from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.support.plurals import count
-from quorate.verdict import Status
+from quorate.verdict import Status, Verdict
 from quorate.verdict.repair import ProofRepair
 
 _MOST_CANDIDATES = 12  # in a short report
@@ -18,15 +18,34 @@ _MOST_CANDIDATES = 12  # in a short report
 def report(found: ProofRepair, look: Look, view: View = DEFAULT_VIEW, written: str = "") -> str:
     """The report. `written` is the file that has received the edits, if any."""
     if found.repaired is None:
-        blocks = [proof.report(found.verdict, look, view), *_failed_search(found, look, view)]
+        blocks = [_proof(found.verdict, look, view), *_failed_search(found, look, view)]
     else:
         blocks = list(_false_lemmas(found, look, view))
         blocks += _declarations(found, look)
-        blocks.append(proof.report(found.repaired, look, view) if view.full or not found.proved else "")
+        blocks.append(_proof(found.repaired, look, view) if view.full or not found.proved else "")
     blocks.append(sentence(answer(found, written), look))
+    blocks.append(
+        "\n".join(f"  {line}" for text in advice(found) for line in wrap(printable(text), look.width - 2, indent=2))
+    )
     if found.repaired is not None:
         blocks.append("\n".join(_remarks(found, look, view)))
     return "\n\n".join(block for block in blocks if block)
+
+
+def _proof(verdict: Verdict, look: Look, view: View) -> str:
+    """A search that is cut short has not worked out the states in which its counterexamples start."""
+    lacks_state = any(o.failure and not o.failure.relevant for o in verdict.obligations)
+    return proof.report(verdict, look, view, names_only=bool(verdict.cut) and lacks_state and not verdict.violations)
+
+
+def advice(found: ProofRepair) -> Iterator[str]:
+    """Where an unfinished search was, and how to help it."""
+    if found.last_obligation:
+        yield f"the search was at the obligation `{found.last_obligation}`"
+        yield (
+            "to help it, write the main reason why this holds as a `lemma`, or name a condition that matters "
+            "with `define`: the search builds on both"
+        )
 
 
 def answer(found: ProofRepair, written: str = "") -> Cell:
@@ -55,9 +74,10 @@ def answer(found: ProofRepair, written: str = "") -> Cell:
 def changes(found: ProofRepair) -> str:
     """`2 new lemmas and 1 changed proof`"""
     false = ", ".join(lemma.name for lemma in found.false_lemmas)
-    lines = len(found.proofs) + len(found.dropped)
+    lines = len(found.proofs) + len(found.dropped) - found.new_proofs
     parts = [
         count(len(found.lemmas), "new lemma") if found.lemmas else "",
+        count(found.new_proofs, "new `proof` line") if found.new_proofs else "",
         count(lines, "changed `proof` line") if lines else "",
         f"{false} taken out" if false else "",
     ]
@@ -127,8 +147,6 @@ def _failed_search(found: ProofRepair, look: Look, view: View) -> Iterator[str]:
         return
     if verdict.obligations:  # otherwise the report of the proof has shown them
         yield from _false_lemmas(found, look, view)
-    if verdict.cut and any(o.failure and not o.failure.relevant for o in verdict.obligations):
-        yield look.fitted("  `quorate prove` shows the state in which a counterexample starts.")
     shown = found.candidates if view.full else found.candidates[:_MOST_CANDIDATES]
     if shown:
         lines = ["  Candidates that are true in all explored states, but NOT proved:"]
