@@ -141,7 +141,8 @@ def _unused_names(spec: ir.Spec) -> Iterator[Diagnostic]:
     for definition in spec.definitions:
         if definition.span not in places:
             name = definition.name.split(".")[-1]
-            yield _warning("Q0806", f"the definition `{name}` is not used", definition.span, "remove it, or use it")
+            hint = "remove it, or use it; `quorate infer` can also build lemmas from it"
+            yield _warning("Q0806", f"the definition `{name}` is not used", definition.span, hint)
     for procedure in spec.procedures:
         if procedure.name not in invoked:
             name = procedure.name.split(".")[-1]

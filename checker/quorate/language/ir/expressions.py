@@ -314,7 +314,7 @@ class If(Node):
     condition: Expr
     then: Expr
     otherwise: Expr
-    written: Span | None = field(default=None, compare=False, repr=False, metadata=POSITION)
+    written: Span | None = field(default=None, compare=False, repr=False, kw_only=True, metadata=POSITION)
     """The user's `if`, or None for a generated one."""
 
 

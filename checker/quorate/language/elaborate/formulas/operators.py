@@ -99,9 +99,8 @@ def _integers(
     """Both operands as integers. Two sets or two elements of an order are one mistake: the operator."""
     left, right = ex.report.both(first, lambda: _operand(ex, tree.right, scope))
     if any(isinstance(left.type, kind) and isinstance(right.type, kind) for kind in (t.Set | t.Quorum, t.Order)):
-        return _numeric(ex, left, tree.operator, _missing_the(left, right) + _missing_the(right, left)), _numeric(
-            ex, right, tree.operator
-        )
+        also = _missing_the(left, right) + _missing_the(right, left)
+        return _numeric(ex, left, tree.operator, also), _numeric(ex, right, tree.operator)
     return ex.report.both(lambda: _numeric(ex, left, tree.operator), lambda: _numeric(ex, right, tree.operator))
 
 
