@@ -134,7 +134,8 @@ def test_a_missing_ranking_is_not_blamed_on_lemmas(shell: Shell) -> None:
     )
     assert shell("infer") == 4
     assert "a liveness property needs a ranking" in shell.out and "suggestion for `proof Set_`" in shell.out
-    assert "need more lemmas" in shell.out and shell.err.endswith("quorate explain language/liveness\n")
+    assert "need more lemmas" in " ".join(shell.out.split())
+    assert shell.err.endswith("quorate explain language/liveness\n")
 
 
 UNFAIR = "spec Unfair\nsort Node\nstate x: Bool = false\naction set\n    x := true\nliveness Set_\n    eventually x\n"
