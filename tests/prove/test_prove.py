@@ -321,7 +321,7 @@ reachable Got
 """.replace("message Ping(n: Node)", "message Ping(n: Node) from Node to Node").replace("message Unused\n", "")
     )
     assert failed(found) == []
-    assert any("monotonic message set" in note for note in found.notes)
+    assert any("set of all sent messages" in note for note in found.notes)
 
 
 @pytest.mark.parametrize(

@@ -334,7 +334,7 @@ def _network_notes(spec: ir.Spec) -> tuple[str, ...]:
         return ()
     if spec.network is not None and spec.network.synchronous:
         return ("the proof lets each message of a round arrive once or more, which includes exactly once",)
-    return ("the proof uses a monotonic message set, which allows all behaviours of the declared network",)
+    return ("the proof uses the set of all sent messages, which allows all behaviours of the declared network",)
 
 
 def growing(spec: ir.Spec) -> ir.Spec:

@@ -26,10 +26,8 @@ from quorate.support.processes import environment
 OLDEST_RAY = (2, 61)
 """Earlier versions accept connections without a token by default."""
 
-_INSTALL = "run `pip install '.[cluster]'` in the checkout of Quorate, or `pip install 'ray>={}.{}'`".format(
-    *OLDEST_RAY
-)
-_START = "start one as `quorate explain Q0764` shows, and check it with `ray status`"
+_INSTALL = "run `pip install 'ray>={}.{}'`".format(*OLDEST_RAY)
+_START = "start one as `quorate explain scaling` shows, and check it with `ray status`"
 _TOKEN = "run `ray get-auth-token` on the cluster's first machine, and put the token into `~/.ray/auth_token` here"
 
 _LONGEST_TEMPORARY = 16  # bytes; the path of a Unix socket can have about 105, and Ray needs the rest
