@@ -175,6 +175,10 @@ def test_a_known_violation_that_was_not_looked_for_is_not_stale(project: Project
     project.write("quorate.toml", 'baseline = ["a.spec:two:Low"]\n')
     ran = project.quorate("ci")
     assert ran.code == 0 and "Q0733" not in ran.err
+    project.write("a.spec", deep.replace("Zero\n    x < 1", "Low\n    x < 40") + "instance two\n")
+    project.write("quorate.toml", 'baseline = ["a.spec:two:Low"]\ndepth = 20\nassurance = "bounded"\n')
+    ran = project.quorate("ci")
+    assert ran.code == 0 and "Q0733" not in ran.err
 
 
 @pytest.mark.slow

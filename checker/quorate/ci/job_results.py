@@ -134,7 +134,9 @@ def stale(
 
 
 def _undecided(result: Result) -> list[str]:
-    return [p.name for p in result.verdict.properties if p.status is Status.UNKNOWN] if result.verdict else []
+    if (verdict := result.verdict) is None:
+        return []
+    return [p.name for p in verdict.properties if p.status is Status.UNKNOWN or verdict.depth_bound is not None]
 
 
 def _concerns(entry: str, path: str, name: str) -> bool:
