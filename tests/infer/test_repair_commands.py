@@ -163,6 +163,16 @@ def test_a_lemma_that_only_a_range_needs_is_not_unused(shell: Shell) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    "ranking", ["", "liveness Also\n    eventually x\nproof Also\n    decreases {n in Node | x}\n"]
+)
+def test_false_liveness_is_shown_beside_a_false_lemma_after_a_run_without_a_hunt(shell: Shell, ranking: str) -> None:
+    shell.path.write_text(UNFAIR + ranking + "lemma Wrong\n    not x\ninstance one\n    Node = 1\n")
+    shell("infer", "--no-hunt")
+    assert shell("infer") == 1 and "Set_ is violated" in shell.out
+
+
+@pytest.mark.slow
 def test_false_liveness_does_not_prevent_the_lemmas_for_safety(shell: Shell) -> None:
     chain = "state y: Bool = false\nstate z: Bool = false\naction b\n    y := x\naction c\n    z := y\n"
     shell.path.write_text(UNFAIR + chain + "invariant Follows\n    z => x\ninstance one\n    Node = 1\n")

@@ -104,7 +104,7 @@ class _FileSearch:
         self.store = Store(directory("repairs"))
         self.candidates_key = digest("candidates", os.path.realpath(path))
         sources = (*loaded.sources, *loaded.spec.source.invariants)
-        inputs = digests(sources), request.solver["seed"], request.solver["timeout"]
+        inputs = digests(sources), request.solver["seed"], request.solver["timeout"], request.solver["hunt"]
         self.repair_key = digest(program_digest(), repr(inputs))
 
     def result(self) -> ProofRepair:

@@ -130,8 +130,10 @@ class _Session:
         """Search until the prover has nothing to object, or nothing is left to try."""
         self.enter("checking")
         base = self.verifier.patched(Additions())
-        if not (failing := self.verifier.failing(base, ProofEffort.QUICK)):
+        failing = self.verifier.failing(base, ProofEffort.QUICK)
+        if {o.property for o in failing} <= {p.name for p in self.verifier.spec.liveness}:
             self.verifier.check_liveness()  # only now, because the lemmas for safety are useful either way
+        if not failing:
             return
         self.explore(failing, _STATES_BEFORE)
         self.verifier.hunt(failing)
