@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import sys
-from dataclasses import replace
-
 import click
 
 from quorate.cli.errors import check_variables
@@ -16,8 +13,9 @@ from quorate.cli.output.report_files import Formats, JsonCommand, format_options
 from quorate.report.formats.itf_reader import is_itf, omitted_end
 from quorate.report.formats.json import read_results
 from quorate.report.formats.saved import read_json, saved_results
+from quorate.report.text.style import named_sentence
 from quorate.report.text.trace import View, render_trace
-from quorate.report.text.verdicts import report, verdict_line
+from quorate.report.text.verdicts import answer, report
 from quorate.verdict import Trace, Verdict
 
 
@@ -61,9 +59,7 @@ def command(
     formats.write(console, report_of(read_results(data)))
     for verdict in () if formats.fill_stdout else found:
         if console.quiet:
-            console.out(
-                f"{verdict.spec} {verdict.instance}: {verdict_line(verdict, replace(console.look, width=sys.maxsize))}"
-            )
+            console.out(named_sentence(f"{verdict.spec} {verdict.instance}", answer(verdict), console.look))
         else:
             console.out(report(verdict, console.look, view, frozenset(witness)) + "\n")
     return Exit.OK
